@@ -1,5 +1,6 @@
 package io.reactorraft;
 
+import io.reactorraft.spi.HostPort;
 import io.reactorraft.spi.NameService;
 import java.util.List;
 import java.util.Locale;
@@ -22,7 +23,7 @@ record DnsDiscovery(NameService names, String name, int port, List<String> servi
                     "discovery needs one DNS name without a scheme or a port, for instance orders-raft; got '" + typed
                             + "'");
         }
-        if (port < 1 || port > 65_535) {
+        if (port < 1 || port > HostPort.MAX_PORT) {
             throw new IllegalArgumentException("the port of discovery is 1 to 65535, got " + port);
         }
         return new DnsDiscovery(names, name, port, names.spellings(name));
@@ -32,7 +33,7 @@ record DnsDiscovery(NameService names, String name, int port, List<String> servi
     public Mono<Set<String>> addresses() {
         return names.lookUp(name)
                 .map(hosts -> hosts.stream()
-                        .map(host -> (host.contains(":") ? "[" + host + "]" : host) + ":" + port)
+                        .map(host -> new HostPort(host, port).toString())
                         .collect(Collectors.toCollection(TreeSet::new)));
     }
 

@@ -5,6 +5,7 @@ import static io.reactorraft.BuilderChecks.refuse;
 import io.reactorraft.internal.context.NodeServices;
 import io.reactorraft.internal.context.NodeSettings;
 import io.reactorraft.internal.context.SafeMetrics;
+import io.reactorraft.internal.context.TypedAddresses;
 import io.reactorraft.internal.node.HostedNodes;
 import io.reactorraft.internal.state.StoreFolder;
 import io.reactorraft.spi.LogStore;
@@ -39,6 +40,9 @@ final class LocalHost implements RaftHost {
     private final HostedNodes nodes;
     private final Mono<Void> stop;
 
+    /** Whether the directory was empty before this host opened it. */
+    private final boolean isNew;
+
     /** {@code ofEachNode}: what the builder of each node is told, beside the other settings. */
     record Settings(
             String id,
@@ -53,6 +57,7 @@ final class LocalHost implements RaftHost {
         this.log = log;
         this.snapshots = snapshots;
         this.metrics = metrics;
+        this.isNew = !TypedAddresses.hasData(settings.dataDir);
         this.nodes = new HostedNodes(settings.id, transport, settings.maxPendingBytes);
         this.stop = Flux.concatDelayError(
                         nodes.stop(),
@@ -104,6 +109,9 @@ final class LocalHost implements RaftHost {
         refuse(services.transport() != transport, "transport(...)", ofTheHost);
         refuse(services.log() != log || services.ownsLog(), "logStore(...)", ofTheHost);
         refuse(services.snapshots() != snapshots, "snapshotStore(...)", ofTheHost);
+        if (isNew) { // the builder only warns once groups() or another group has filled the directory
+            TypedAddresses.check(node, transport, () -> false);
+        }
         long largest = node.config().maxProposalBytes();
         refuse(
                 largest > settings.maxPendingBytes / 2,

@@ -1,5 +1,6 @@
 package io.reactorraft;
 
+import io.reactorraft.spi.HostPort;
 import io.reactorraft.spi.SettingRefusedException;
 import java.util.Map;
 
@@ -14,10 +15,13 @@ public record Member(String id, String address, boolean learner, Map<String, Str
 
     public Member {
         checkId(id);
-        int colon = address.lastIndexOf(':');
-        if (colon < 1 || !validPort(address.substring(colon + 1))) {
+        try {
+            HostPort.split(address); // the members of a log are made here too, so the builder and Membership check more
+        } catch (IllegalArgumentException malformed) {
             throw new SettingRefusedException(
-                    "address", "the address of member '" + id + "' must be host:port, got '" + address + "'");
+                    "address",
+                    "the address of member '" + id + "' must be host:port, got '" + address + "': "
+                            + HostPort.objectionTo(address));
         }
         tags = Map.copyOf(tags);
     }
@@ -26,13 +30,6 @@ public record Member(String id, String address, boolean learner, Map<String, Str
         if (id.isBlank() || id.length() > 64) {
             throw new SettingRefusedException("id", "a member's id has 1 to 64 characters, got '" + id + "'");
         }
-    }
-
-    private static boolean validPort(String text) {
-        return text.chars().allMatch(c -> c >= '0' && c <= '9')
-                && !text.isEmpty()
-                && text.length() <= 5
-                && Integer.parseInt(text) <= 65_535;
     }
 
     /** A member with a vote. */

@@ -16,7 +16,7 @@ import reactor.core.publisher.Mono;
  * <p>Errors: {@link RaftException.Rejected}, with {@link RaftException.Rejected#membership}, if nothing has changed;
  * {@link RaftException.OutcomeUnknown} if the change was not done within {@link RaftConfig#requestTimeout}, or the
  * leader was lost; {@link RaftException.NotLeader}, {@link RaftException.Overloaded}, {@link RaftException.Stopped}. A
- * change is refused if no majority of the new voters could be reached.
+ * change is refused if no majority of the new voters could be reached, or if it brings an address that can never work.
  */
 public interface Membership {
 

@@ -8,6 +8,7 @@ import static io.reactorraft.BuilderChecks.theOne;
 import io.reactorraft.internal.bootstrap.Founding;
 import io.reactorraft.internal.context.NodeServices;
 import io.reactorraft.internal.context.NodeSettings;
+import io.reactorraft.internal.context.TypedAddresses;
 import io.reactorraft.internal.discovery.InstanceServices;
 import io.reactorraft.internal.discovery.InstanceSettings;
 import io.reactorraft.internal.discovery.TemporaryDirectories;
@@ -351,6 +352,7 @@ public final class RaftNodeBuilder<C, R> {
                 snapshotStore == null,
                 metrics,
                 tracing);
+        TypedAddresses.check(settings, services.transport());
         BuilderChecks.requireFsync(stateMachine, services.log());
         return maker.create(settings, services, stateMachine, parts, signals);
     }
@@ -436,11 +438,12 @@ public final class RaftNodeBuilder<C, R> {
                 maxVoters == 0 ? InstanceSettings.DEFAULT_MAX_VOTERS : maxVoters,
                 false,
                 leaderPriority);
-        return SelfManagedNode.create(settings, servicesOfEachMembership(), stateMachine, parts, signals);
+        return SelfManagedNode.create(settings, servicesOfEachMembership(settings), stateMachine, parts, signals);
     }
 
-    private InstanceServices servicesOfEachMembership() {
-        Supplier<? extends Transport> network = transports == null ? makerOf(Transport.class) : transports;
+    private InstanceServices servicesOfEachMembership(InstanceSettings settings) {
+        Supplier<? extends Transport> network = TypedAddresses.check(
+                settings.address(), listen, transports == null ? makerOf(Transport.class) : transports);
         Supplier<? extends LogStore> logs = logStores == null ? makerOf(LogStore.class) : logStores;
         Supplier<? extends SnapshotStore> snapshots =
                 snapshotStores == null ? makerOf(SnapshotStore.class) : snapshotStores;
@@ -486,13 +489,11 @@ public final class RaftNodeBuilder<C, R> {
 
     private Member self() {
         Member listed = BuilderChecks.listed(id, members, seeds != null);
-        if (listed != null) {
-            return new Member(id, address == null ? listed.address() : address, listed.learner(), tags);
-        }
-        if (address == null) {
+        String own = address == null && listed != null ? listed.address() : address;
+        if (own == null) {
             throw new SettingRefusedException(
                     "address", "node '" + id + "' joins a group and needs an address(...) at which it is reached");
         }
-        return new Member(id, address, joinsAsLearner, tags);
+        return new Member(id, own, listed == null ? joinsAsLearner : listed.learner(), tags);
     }
 }

@@ -41,6 +41,14 @@ public interface Transport {
     default void acceptServiceNames(List<String> names) {}
 
     /**
+     * Whether the host of each address is a name or an IP address. The node then refuses a new address that can never work, such as a URL.
+     * By default the host may be any text.
+     */
+    default boolean dialsHosts() {
+        return false;
+    }
+
+    /**
      * Checks whether {@link #start} could bind this address, and leaves nothing open. So a node that cannot listen
      * finds out before it has written anything. Fails as {@code start} would. A transport may have nothing to check.
      */

@@ -14,9 +14,9 @@ import io.reactorraft.rsocket.internal.frames.Purpose;
 import io.reactorraft.rsocket.internal.frames.QuietlyClosing;
 import io.reactorraft.rsocket.internal.frames.RequestQueue;
 import io.reactorraft.rsocket.internal.frames.RequestRoute;
-import io.reactorraft.rsocket.internal.network.HostPort;
 import io.reactorraft.rsocket.internal.network.Loops;
 import io.reactorraft.spi.DialRefusedException;
+import io.reactorraft.spi.HostPort;
 import io.rsocket.RSocket;
 import io.rsocket.core.RSocketConnector;
 import io.rsocket.exceptions.SetupException;
@@ -77,7 +77,7 @@ final class Dialler {
      */
     Mono<WelcomedConnection> dial(String address, String addressee, Purpose purpose, @Nullable String groupId) {
         return Linkage.defer(() -> {
-            HostPort target = HostPort.parse(address);
+            HostPort target = HostPort.split(address);
             TcpClient client = loops.clientFor(purpose).host(target.host()).port(target.port());
             Mono<WelcomedConnection> plain = connected(client.connect(), address, purpose)
                     .flatMap(connection -> introduced(connection, address, addressee, purpose, groupId));

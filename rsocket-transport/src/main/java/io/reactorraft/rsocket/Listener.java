@@ -11,8 +11,8 @@ import io.reactorraft.rsocket.internal.frames.HostilePeerException;
 import io.reactorraft.rsocket.internal.frames.KeepAlive;
 import io.reactorraft.rsocket.internal.frames.QuietlyClosing;
 import io.reactorraft.rsocket.internal.network.FileHandles;
-import io.reactorraft.rsocket.internal.network.HostPort;
 import io.reactorraft.rsocket.internal.network.OwnName;
+import io.reactorraft.spi.HostPort;
 import io.reactorraft.spi.RaftSchedulers;
 import io.reactorraft.spi.StartRefusedException;
 import io.rsocket.core.RSocketServer;
@@ -67,7 +67,7 @@ final class Listener {
     /** Binds, and answers the address with the port that was bound. */
     Mono<String> bind(String listenAddress) {
         return Linkage.defer(() -> {
-                    HostPort target = HostPort.parse(listenAddress);
+                    HostPort target = HostPort.split(listenAddress);
                     FrameConnection.frameDecoder();
                     Tls tls = wiring.tls();
                     TcpServer server = wiring.loops().server();
@@ -110,7 +110,7 @@ final class Listener {
     /** Binds and lets go again; may block. */
     static void probe(String listenAddress) {
         try (ServerSocket socket = new ServerSocket()) {
-            HostPort target = HostPort.parse(listenAddress);
+            HostPort target = HostPort.split(listenAddress);
             socket.setReuseAddress(true); // as the real listener does
             socket.bind(new InetSocketAddress(target.host(), target.port()));
         } catch (IOException | RuntimeException unbound) {

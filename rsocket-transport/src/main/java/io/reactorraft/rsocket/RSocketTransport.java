@@ -77,6 +77,11 @@ public final class RSocketTransport implements Transport {
     }
 
     @Override
+    public boolean dialsHosts() {
+        return true;
+    }
+
+    @Override
     public Mono<Void> probe(String listenAddress) {
         return Mono.defer(() -> probeOnce(listenAddress));
     }

@@ -6,7 +6,7 @@ import io.netty.handler.ssl.OptionalSslHandler;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
 import io.reactorraft.rsocket.internal.frames.FrameConnection;
-import io.reactorraft.rsocket.internal.network.HostPort;
+import io.reactorraft.spi.HostPort;
 import io.reactorraft.spi.StartRefusedException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -89,7 +89,7 @@ final class Tls {
                         || serviceNames.stream().anyMatch(name -> config.accepts(shown, name))
                         || addresses.stream()
                                 .anyMatch(address -> config.accepts(
-                                        shown, HostPort.parse(address).host())));
+                                        shown, HostPort.split(address).host())));
     }
 
     private SslHandler limited(SslHandler handler) {

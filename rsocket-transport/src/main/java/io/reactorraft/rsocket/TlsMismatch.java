@@ -4,7 +4,7 @@ import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFutureListener;
 import io.reactorraft.rsocket.internal.frames.Purpose;
-import io.reactorraft.rsocket.internal.network.HostPort;
+import io.reactorraft.spi.HostPort;
 import io.reactorraft.spi.RaftSchedulers;
 import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
@@ -41,7 +41,7 @@ final class TlsMismatch {
         Mono<byte[]> opening = usesTls
                 ? Mono.just(HexFormat.of().parseHex(PLAIN_FRAME))
                 : Mono.fromCallable(TlsMismatch::clientHello).subscribeOn(RaftSchedulers.blocking());
-        return opening.flatMap(bytes -> answerTo(bytes, HostPort.parse(address), wiring))
+        return opening.flatMap(bytes -> answerTo(bytes, HostPort.split(address), wiring))
                 .filter(answer -> answer.matches(usesTls ? PLAIN_ANSWER : TLS_ANSWER))
                 .map(answer ->
                         usesTls ? "it does not use TLS, and this member does" : "it uses TLS, and this member does not")

@@ -7,7 +7,7 @@ import io.reactorraft.proto.ProbeReply;
 import io.reactorraft.rsocket.fixtures.LogCapture;
 import io.reactorraft.rsocket.internal.network.Addresses;
 import io.reactorraft.rsocket.internal.network.Backoff;
-import io.reactorraft.rsocket.internal.network.HostPort;
+import io.reactorraft.spi.HostPort;
 import io.reactorraft.spi.Metric;
 import io.reactorraft.spi.PeerStatus;
 import io.reactorraft.spi.RaftMetrics;

@@ -11,7 +11,7 @@ import io.reactorraft.rsocket.fixtures.LogCapture;
 import io.reactorraft.rsocket.fixtures.TestCertificates;
 import io.reactorraft.rsocket.internal.frames.HostilePeerException.Kind;
 import io.reactorraft.rsocket.internal.frames.Purpose;
-import io.reactorraft.rsocket.internal.network.HostPort;
+import io.reactorraft.spi.HostPort;
 import io.reactorraft.spi.StartRefusedException;
 import io.reactorraft.spi.Transport.NotSentException;
 import io.reactorraft.spi.Transport.Refusal;

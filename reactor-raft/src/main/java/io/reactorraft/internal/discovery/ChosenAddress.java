@@ -1,5 +1,6 @@
 package io.reactorraft.internal.discovery;
 
+import io.reactorraft.spi.HostPort;
 import io.reactorraft.spi.RaftSchedulers;
 import java.io.IOException;
 import java.net.DatagramSocket;
@@ -30,7 +31,7 @@ public final class ChosenAddress {
 
     static final int DEFAULT_PORT = 7001;
 
-    private static final Set<String> ALL_INTERFACES = Set.of("0.0.0.0", "[::]");
+    private static final Set<String> ALL_INTERFACES = Set.of("0.0.0.0", "::");
 
     private static final String ANY_PORT = ":0";
 
@@ -45,11 +46,11 @@ public final class ChosenAddress {
 
     /** Returns the address to bind: the listen setting, with port 0 replaced by the port of the instance's address. */
     static String listener(String listen, String address) {
-        return takesAnyPort(listen) ? hostOf(listen) + address.substring(address.lastIndexOf(':')) : listen;
-    }
-
-    private static String hostOf(String listen) {
-        return listen.substring(0, Math.max(0, listen.lastIndexOf(':')));
+        return takesAnyPort(listen)
+                ? HostPort.split(listen)
+                        .withPort(HostPort.split(address).port())
+                        .toString()
+                : listen;
     }
 
     /**
@@ -67,7 +68,7 @@ public final class ChosenAddress {
     private static String choose(String storeHost, @Nullable String listen, int port) throws IOException {
         if (listen == null) {
             InetAddress host = host(storeHost);
-            String address = format(host) + ":" + (port == 0 ? freePort(host) : port);
+            String address = format(host, port == 0 ? freePort(host) : port);
             if (!host.isLoopbackAddress() && sourceTowards(storeHost).allMatch(InetAddress::isLoopbackAddress)) {
                 LOG.info(
                         "This instance listens at {}, which its network can reach. The store is on this machine or at an unknown host,"
@@ -77,10 +78,11 @@ public final class ChosenAddress {
             }
             return address;
         }
-        String host = hostOf(listen);
-        String bound =
-                takesAnyPort(listen) ? ":" + bind(InetAddress.getByName(host), 0) : listen.substring(host.length());
-        return (ALL_INTERFACES.contains(host) ? format(host(storeHost)) : host) + bound;
+        HostPort asked = HostPort.split(listen);
+        int bound = takesAnyPort(listen) ? bind(InetAddress.getByName(asked.host()), 0) : asked.port();
+        return ALL_INTERFACES.contains(asked.host())
+                ? format(host(storeHost), bound)
+                : asked.withPort(bound).toString();
     }
 
     /**
@@ -138,10 +140,8 @@ public final class ChosenAddress {
         }
     }
 
-    /** Formats a host for use in an address. An IPv6 address gets brackets, and loses its scope id. */
-    private static String format(InetAddress host) {
-        return host instanceof Inet4Address
-                ? host.getHostAddress()
-                : "[" + host.getHostAddress().replaceFirst("%.*", "") + "]";
+    /** An IPv6 address loses its zone, which means nothing on other machines. */
+    private static String format(InetAddress host, int port) {
+        return new HostPort(host.getHostAddress().replaceFirst("%.*", ""), port).toString();
     }
 }

@@ -1,8 +1,8 @@
 package io.reactorraft.internal.discovery;
 
 import io.reactorraft.Alarm;
-import io.reactorraft.Member;
 import io.reactorraft.StoreDiscovery;
+import io.reactorraft.spi.HostPort;
 import io.reactorraft.spi.RaftSchedulers;
 import java.time.Duration;
 import java.util.List;
@@ -124,9 +124,12 @@ public final class Listing {
 
     private static String checked(String address) {
         try {
-            return Member.voter("listed", address.strip()).address();
+            HostPort.split(address.strip()); // no stricter, or one useless address would hide all others
+            return address.strip();
         } catch (IllegalArgumentException invalid) {
-            throw new IllegalArgumentException("it names '" + address + "', which is not host:port", invalid);
+            throw new IllegalArgumentException(
+                    "it names '" + address + "', which is not host:port: " + HostPort.objectionTo(address.strip()),
+                    invalid);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.reactorraft.internal.discovery;
 
+import io.reactorraft.spi.HostPort;
 import io.reactorraft.spi.RaftSchedulers;
 import io.reactorraft.spi.StartRefusedException;
 import java.net.InetAddress;
@@ -37,7 +38,8 @@ final class LocalAddress {
         }
         List<String> local = listed.stream().filter(LocalAddress::isLocal).toList();
         List<String> own = local.stream()
-                .filter(each -> listen == null || port(each).equals(port(listen)))
+                .filter(each -> listen == null
+                        || HostPort.split(each).port() == HostPort.split(listen).port())
                 .toList();
         if (own.size() > 1) {
             throw new StartRefusedException(
@@ -48,13 +50,9 @@ final class LocalAddress {
         return own.isEmpty() ? null : own.get(0);
     }
 
-    private static String port(String address) {
-        return address.substring(address.lastIndexOf(':') + 1);
-    }
-
     private static boolean isLocal(String address) {
         try {
-            InetAddress host = InetAddress.getByName(address.substring(0, address.lastIndexOf(':')));
+            InetAddress host = InetAddress.getByName(HostPort.split(address).host());
             return NetworkInterface.getByInetAddress(host) != null;
         } catch (UnknownHostException | SocketException notHere) {
             return false;

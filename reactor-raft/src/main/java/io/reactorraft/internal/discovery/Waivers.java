@@ -3,6 +3,7 @@ package io.reactorraft.internal.discovery;
 import io.reactorraft.RaftException;
 import io.reactorraft.proto.SearchNote;
 import io.reactorraft.proto.WaivedAddress;
+import io.reactorraft.spi.HostPort;
 import java.time.Duration;
 import java.util.List;
 import java.util.SortedMap;
@@ -56,7 +57,7 @@ public final class Waivers {
         String wanted = typed.strip();
         List<String> others = listing.others(listing.latest());
         List<String> named = others.stream()
-                .filter(each -> each.equals(wanted) || isHostOf(each, wanted) || isHostOf(each, "[" + wanted + "]"))
+                .filter(each -> each.equals(wanted) || isHostOf(each, wanted))
                 .toList();
         if (named.size() != 1) {
             throw RaftException.Rejected.notAppended(
@@ -66,7 +67,8 @@ public final class Waivers {
     }
 
     private static boolean isHostOf(String address, String host) {
-        return address.substring(0, address.lastIndexOf(':')).equals(host);
+        String listed = HostPort.split(address).host();
+        return host.equals(listed) || host.equals("[" + listed + "]");
     }
 
     /** Adopts the waivers in another instance's note. A waiver that is already known is not extended. */

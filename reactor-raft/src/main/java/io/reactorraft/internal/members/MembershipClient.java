@@ -17,12 +17,16 @@ import io.reactorraft.proto.ForwardReply;
 import io.reactorraft.proto.ForwardRequest;
 import io.reactorraft.proto.MemberList;
 import io.reactorraft.proto.MemberRequest;
+import io.reactorraft.replicated.Roster;
+import io.reactorraft.spi.HostPort;
 import io.reactorraft.spi.Transport.NotSentException;
 import io.reactorraft.spi.Transport.Refusal;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -164,6 +168,7 @@ final class MembershipClient implements Membership {
         return Mono.defer(() -> {
             MemberRequest.Builder request =
                     MemberRequest.newBuilder().setKind(kind).addAllMembers(members);
+            members.forEach(this::checkAddress);
             MemberList before = directory.roster().target();
             if (before != null) {
                 request.setTargetBefore(before);
@@ -172,6 +177,27 @@ final class MembershipClient implements Membership {
             }
             return ask(request);
         });
+    }
+
+    /**
+     * Refuses a new address that can never work. An address that the group already has for the member passes, since releases up to 0.6
+     * stored such addresses, and a request that repeats one must still be able to change something else.
+     */
+    private void checkAddress(io.reactorraft.proto.Member asked) {
+        Roster roster = directory.roster();
+        MemberList target = Objects.requireNonNullElse(roster.target(), MemberList.getDefaultInstance());
+        for (String address : asked.getAddressesList()) {
+            String objection = node.services().transport().dialsHosts() ? HostPort.objectionToDialling(address) : null;
+            if (objection != null
+                    && Stream.concat(roster.all().stream(), target.getMembersList().stream())
+                            .noneMatch(known -> known.getId().equals(asked.getId())
+                                    && known.getAddressesList().contains(address))) {
+                throw RaftException.Rejected.membership(
+                        MembershipRefusal.REFUSED,
+                        "the address of member '" + asked.getId() + "' must be host:port, got '" + address + "': "
+                                + objection);
+            }
+        }
     }
 
     private Mono<List<Member>> ask(MemberRequest.Builder draft) {

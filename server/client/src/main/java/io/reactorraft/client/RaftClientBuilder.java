@@ -4,10 +4,11 @@ import io.reactorraft.client.internal.connection.ClientTls;
 import io.reactorraft.client.internal.connection.ClientToken;
 import io.reactorraft.client.internal.connection.Dialler;
 import io.reactorraft.client.internal.connection.Secrets;
-import io.reactorraft.client.internal.connection.ServerAddress;
+import io.reactorraft.client.internal.connection.ServerList;
 import io.reactorraft.coordination.RemoteCoordination;
 import io.reactorraft.rsocket.Reloaded;
 import io.reactorraft.rsocket.TlsManagers;
+import io.reactorraft.spi.HostPort;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
@@ -34,7 +35,7 @@ public final class RaftClientBuilder {
     /** Characters of a namespace, and of an id. */
     private static final int MAX_NAME = 128;
 
-    private final List<ServerAddress> addresses;
+    private final List<HostPort> addresses;
     private String namespace = "default";
     private @Nullable String id;
     private Duration sessionTime = RemoteCoordination.SESSION_TIME;
@@ -45,7 +46,7 @@ public final class RaftClientBuilder {
     private @Nullable Supplier<TlsManagers> managers;
 
     RaftClientBuilder(Collection<String> addresses) {
-        this.addresses = ServerAddress.parseAll(addresses);
+        this.addresses = ServerList.parse(addresses);
     }
 
     /** Keeps this application's locks, leaderships, maps, instances and jobs apart from those of others. Default: {@code default}. */

@@ -1,12 +1,12 @@
 package io.reactorraft.client;
 
-import io.reactorraft.client.internal.connection.ServerAddress;
+import io.reactorraft.spi.HostPort;
 import java.time.Duration;
 import java.util.List;
 
 /** The settings that {@link RaftClientBuilder} has collected, with the defaults filled in. */
 record Settings(
-        List<ServerAddress> addresses,
+        List<HostPort> addresses,
         String namespace,
         String id,
         Duration sessionTime,

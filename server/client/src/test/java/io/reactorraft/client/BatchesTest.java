@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.reactorraft.RaftException;
 import io.reactorraft.client.internal.calls.Admission;
 import io.reactorraft.client.internal.calls.Calls;
-import io.reactorraft.client.internal.connection.ServerAddress;
 import io.reactorraft.client.internal.coordination.Namespace;
 import io.reactorraft.client.internal.coordination.RemoteBackend;
 import io.reactorraft.client.internal.coordination.RemoteMaps;
@@ -17,6 +16,7 @@ import io.reactorraft.coordination.proto.Batch;
 import io.reactorraft.coordination.proto.Command;
 import io.reactorraft.coordination.proto.Release;
 import io.reactorraft.coordination.proto.Result;
+import io.reactorraft.spi.HostPort;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -33,7 +33,7 @@ class BatchesTest {
         cluster.server("s1").moreFields += "'batches':true,";
         Duration second = Duration.ofSeconds(1);
         Namespace namespace = new Namespace("orders");
-        Connections connections = new Connections(cluster, List.of(ServerAddress.parse("s1:1")), second);
+        Connections connections = new Connections(cluster, List.of(HostPort.parse("s1:1")), second);
         Calls calls = new Calls(
                 connections, new Admission(cluster.loop(), Admission.UNDER_WAY, Admission.ALL), cluster, second);
         RemoteMaps maps = new RemoteMaps(

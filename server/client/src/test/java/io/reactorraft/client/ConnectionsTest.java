@@ -9,9 +9,9 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.reactorraft.Codec;
 import io.reactorraft.client.internal.connection.HostNames;
-import io.reactorraft.client.internal.connection.ServerAddress;
 import io.reactorraft.client.internal.servers.Connections;
 import io.reactorraft.client.internal.servers.ServerSelector;
+import io.reactorraft.spi.HostPort;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
@@ -202,7 +202,7 @@ class ConnectionsTest {
     @Test
     void dnsAddsOnlyWhatJavaLacks() {
         HostNames.Source dns = host -> Mono.just(List.of("127.0.0.1", "127.0.0.2"));
-        ServerAddress address = ServerAddress.parse("raft:1");
+        HostPort address = HostPort.parse("raft:1");
 
         StepVerifier.create(new HostNames(host -> Mono.just(List.of("127.0.0.1")), dns).moved(address))
                 .expectNext(new InetSocketAddress("127.0.0.2", 1))

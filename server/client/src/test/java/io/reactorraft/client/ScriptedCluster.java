@@ -6,7 +6,7 @@ import io.reactorraft.client.internal.connection.Connection;
 import io.reactorraft.client.internal.connection.Document;
 import io.reactorraft.client.internal.connection.Failure;
 import io.reactorraft.client.internal.connection.Network;
-import io.reactorraft.client.internal.connection.ServerAddress;
+import io.reactorraft.spi.HostPort;
 import io.rsocket.Payload;
 import io.rsocket.RSocket;
 import io.rsocket.exceptions.ApplicationErrorException;
@@ -228,12 +228,12 @@ public final class ScriptedCluster implements Network {
     }
 
     @Override
-    public Flux<InetSocketAddress> resolve(ServerAddress address) {
+    public Flux<InetSocketAddress> resolve(HostPort address) {
         return Flux.just(InetSocketAddress.createUnresolved(address.host(), address.port()));
     }
 
     @Override
-    public Mono<Connection> connect(ServerAddress address, InetSocketAddress target) {
+    public Mono<Connection> connect(HostPort address, InetSocketAddress target) {
         return Mono.fromSupplier(() -> {
             Server server = server(balancers.getOrDefault(target.getHostString(), target.getHostString()));
             if (server.isDown) {
@@ -259,14 +259,14 @@ public final class ScriptedCluster implements Network {
     }
 
     @Override
-    public Flux<InetSocketAddress> moved(ServerAddress address) {
+    public Flux<InetSocketAddress> moved(HostPort address) {
         return Mono.justOrEmpty(moves.get(address.host()))
                 .map(host -> InetSocketAddress.createUnresolved(host, 1))
                 .flux();
     }
 
     @Override
-    public Mono<Void> requirePlainText(ServerAddress address, InetSocketAddress target) {
+    public Mono<Void> requirePlainText(HostPort address, InetSocketAddress target) {
         return Mono.empty();
     }
 

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.reactorraft.client.internal.connection.ClientToken;
-import io.reactorraft.client.internal.connection.ServerAddress;
+import io.reactorraft.spi.HostPort;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
@@ -23,7 +23,7 @@ class SettingsTest {
         assertThat(RaftClient.builder(" raft-1:9001 ,\u00A0[::1]:9002,", "\uFEFFraft-1:9001")
                         .settings()
                         .addresses())
-                .map(ServerAddress::toString)
+                .map(HostPort::toString)
                 .containsExactly("raft-1:9001", "[::1]:9002");
     }
 
@@ -36,10 +36,21 @@ class SettingsTest {
                 "::1:9001|in brackets",
                 "${RAFT}:9001|nothing was filled in",
                 "raft-1:70000|a port of 1 to 65535",
+                "raft-1:0|a port of 1 to 65535",
+                "10.0.0.256:9001|four numbers",
+                "raft-1:9001,raft-2:9001/v1|leave out any path",
                 ",|at least one server"
             })
     void aWrongAddressIsExplained(String address, String advice) {
         assertThatThrownBy(() -> RaftClient.builder(address)).hasMessageContaining(advice);
+    }
+
+    @Test
+    void aMistypedHostThatReleasedVersionsAcceptedLeavesTheOtherServersInUse() {
+        assertThat(RaftClient.builder("10.0.0.256:9001,raft_1.:9001,.svc:9001")
+                        .settings()
+                        .addresses())
+                .containsExactly(new HostPort("raft_1.", 9001));
     }
 
     @Test

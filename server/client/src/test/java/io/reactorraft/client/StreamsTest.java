@@ -11,7 +11,6 @@ import io.reactorraft.Codec;
 import io.reactorraft.RaftException;
 import io.reactorraft.client.internal.calls.Admission;
 import io.reactorraft.client.internal.calls.Calls;
-import io.reactorraft.client.internal.connection.ServerAddress;
 import io.reactorraft.client.internal.coordination.Namespace;
 import io.reactorraft.client.internal.coordination.RemoteBackend;
 import io.reactorraft.client.internal.coordination.RemoteMaps;
@@ -20,6 +19,7 @@ import io.reactorraft.client.internal.keys.Writes;
 import io.reactorraft.client.internal.servers.Connections;
 import io.reactorraft.coordination.backend.MapStore;
 import io.reactorraft.coordination.store.SortedTree;
+import io.reactorraft.spi.HostPort;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -155,7 +155,7 @@ class StreamsTest {
         String later = "{'revision':50,'entries':[" + put(40) + "]}";
         cluster.on("kv.range", sent -> Flux.just(cluster.sent("watch").isEmpty() ? empty : later));
         cluster.on("watch", List.of(refuse("compacted"), Flux.just(put(51)).concatWith(Flux.never())));
-        Connections connections = new Connections(cluster, ServerAddress.parseAll(List.of("s1:1")), SECOND);
+        Connections connections = new Connections(cluster, List.of(HostPort.parse("s1:1")), SECOND);
         Calls calls = new Calls(
                 connections, new Admission(cluster.loop(), Admission.UNDER_WAY, Admission.ALL), cluster, SECOND);
         MapStore maps = new RemoteMaps(

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.reactorraft.Member;
 import io.reactorraft.server.member.Server;
 import io.reactorraft.server.member.ServerConfig;
-import io.reactorraft.server.text.HostPort;
+import io.reactorraft.spi.HostPort;
 import io.reactorraft.testkit.FreePorts;
 import io.reactorraft.testkit.NothingBlocks;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package io.reactorraft.server.http;
 
-import io.reactorraft.server.text.HostPort;
+import io.reactorraft.spi.HostPort;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.Set;

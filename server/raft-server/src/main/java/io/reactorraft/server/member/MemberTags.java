@@ -2,7 +2,7 @@ package io.reactorraft.server.member;
 
 import io.reactorraft.Member;
 import io.reactorraft.server.backup.Predecessor;
-import io.reactorraft.server.text.HostPort;
+import io.reactorraft.spi.HostPort;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -51,7 +51,7 @@ final class MemberTags {
         return config.initialCluster().stream()
                 .filter(member -> member.id().equals(config.id()))
                 .map(Member::address)
-                .map(HostPort::parse)
+                .map(HostPort::split)
                 .findFirst()
                 .orElse(config.peerListen());
     }

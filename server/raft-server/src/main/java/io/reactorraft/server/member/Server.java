@@ -25,7 +25,7 @@ import io.reactorraft.server.http.HttpApi;
 import io.reactorraft.server.http.HttpSettings;
 import io.reactorraft.server.metrics.ServerMetrics;
 import io.reactorraft.server.rsocket.RSocketApi;
-import io.reactorraft.server.text.HostPort;
+import io.reactorraft.spi.HostPort;
 import io.reactorraft.spi.RaftSchedulers;
 import io.reactorraft.spi.StartRefusedException;
 import java.time.Duration;

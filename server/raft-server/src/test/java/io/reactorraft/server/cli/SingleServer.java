@@ -7,7 +7,7 @@ import io.reactorraft.server.cli.options.ClientOptions;
 import io.reactorraft.server.cli.remote.Endpoints;
 import io.reactorraft.server.member.Server;
 import io.reactorraft.server.member.ServerConfig;
-import io.reactorraft.server.text.HostPort;
+import io.reactorraft.spi.HostPort;
 import io.reactorraft.testkit.FreePorts;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -19,7 +19,7 @@ import io.reactorraft.server.api.Replica;
 import io.reactorraft.server.api.RequestGate;
 import io.reactorraft.server.member.FakeNode;
 import io.reactorraft.server.metrics.ServerMetrics;
-import io.reactorraft.server.text.HostPort;
+import io.reactorraft.spi.HostPort;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.reactorraft.Peer;
 import io.reactorraft.Role;
 import io.reactorraft.server.http.HttpFixture.Response;
-import io.reactorraft.server.text.HostPort;
+import io.reactorraft.spi.HostPort;
 import io.reactorraft.spi.Metric;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -12,7 +12,7 @@ import io.reactorraft.harness.FullCampaign;
 import io.reactorraft.server.access.SecurityFiles;
 import io.reactorraft.server.member.Server;
 import io.reactorraft.server.member.ServerConfig;
-import io.reactorraft.server.text.HostPort;
+import io.reactorraft.spi.HostPort;
 import io.reactorraft.testkit.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;

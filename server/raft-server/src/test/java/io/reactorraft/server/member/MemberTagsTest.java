@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.reactorraft.Member;
 import io.reactorraft.RaftNode;
 import io.reactorraft.server.access.SecurityFiles;
-import io.reactorraft.server.text.HostPort;
+import io.reactorraft.spi.HostPort;
 import io.reactorraft.spi.StartRefusedException;
 import io.reactorraft.testkit.FreePorts;
 import java.nio.file.Path;

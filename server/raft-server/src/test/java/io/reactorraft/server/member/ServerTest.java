@@ -7,7 +7,7 @@ import io.reactorraft.Ending;
 import io.reactorraft.Member;
 import io.reactorraft.RaftException;
 import io.reactorraft.coordination.store.KeyValueStore;
-import io.reactorraft.server.text.HostPort;
+import io.reactorraft.spi.HostPort;
 import io.reactorraft.spi.StartRefusedException;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -13,7 +13,7 @@ import io.reactorraft.server.access.SecurityFiles;
 import io.reactorraft.server.cli.CommandLineInterface;
 import io.reactorraft.server.member.Server;
 import io.reactorraft.server.member.ServerConfig;
-import io.reactorraft.server.text.HostPort;
+import io.reactorraft.spi.HostPort;
 import io.reactorraft.testkit.FreePorts;
 import java.io.IOException;
 import java.io.OutputStream;

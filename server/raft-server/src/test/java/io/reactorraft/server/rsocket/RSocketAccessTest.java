@@ -18,7 +18,7 @@ import io.reactorraft.server.api.Replica;
 import io.reactorraft.server.api.RequestGate;
 import io.reactorraft.server.member.FakeNode;
 import io.reactorraft.server.metrics.ServerMetrics;
-import io.reactorraft.server.text.HostPort;
+import io.reactorraft.spi.HostPort;
 import io.rsocket.Payload;
 import io.rsocket.RSocket;
 import io.rsocket.core.RSocketConnector;

@@ -7,6 +7,7 @@ import io.netty.buffer.CompositeByteBuf;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.handler.ssl.SslHandshakeTimeoutException;
 import io.reactorraft.rsocket.TlsFailure;
+import io.reactorraft.spi.HostPort;
 import io.rsocket.Payload;
 import io.rsocket.RSocket;
 import io.rsocket.exceptions.ApplicationErrorException;
@@ -45,7 +46,7 @@ public final class Connection {
             error -> LOG.debug("After the end of a request: {}", error.toString()));
 
     private final RSocket socket;
-    private final ServerAddress address;
+    private final HostPort address;
 
     private final Supplier<@Nullable String> token;
     private final UnaryOperator<Throwable> cause;
@@ -65,7 +66,7 @@ public final class Connection {
      * @param cause tells why the connection broke, given the error of RSocket
      */
     public Connection(
-            RSocket socket, ServerAddress address, Supplier<@Nullable String> token, UnaryOperator<Throwable> cause) {
+            RSocket socket, HostPort address, Supplier<@Nullable String> token, UnaryOperator<Throwable> cause) {
 
         this.socket = socket;
         this.address = address;
@@ -74,7 +75,7 @@ public final class Connection {
         this.cause = cause;
     }
 
-    public ServerAddress address() {
+    public HostPort address() {
         return address;
     }
 

@@ -8,6 +8,7 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.resolver.NoopAddressResolverGroup;
 import io.reactorraft.coordination.RemoteCoordination;
 import io.reactorraft.rsocket.CertificateNames;
+import io.reactorraft.spi.HostPort;
 import io.reactorraft.spi.RaftSchedulers;
 import io.rsocket.DuplexConnection;
 import io.rsocket.core.RSocketConnector;
@@ -61,14 +62,14 @@ public final class Dialler implements Network {
     }
 
     @Override
-    public Flux<InetSocketAddress> resolve(ServerAddress address) {
+    public Flux<InetSocketAddress> resolve(HostPort address) {
         return Mono.fromRunnable(this::loadNetty)
                 .subscribeOn(RaftSchedulers.blocking())
                 .thenMany(names.resolve(address));
     }
 
     @Override
-    public Flux<InetSocketAddress> moved(ServerAddress address) {
+    public Flux<InetSocketAddress> moved(HostPort address) {
         return names.moved(address);
     }
 
@@ -84,7 +85,7 @@ public final class Dialler implements Network {
 
     /** Begins a handshake, and shows nothing of this client. */
     @Override
-    public Mono<Void> requirePlainText(ServerAddress address, InetSocketAddress target) {
+    public Mono<Void> requirePlainText(HostPort address, InetSocketAddress target) {
         return Mono.fromCallable(ClientTls.PemFiles.NONE::make)
                 .subscribeOn(RaftSchedulers.blocking())
                 .flatMap(tls -> tcp(target)
@@ -109,7 +110,7 @@ public final class Dialler implements Network {
     }
 
     @Override
-    public Mono<Connection> connect(ServerAddress address, InetSocketAddress target) {
+    public Mono<Connection> connect(HostPort address, InetSocketAddress target) {
         RSocketConnector connector = RSocketConnector.create()
                 .dataMimeType(WellKnownMimeType.APPLICATION_JSON.getString())
                 .metadataMimeType(WellKnownMimeType.MESSAGE_RSOCKET_COMPOSITE_METADATA.getString())
@@ -132,7 +133,7 @@ public final class Dialler implements Network {
                 .connect();
     }
 
-    private Mono<DuplexConnection> open(ServerAddress address, InetSocketAddress target, DisconnectCause errors) {
+    private Mono<DuplexConnection> open(HostPort address, InetSocketAddress target, DisconnectCause errors) {
         SslContext tls = secrets.tls();
         return tcp(target)
                 .doOnNext(open -> open.addHandlerLast(new KeepAlive(silence))
@@ -145,7 +146,7 @@ public final class Dialler implements Network {
     }
 
     /** Nothing is sent, and so no token, before the server's certificate is known to name the host. */
-    private static Mono<Void> secure(reactor.netty.Connection open, SslContext tls, ServerAddress address) {
+    private static Mono<Void> secure(reactor.netty.Connection open, SslContext tls, HostPort address) {
         SslHandler handler = tls.newHandler(open.channel().alloc(), address.host(), address.port());
         handler.setHandshakeTimeoutMillis(HANDSHAKE_TIMEOUT.toMillis());
         return Mono.create(done -> {
@@ -162,7 +163,7 @@ public final class Dialler implements Network {
     }
 
     /** Java lets a common name, or a wildcard within a name, stand for a host. RFC 9525 does not. */
-    private static @Nullable Failure wrongName(SSLEngine engine, ServerAddress address) {
+    private static @Nullable Failure wrongName(SSLEngine engine, HostPort address) {
         try {
             CertificateNames names =
                     CertificateNames.of((X509Certificate) engine.getSession().getPeerCertificates()[0]);

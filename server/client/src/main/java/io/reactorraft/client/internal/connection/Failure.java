@@ -2,6 +2,7 @@ package io.reactorraft.client.internal.connection;
 
 import io.reactorraft.RaftException;
 import io.reactorraft.client.RevisionUnavailableException;
+import io.reactorraft.spi.HostPort;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Set;
@@ -94,14 +95,14 @@ public final class Failure extends RuntimeException {
     }
 
     /** A server of an earlier release has no route for this. */
-    public static Failure needsUpgrade(String what, ServerAddress server) {
+    public static Failure needsUpgrade(String what, HostPort server) {
         String detail = "the server at " + server + " is of an earlier release, and does not offer " + what
                 + " to this client: upgrade the servers";
         return new Failure(UPGRADE_NEEDED, detail, false, new Document());
     }
 
     /** For routes that answer {@link #NOT_FOUND} only if the server does not have them. */
-    public static <T> Mono<T> ifRouteIsMissing(Mono<T> answer, String route, ServerAddress server) {
+    public static <T> Mono<T> ifRouteIsMissing(Mono<T> answer, String route, HostPort server) {
         return answer.onErrorMap(ofType(NOT_FOUND), missing -> needsUpgrade(route, server));
     }
 

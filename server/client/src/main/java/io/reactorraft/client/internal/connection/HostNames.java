@@ -2,6 +2,7 @@ package io.reactorraft.client.internal.connection;
 
 import io.netty.util.NetUtil;
 import io.reactorraft.rsocket.DnsNameService;
+import io.reactorraft.spi.HostPort;
 import io.reactorraft.spi.NameService;
 import io.reactorraft.spi.RaftSchedulers;
 import java.net.InetAddress;
@@ -39,13 +40,13 @@ public record HostNames(Source java, Source dns) {
                 .subscribeOn(RaftSchedulers.blocking());
     }
 
-    Flux<InetSocketAddress> resolve(ServerAddress address) {
+    Flux<InetSocketAddress> resolve(HostPort address) {
         return targets(java, address)
                 .onErrorMap(error -> Failure.unreachable("the host cannot be looked up: " + error.getMessage()));
     }
 
     /** As {@link Network#moved}. A failure of DNS is not told, since {@link #resolve} decides whether the name is known. */
-    public Flux<InetSocketAddress> moved(ServerAddress address) {
+    public Flux<InetSocketAddress> moved(HostPort address) {
         if (NetUtil.isValidIpV4Address(address.host()) || NetUtil.isValidIpV6Address(address.host())) {
             return Flux.empty();
         }
@@ -57,7 +58,7 @@ public record HostNames(Source java, Source dns) {
                 .onErrorComplete();
     }
 
-    private static Flux<InetSocketAddress> targets(Source names, ServerAddress address) {
+    private static Flux<InetSocketAddress> targets(Source names, HostPort address) {
         return names.lookUp(address.host())
                 .flatMapIterable(all -> all)
                 .map(literal -> new InetSocketAddress(literal, address.port()));

@@ -1,5 +1,6 @@
 package io.reactorraft.client.internal.connection;
 
+import io.reactorraft.spi.HostPort;
 import java.net.InetSocketAddress;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -21,16 +22,16 @@ public interface Network {
     Scheduler urgentCallbacks();
 
     /** The addresses that the name of a host stands for. */
-    Flux<InetSocketAddress> resolve(ServerAddress address);
+    Flux<InetSocketAddress> resolve(HostPort address);
 
     /** The addresses that the name has now, and that {@link #resolve} does not show yet. Never fails. */
-    Flux<InetSocketAddress> moved(ServerAddress address);
+    Flux<InetSocketAddress> moved(HostPort address);
 
     /** Fails if the port proves to speak TLS. */
-    Mono<Void> requirePlainText(ServerAddress address, InetSocketAddress target);
+    Mono<Void> requirePlainText(HostPort address, InetSocketAddress target);
 
     /** Has sent the setup of RSocket, and heard nothing yet. */
-    Mono<Connection> connect(ServerAddress address, InetSocketAddress target);
+    Mono<Connection> connect(HostPort address, InetSocketAddress target);
 
     void close();
 }

@@ -4,7 +4,7 @@ import io.reactorraft.client.ClusterLeadership;
 import io.reactorraft.client.internal.connection.Connection;
 import io.reactorraft.client.internal.connection.Document;
 import io.reactorraft.client.internal.connection.Failure;
-import io.reactorraft.client.internal.connection.ServerAddress;
+import io.reactorraft.spi.HostPort;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -19,7 +19,7 @@ import reactor.core.publisher.Flux;
 public record ClusterView(
         String serverId,
         ClusterLeadership leadership,
-        Map<String, ServerAddress> members,
+        Map<String, HostPort> members,
         History history,
         boolean takesBatches,
         boolean isStoreFull) {
@@ -40,7 +40,7 @@ public record ClusterView(
     }
 
     private static ClusterView read(Document cluster, Document leadership) {
-        Map<String, ServerAddress> members = new TreeMap<>();
+        Map<String, HostPort> members = new TreeMap<>();
         for (Document member : cluster.objects("members")) {
             member.findText("rsocket")
                     .flatMap(ClusterView::address)
@@ -59,9 +59,9 @@ public record ClusterView(
     }
 
     /** One member that advertises nonsense must not keep the client from the others. */
-    private static Optional<ServerAddress> address(String advertised) {
+    private static Optional<HostPort> address(String advertised) {
         try {
-            return Optional.of(ServerAddress.parse(advertised));
+            return Optional.of(HostPort.parse(advertised)).filter(address -> address.port() != 0);
         } catch (IllegalArgumentException unusable) {
             return Optional.empty();
         }
@@ -69,7 +69,7 @@ public record ClusterView(
 
     /** The address of the leader, if another server leads and has told its address. */
     @Nullable
-    ServerAddress otherLeader() {
+    HostPort otherLeader() {
         String leader = leadership.leaderId();
         return leader == null || leader.equals(serverId) ? null : members.get(leader);
     }

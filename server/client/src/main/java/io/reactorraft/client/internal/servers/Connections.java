@@ -7,8 +7,8 @@ import io.reactorraft.client.internal.connection.Connection;
 import io.reactorraft.client.internal.connection.Document;
 import io.reactorraft.client.internal.connection.Failure;
 import io.reactorraft.client.internal.connection.Network;
-import io.reactorraft.client.internal.connection.ServerAddress;
 import io.reactorraft.rsocket.QuietLog;
+import io.reactorraft.spi.HostPort;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -66,7 +66,7 @@ public final class Connections {
     private long connects;
     private long movedInTerm = -1;
 
-    public Connections(Network network, List<ServerAddress> addresses, Duration silence) {
+    public Connections(Network network, List<HostPort> addresses, Duration silence) {
         this.loop = network.loop();
         this.silence = silence;
         this.servers = new KnownServers(addresses);
@@ -174,7 +174,7 @@ public final class Connections {
         }
 
         @Override
-        public void failed(ServerAddress address, Failure why) {
+        public void failed(HostPort address, Failure why) {
             LOG.debug("Cannot use the server at {}: {}", address, why.detail());
             if (current != null || isClosed) {
                 return;
@@ -297,7 +297,7 @@ public final class Connections {
             warnings.warn(
                     "unavailable",
                     "The server answers no read, so watches are not current. The client looks for another: " + trouble);
-            List<ServerAddress> addresses = new ArrayList<>(servers.inOrder(connection.address()));
+            List<HostPort> addresses = new ArrayList<>(servers.inOrder(connection.address()));
             addresses.addAll(Collections.nCopies(REDIALS, connection.address()));
             selector.betterThan(connection, addresses, this::read);
         }
@@ -305,7 +305,7 @@ public final class Connections {
 
     /** Once in a term, since the leader's address may be out of this client's reach. */
     private void followLeader(Connection connection) {
-        ServerAddress leader = view == null ? null : view.otherLeader();
+        HostPort leader = view == null ? null : view.otherLeader();
         if (connection.takeRequestCount() >= BUSY && available && view != null && leader != null) {
             long term = view.leadership().term();
             if (term != movedInTerm) {

@@ -1,7 +1,7 @@
 package io.reactorraft.client.internal.servers;
 
 import io.reactorraft.client.internal.connection.Failure;
-import io.reactorraft.client.internal.connection.ServerAddress;
+import io.reactorraft.spi.HostPort;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -12,15 +12,15 @@ import org.jspecify.annotations.Nullable;
 
 /** The addresses that the client was given or has learnt, and why each has failed since the last connection. On the client's loop. */
 final class KnownServers {
-    private final List<ServerAddress> given;
-    private final Map<ServerAddress, Failure> failures = new LinkedHashMap<>();
-    private List<ServerAddress> learnt = List.of();
+    private final List<HostPort> given;
+    private final Map<HostPort, Failure> failures = new LinkedHashMap<>();
+    private List<HostPort> learnt = List.of();
 
-    KnownServers(List<ServerAddress> given) {
+    KnownServers(List<HostPort> given) {
         this.given = given;
     }
 
-    boolean isGiven(ServerAddress address) {
+    boolean isGiven(HostPort address) {
         return given.contains(address);
     }
 
@@ -36,20 +36,20 @@ final class KnownServers {
     }
 
     List<String> members() {
-        return learnt.stream().map(ServerAddress::toString).toList();
+        return learnt.stream().map(HostPort::toString).toList();
     }
 
     /** In a random order, but for the address that comes last. */
-    List<ServerAddress> inOrder(@Nullable ServerAddress last) {
-        List<ServerAddress> order = ServerSelector.shuffled(all());
+    List<HostPort> inOrder(@Nullable HostPort last) {
+        List<HostPort> order = ServerSelector.shuffled(all());
         if (last != null && order.remove(last)) {
             order.add(last);
         }
         return order;
     }
 
-    private Set<ServerAddress> all() {
-        Set<ServerAddress> all = new LinkedHashSet<>(given);
+    private Set<HostPort> all() {
+        Set<HostPort> all = new LinkedHashSet<>(given);
         all.addAll(learnt);
         return all;
     }
@@ -58,7 +58,7 @@ final class KnownServers {
         failures.clear();
     }
 
-    void failed(ServerAddress address, Failure why) {
+    void failed(HostPort address, Failure why) {
         failures.put(address, why);
     }
 

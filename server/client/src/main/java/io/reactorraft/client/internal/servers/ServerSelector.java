@@ -3,7 +3,7 @@ package io.reactorraft.client.internal.servers;
 import io.reactorraft.client.internal.connection.Connection;
 import io.reactorraft.client.internal.connection.Failure;
 import io.reactorraft.client.internal.connection.Network;
-import io.reactorraft.client.internal.connection.ServerAddress;
+import io.reactorraft.spi.HostPort;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -49,7 +49,7 @@ public final class ServerSelector {
      */
     record Found(Connection connection, ClusterView first, Flux<ClusterView> views) {}
 
-    private record LookUp(ServerAddress address, boolean isPastCache) {}
+    private record LookUp(HostPort address, boolean isPastCache) {}
 
     /** The callbacks of the selector, which run on the client's loop. */
     interface Listener {
@@ -65,7 +65,7 @@ public final class ServerSelector {
         /** Takes the connection over, or throws a {@link Failure}. */
         void found(Found found);
 
-        void failed(ServerAddress address, Failure why);
+        void failed(HostPort address, Failure why);
     }
 
     ServerSelector(Network network, Listener listener) {
@@ -75,7 +75,7 @@ public final class ServerSelector {
     }
 
     /** The client has no connection: goes through the addresses again and again, and takes the first server that answers. */
-    void anyOf(Supplier<List<ServerAddress>> addresses) {
+    void anyOf(Supplier<List<HostPort>> addresses) {
         rounds.update(Flux.defer(() -> round(addresses.get(), null, connection -> Mono.empty()))
                 .repeatWhen(ends -> ends.index()
                         .concatMap(end -> Mono.delay(STAGGER.multipliedBy(Math.min(end.getT1(), MAX_PAUSE)), loop)))
@@ -86,7 +86,7 @@ public final class ServerSelector {
      * Goes through the addresses once, and takes another server only if it passes the test. Does nothing during such a round, and for a
      * pause after it: without a majority, every failed request would dial a server.
      */
-    void betterThan(Connection replaced, List<ServerAddress> addresses, Function<Connection, Mono<Void>> test) {
+    void betterThan(Connection replaced, List<HostPort> addresses, Function<Connection, Mono<Void>> test) {
         Disposable running = rounds.get();
         if (running == null || running.isDisposed()) {
             rounds.update(round(addresses, replaced, test)
@@ -101,7 +101,7 @@ public final class ServerSelector {
     }
 
     private Flux<Long> round(
-            List<ServerAddress> addresses, @Nullable Connection replaced, Function<Connection, Mono<Void>> test) {
+            List<HostPort> addresses, @Nullable Connection replaced, Function<Connection, Mono<Void>> test) {
         return Flux.fromIterable(addresses).concatMap(address -> {
             lookUp(new LookUp(address, false), replaced, test);
             if (listener.knowsCluster()) {
@@ -119,7 +119,7 @@ public final class ServerSelector {
         if (!listener.wants(replaced) || !underWay.add(lookUp)) {
             return;
         }
-        ServerAddress address = lookUp.address;
+        HostPort address = lookUp.address;
         (lookUp.isPastCache ? network.moved(address) : network.resolve(address))
                 .collectList()
                 .publishOn(loop)
@@ -141,7 +141,7 @@ public final class ServerSelector {
     }
 
     private void dial(
-            ServerAddress address,
+            HostPort address,
             InetSocketAddress target,
             @Nullable Connection replaced,
             Function<Connection, Mono<Void>> test) {

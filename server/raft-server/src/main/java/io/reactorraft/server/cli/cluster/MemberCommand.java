@@ -12,7 +12,7 @@ import io.reactorraft.server.cli.options.ClientOptions;
 import io.reactorraft.server.cli.options.FlagValues;
 import io.reactorraft.server.cli.remote.Endpoints;
 import io.reactorraft.server.cli.remote.KeyPath;
-import io.reactorraft.server.text.SettingText;
+import io.reactorraft.server.text.Addresses;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -169,7 +169,7 @@ public final class MemberCommand extends Subcommand implements Runnable {
     private static ObjectNode member(String id, String address, boolean learner) {
         return Json.object()
                 .put("id", id)
-                .put("address", SettingText.plain(address))
+                .put("address", Addresses.plain(address))
                 .put("learner", learner);
     }
 

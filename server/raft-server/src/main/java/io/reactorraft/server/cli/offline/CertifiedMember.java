@@ -3,8 +3,9 @@ package io.reactorraft.server.cli.offline;
 import io.netty.util.NetUtil;
 import io.reactorraft.server.cli.options.FlagValues;
 import io.reactorraft.server.cli.serve.ServeSettings;
-import io.reactorraft.server.text.HostPort;
+import io.reactorraft.server.text.Addresses;
 import io.reactorraft.server.text.SettingText;
+import io.reactorraft.spi.HostPort;
 import java.net.IDN;
 import java.util.List;
 
@@ -35,8 +36,8 @@ record CertifiedMember(String id, HostPort address, List<String> names) {
         boolean hasPort = first.matches("(\\[.*]|[^:]*):[0-9]+");
         String bare = first.matches("\\[.*]") ? first.substring(1, first.length() - 1) : first;
         HostPort address = hasPort
-                ? HostPort.parse(first)
-                : HostPort.parse((NetUtil.isValidIpV6Address(bare) ? "[" + bare + "]" : bare) + ":" + defaultPort);
+                ? Addresses.parse(first)
+                : Addresses.parse((NetUtil.isValidIpV6Address(bare) ? "[" + bare + "]" : bare) + ":" + defaultPort);
         requireName(address.host());
         if (address.isUnreachable() || address.port() > MAX_PORT) {
             throw new IllegalArgumentException("nobody can connect to " + address
@@ -44,7 +45,7 @@ record CertifiedMember(String id, HostPort address, List<String> names) {
         }
         List<String> names = hosts.subList(1, hosts.size());
         for (String name : names) {
-            HostPort.parse((NetUtil.isValidIpV6Address(name) ? "[" + name + "]" : name) + ":" + defaultPort);
+            Addresses.parse((NetUtil.isValidIpV6Address(name) ? "[" + name + "]" : name) + ":" + defaultPort);
             requireName(name);
         }
         return new CertifiedMember(id, address, List.copyOf(names));

@@ -2,11 +2,12 @@ package io.reactorraft.server.cli.options;
 
 import io.reactorraft.server.cli.console.Logging;
 import io.reactorraft.server.member.ServerConfig;
+import io.reactorraft.server.text.Addresses;
 import io.reactorraft.server.text.Durations;
 import io.reactorraft.server.text.EnumNames;
-import io.reactorraft.server.text.HostPort;
 import io.reactorraft.server.text.SettingText;
 import io.reactorraft.server.text.Sizes;
+import io.reactorraft.spi.HostPort;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -45,7 +46,7 @@ public final class FlagValues {
                 .registerConverter(Integer.TYPE, FlagValues::smallNumber)
                 .registerConverter(Path.class, FlagValues::path)
                 .registerConverter(Duration.class, text -> read(text, Durations::parse))
-                .registerConverter(HostPort.class, text -> read(text, HostPort::parse))
+                .registerConverter(HostPort.class, text -> read(text, Addresses::parse))
                 .registerConverter(ClientOptions.Output.class, word(ClientOptions.Output.class))
                 .registerConverter(ServerConfig.Sync.class, word(ServerConfig.Sync.class))
                 .registerConverter(Logging.Format.class, word(Logging.Format.class));

@@ -5,7 +5,8 @@ import io.reactorraft.server.access.SecurityFiles;
 import io.reactorraft.server.cli.console.OwnerOnly;
 import io.reactorraft.server.cli.console.Unfinished;
 import io.reactorraft.server.member.ServerConfig;
-import io.reactorraft.server.text.HostPort;
+import io.reactorraft.server.text.Addresses;
+import io.reactorraft.spi.HostPort;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -74,7 +75,7 @@ final class DemoFolder implements AutoCloseable {
     List<ServerConfig> configs(int httpPort) {
         try (DemoPorts ports = new DemoPorts()) {
             for (Member member : members) {
-                ports.preferably(HostPort.parse(member.address()).port()); // so that it is not given out again
+                ports.preferably(Addresses.parse(member.address()).port()); // so that it is not given out again
             }
             List<ServerConfig> configs = new ArrayList<>();
             for (Member member : members) {
@@ -94,7 +95,7 @@ final class DemoFolder implements AutoCloseable {
                 member.id(),
                 path.resolve(member.id()),
                 "demo",
-                HostPort.parse(member.address()),
+                Addresses.parse(member.address()),
                 null,
                 http,
                 null,

@@ -9,9 +9,10 @@ import io.reactorraft.server.cli.console.ExitCode;
 import io.reactorraft.server.cli.console.RequestFailedException;
 import io.reactorraft.server.cli.options.FlagValues;
 import io.reactorraft.server.cli.options.SecurityOptions;
+import io.reactorraft.server.text.Addresses;
 import io.reactorraft.server.text.EnumNames;
-import io.reactorraft.server.text.HostPort;
 import io.reactorraft.server.text.SettingText;
+import io.reactorraft.spi.HostPort;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.util.EnumSet;
@@ -163,7 +164,7 @@ final class ExposureCheck {
 
     private static void refuseBeyondLoopback(String flag, @Nullable HostPort address, String needed) {
         try {
-            if (address != null && !address.isLoopback()) {
+            if (address != null && !Addresses.isLoopback(address)) {
                 throw new IllegalArgumentException(flag + " " + address + " is not loopback: " + needed);
             }
         } catch (UnknownHostException unknown) { // perhaps only for now, so a supervisor is to try again

@@ -5,9 +5,10 @@ import io.reactorraft.server.access.SecurityFiles;
 import io.reactorraft.server.cli.options.FlagValues;
 import io.reactorraft.server.http.HttpSettings;
 import io.reactorraft.server.member.ServerConfig;
+import io.reactorraft.server.text.Addresses;
 import io.reactorraft.server.text.Durations;
-import io.reactorraft.server.text.HostPort;
 import io.reactorraft.server.text.SettingText;
+import io.reactorraft.spi.HostPort;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -59,7 +60,7 @@ public final class ServeSettings {
                 "--snapshot-bytes " + options.snapshotBytes
                         + " is less than 64KiB, so small that nothing else would be done");
         String initialCluster = initialCluster();
-        List<Member> members = members(initialCluster);
+        List<Member> members = members(initialCluster, identity.known());
         Member self = self(members);
         refuse(
                 self == null && options.peerListen == null,
@@ -124,7 +125,7 @@ public final class ServeSettings {
     private String initialCluster() {
         MemberFile known = identity.known();
         if (known != null && identity.isKnown()) {
-            boolean isNamed = members(options.initialCluster).stream()
+            boolean isNamed = members(options.initialCluster, known).stream()
                     .anyMatch(member -> member.id().equals(identity.id()));
             return isNamed ? options.initialCluster : known.initialCluster();
         }
@@ -153,7 +154,7 @@ public final class ServeSettings {
 
     private List<String> seeds() {
         return parts(options.join).stream()
-                .map(part -> address("--join", part, ""))
+                .map(part -> address("--join", part, "", identity.isKnown()))
                 .toList();
     }
 
@@ -172,7 +173,7 @@ public final class ServeSettings {
     public static List<Member> initialMembers(String id, String clusterId, String initialCluster) {
         requireId("--id", id);
         requireClusterId(clusterId);
-        List<Member> members = members(initialCluster);
+        List<Member> members = members(initialCluster, null);
         refuse(
                 members.stream().noneMatch(member -> member.id().equals(id)),
                 "--id " + id + " is not in --initial-cluster ("
@@ -180,7 +181,7 @@ public final class ServeSettings {
         return members;
     }
 
-    private static List<Member> members(String initialCluster) {
+    private static List<Member> members(String initialCluster, @Nullable MemberFile known) {
         List<Member> members = new ArrayList<>(); // none where it joined, or is about to
         for (String part : parts(initialCluster)) {
             int equals = part.indexOf('=');
@@ -190,7 +191,9 @@ public final class ServeSettings {
             refuse(equals < 1, "--initial-cluster: '" + part + "' is not ID=HOST:PORT");
             String id = part.substring(0, equals);
             requireId("--initial-cluster:", id);
-            String address = address("--initial-cluster", part.substring(equals + 1), ": give a host and a port");
+            boolean isStored = known != null && known.initialCluster().contains(Addresses.plain(part));
+            String address =
+                    address("--initial-cluster", part.substring(equals + 1), ": give a host and a port", isStored);
             for (Member other : members) {
                 refuse(other.id().equals(id), "--initial-cluster names '" + id + "' twice");
                 refuse(
@@ -202,11 +205,15 @@ public final class ServeSettings {
         return members;
     }
 
-    /** An address at which others can reach a member. */
-    private static String address(String flag, String text, String advice) {
+    /**
+     * An address at which others can reach a member.
+     *
+     * @param mayBeUnused whether the member may have run well with this address. Its node then only warns if the host can never work
+     */
+    private static String address(String flag, String text, String advice, boolean mayBeUnused) {
         HostPort address;
         try {
-            address = HostPort.parse(text);
+            address = mayBeUnused ? HostPort.split(Addresses.plain(text)) : Addresses.parse(text);
         } catch (IllegalArgumentException wrong) {
             throw new IllegalArgumentException(flag + ": " + wrong.getMessage(), wrong);
         }

@@ -322,10 +322,11 @@ class CertsCommandTest {
                 "n 1=a | 'n 1' is not 1 to 64",
                 "n1=0.0.0.0 | nobody can connect to 0.0.0.0:7001",
                 "n1=a:65000 | a port up to 64535",
-                "n1=a/b | no host has '/'",
-                "n1=a,b c | no host has ' '",
+                "n1=a/b | it has a '/'",
+                "n1=a,b c | it has a space",
                 "client=10.0.0.1 | no member can have the id 'client'",
-                "n1=db..example | 'db..example' cannot stand in a certificate",
+                "n1=db..example | a name is missing before a dot",
+                "n1=a123456789b123456789c123456789d123456789e123456789f123456789g123 | cannot stand in a certificate",
             })
     void whatIsWrongIsNamedAndNothingIsMade(String member, String named) {
         Ran ran = run(member);

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.reactorraft.server.member.ServerConfig;
-import io.reactorraft.server.text.HostPort;
+import io.reactorraft.spi.HostPort;
 import io.reactorraft.testkit.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;

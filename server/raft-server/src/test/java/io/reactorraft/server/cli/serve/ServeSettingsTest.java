@@ -7,11 +7,13 @@ import io.reactorraft.Member;
 import io.reactorraft.server.access.SecurityFiles;
 import io.reactorraft.server.cli.options.FlagValues;
 import io.reactorraft.server.member.ServerConfig;
-import io.reactorraft.server.text.HostPort;
+import io.reactorraft.spi.HostPort;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 class ServeSettingsTest {
@@ -36,6 +38,27 @@ class ServeSettingsTest {
         assertThat(config.peerAdvertise()).isNull();
         assertThat(config.initialCluster())
                 .containsExactly(Member.voter("n1", "127.0.0.1:7001"), Member.voter("n2", "[::1]:7002"));
+    }
+
+    @Test
+    void aHostThatCanNeverWorkIsRefusedUnlessTheMemberHasRunWithIt(@TempDir Path directory) {
+        options.dataDir = directory;
+        options.insecure = "peer";
+        options.initialCluster = "n1=127.0.0.1:7001,n2=.svc:7002";
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> ServeSettings.check(options, line -> {}))
+                .withMessageContaining("--initial-cluster: '.svc:7002' is not HOST:PORT: a name is missing");
+
+        new MemberFile("n1", options.clusterId, options.initialCluster).write(directory);
+        for (String flag : List.of(options.initialCluster, "")) {
+            options.initialCluster = flag;
+            assertThat(ServeSettings.check(options, line -> {}).initialCluster())
+                    .contains(Member.voter("n2", ".svc:7002"));
+        }
+        options.initialCluster = "n1=127.0.0.1:7001,n2=http://n2:7002";
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> ServeSettings.check(options, line -> {}))
+                .withMessageContaining("leave out http://");
     }
 
     @Test

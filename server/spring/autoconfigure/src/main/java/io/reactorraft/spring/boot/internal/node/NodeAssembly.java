@@ -130,7 +130,7 @@ public final class NodeAssembly {
         }
     }
 
-    private static RuntimeException explained(SettingRefusedException refused) {
+    private RuntimeException explained(SettingRefusedException refused) {
         if (refused.setting().equals("stateMayBeLost")) {
             return new InvalidRaftPropertyException(
                     DiscoveredNode.ACCEPT_LOSS,
@@ -142,7 +142,11 @@ public final class NodeAssembly {
         if (refused.setting().equals("syncEntries")) {
             return refused; // the application's own LogStore has this setting, and no property does
         }
-        return refused(PREFIX + NodeConfig.propertyName(refused.setting()), refused);
+        String property = PREFIX + NodeConfig.propertyName(refused.setting());
+        boolean isMadeOfDns = List.of("members", "join", "address").contains(refused.setting())
+                && StringUtils.hasText(properties.dns().service())
+                && !Exclusions.isSet(environment, property);
+        return refused(isMadeOfDns ? PREFIX + "dns" : property, refused);
     }
 
     private static InvalidRaftPropertyException refused(String property, IllegalArgumentException refused) {

@@ -9,12 +9,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class HostPortTest {
+class AddressesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"localhost:0", "db.example.org:65535", "127.0.0.1:8001", "[::1]:8001"})
     void readsWhatItShows(String text) {
-        assertThat(HostPort.parse(text)).hasToString(text);
+        assertThat(Addresses.parse(text)).hasToString(text);
     }
 
     @ParameterizedTest
@@ -36,40 +36,40 @@ class HostPortTest {
             })
     void showsWhatItCannotRead(String text) {
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> HostPort.parse(text))
+                .isThrownBy(() -> Addresses.parse(text))
                 .withMessageContaining("'" + text + "'");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {" localhost:8001\r", "\"localhost:8001\"", "localhost : 8001", "localhost\uFF1A\uFF18001"})
     void readsWhatPeopleType(String text) {
-        assertThat(HostPort.parse(text)).hasToString("localhost:8001");
+        assertThat(Addresses.parse(text)).hasToString("localhost:8001");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"localhost:1", "127.0.0.1:1", "127.3.2.1:1", "[::1]:1"})
     void knowsLoopback(String text) throws UnknownHostException {
-        assertThat(HostPort.parse(text).isLoopback()).isTrue();
+        assertThat(Addresses.isLoopback(Addresses.parse(text))).isTrue();
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"0.0.0.0:1", "[::]:1", "*:1", "192.0.2.1:1"})
     void wildcardAndRemoteAddressesAreNotLoopback(String text) throws UnknownHostException {
-        assertThat(HostPort.parse(text).isLoopback()).isFalse();
+        assertThat(Addresses.isLoopback(Addresses.parse(text))).isFalse();
     }
 
     /** During an outage of the name service, for instance. */
     @Test
     void doesNotGuessWhereAnUnknownHostIs() {
         assertThatExceptionOfType(UnknownHostException.class)
-                .isThrownBy(HostPort.parse("no-such-host.invalid:1")::isLoopback);
+                .isThrownBy(() -> Addresses.isLoopback(Addresses.parse("no-such-host.invalid:1")));
     }
 
     @Test
     void aWildcardIsNobodysAddress() {
-        assertThat(HostPort.parse("0.0.0.0:1").isWildcard()).isTrue();
-        assertThat(HostPort.parse("[::]:1").isWildcard()).isTrue();
-        assertThat(HostPort.parse("127.0.0.1:1").isWildcard()).isFalse();
-        assertThat(HostPort.parse("127.0.0.1:0").withPort(7)).hasToString("127.0.0.1:7");
+        assertThat(Addresses.parse("0.0.0.0:1").isWildcard()).isTrue();
+        assertThat(Addresses.parse("[::]:1").isWildcard()).isTrue();
+        assertThat(Addresses.parse("127.0.0.1:1").isWildcard()).isFalse();
+        assertThat(Addresses.parse("127.0.0.1:0").withPort(7)).hasToString("127.0.0.1:7");
     }
 }
