@@ -8,6 +8,7 @@ import java.util.function.Function;
  * Turns a value into bytes and back. It is called on several threads at once, so it must have no state.
  *
  * <p>It must be able to read everything that a log or a snapshot still holds, whichever version of it wrote that.
+ * {@code io.reactorraft.codec.ProtobufCodec} makes a codec for Protocol Buffers.
  */
 public interface Codec<T> {
 

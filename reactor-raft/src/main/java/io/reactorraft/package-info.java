@@ -17,6 +17,7 @@
  * <h2>The packages of this module</h2>
  *
  * <ul>
+ * <li>{@code codec}: the codec for Protocol Buffers, as a part of the API.
  * <li>{@code stream}: positions in the log, as a part of the API.
  * <li>{@code spi}: the interfaces of the log, the snapshot store, the transport, the group store, metrics and tracing.
  * <li>{@code replicated}: the state that the runtime keeps equal on all replicas, as a function of the log.

@@ -1,5 +1,7 @@
+import com.google.protobuf.StringValue;
 import io.reactorraft.Codec;
 import io.reactorraft.RaftNode;
+import io.reactorraft.codec.ProtobufCodec;
 import io.reactorraft.coordination.Coordination;
 import io.reactorraft.coordination.Entry;
 import java.io.IOException;
@@ -48,6 +50,11 @@ final class Hello {
         if (!Long.valueOf(7).equals(sold) || !"news".equals(line) || !Map.of().equals(limits)) {
             throw new AssertionError("sold " + sold + ", read " + line + ", saw " + limits);
         }
-        System.out.println("A lock, a leadership and a shared map work.");
+        Codec<StringValue> codec = ProtobufCodec.of(StringValue.getDefaultInstance());
+        StringValue order = codec.decode(codec.encodeCommand(StringValue.of("order")));
+        if (!order.getValue().equals("order")) {
+            throw new AssertionError("decoded " + order);
+        }
+        System.out.println("A lock, a leadership, a shared map and the Protobuf codec work.");
     }
 }

@@ -192,6 +192,7 @@ final class HouseRules {
 
     static final ArchRule SPRING_KNOWS_THE_LIBRARIES_FROM_OUTSIDE = usesOnly(
             "spring",
+            "codec",
             "stream",
             "spi",
             "proto",

@@ -5,8 +5,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The warning of one codec about values beyond the default limits of its parser. Jackson and Protobuf write values that
- * they refuse to read by default. The codecs read such values all the same, since a saved state would otherwise be lost.
+ * The warning of one codec about values beyond the default limits of its parser. Jackson writes values that
+ * it refuses to read by default. The codecs read such values all the same, since a saved state would otherwise be lost.
  * Releases up to 0.6 do not, so a command has to stay within the default limits.
  *
  * <p><b>Threads.</b> Any.

@@ -1,22 +1,20 @@
 package io.reactorraft.spring;
 
-import com.google.protobuf.CodedInputStream;
-import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
 import io.reactorraft.Codec;
 import java.nio.ByteBuffer;
 
 /**
- * Writes messages of Protocol Buffers, and refuses a message that it could not read back. A command may be nested 100 deep, which is
- * Protobuf's default limit. Any other message, such as a state, may be nested 1,000 deep.
+ * Writes messages of Protocol Buffers.
+ *
+ * @deprecated Use {@link io.reactorraft.codec.ProtobufCodec}, which writes the same bytes and needs no Spring.
  */
+@Deprecated(since = "0.7")
 public final class ProtobufCodec<T extends MessageLite> implements Codec<T> {
-    private final T prototype;
-    private final DefaultReadLimits limits;
+    private final Codec<T> codec;
 
     private ProtobufCodec(T prototype) {
-        this.prototype = prototype;
-        this.limits = new DefaultReadLimits(prototype.getClass().getName());
+        this.codec = io.reactorraft.codec.ProtobufCodec.of(prototype);
     }
 
     /** The codec of a message, for instance {@code ProtobufCodec.of(Order.getDefaultInstance())}. */
@@ -26,39 +24,16 @@ public final class ProtobufCodec<T extends MessageLite> implements Codec<T> {
 
     @Override
     public ByteBuffer encode(T value) {
-        byte[] bytes = value.toByteArray();
-        try {
-            prototype.getParserForType().parseFrom(bytes);
-        } catch (InvalidProtocolBufferException refusal) {
-            decode(ByteBuffer.wrap(bytes));
-            limits.exceeded(refusal);
-        }
-        return ByteBuffer.wrap(bytes);
+        return codec.encode(value);
     }
 
     @Override
     public ByteBuffer encodeCommand(T command) {
-        byte[] bytes = command.toByteArray();
-        parse(CodedInputStream.newInstance(bytes));
-        return ByteBuffer.wrap(bytes);
+        return codec.encodeCommand(command);
     }
 
     @Override
     public T decode(ByteBuffer bytes) {
-        CodedInputStream input = CodedInputStream.newInstance(bytes);
-        input.setRecursionLimit(DefaultReadLimits.MAX_DEPTH);
-        return parse(input);
-    }
-
-    @SuppressWarnings("unchecked") // the parser of a message makes messages of its type
-    private T parse(CodedInputStream input) {
-        try {
-            T message = (T) prototype.getParserForType().parseFrom(input);
-            input.checkLastTagWas(0);
-            return message;
-        } catch (InvalidProtocolBufferException unreadable) {
-            throw new IllegalArgumentException(
-                    "no " + prototype.getClass().getName() + ": " + unreadable.getMessage(), unreadable);
-        }
+        return codec.decode(bytes);
     }
 }

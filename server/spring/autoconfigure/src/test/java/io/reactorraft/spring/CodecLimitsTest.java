@@ -121,6 +121,7 @@ class CodecLimitsTest {
     }
 
     @Test
+    @SuppressWarnings("deprecation") // the released class must behave as before
     void aMessageOfProtobufIsReadOrElseNotWritten(CapturedOutput output) {
         Codec<DescriptorProto> codec = ProtobufCodec.of(DescriptorProto.getDefaultInstance());
         assertThat(codec.decode(codec.encodeCommand(nested(100)))).isEqualTo(nested(100));

@@ -1,0 +1,76 @@
+package io.reactorraft.codec;
+
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.MessageLite;
+import io.reactorraft.Codec;
+import java.nio.ByteBuffer;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Writes messages of Protocol Buffers, and refuses a message that it could not read back. A command may be nested 100 deep, which is
+ * Protobuf's default limit. Any other message, such as a state, may be nested 1,000 deep.
+ */
+public final class ProtobufCodec<T extends MessageLite> implements Codec<T> {
+    /** The deepest nesting that is read. The parser recurses, so the depth must be limited. */
+    private static final int MAX_DEPTH = 1_000;
+
+    private static final Logger LOG = LoggerFactory.getLogger(ProtobufCodec.class);
+
+    private final T prototype;
+    private final AtomicBoolean hasWarned = new AtomicBoolean();
+
+    private ProtobufCodec(T prototype) {
+        this.prototype = prototype;
+    }
+
+    /** The codec of a message, for instance {@code ProtobufCodec.of(Order.getDefaultInstance())}. */
+    public static <T extends MessageLite> ProtobufCodec<T> of(T prototype) {
+        return new ProtobufCodec<>(prototype);
+    }
+
+    @Override
+    public ByteBuffer encode(T value) {
+        byte[] bytes = value.toByteArray();
+        try {
+            prototype.getParserForType().parseFrom(bytes);
+        } catch (InvalidProtocolBufferException refusal) {
+            decode(ByteBuffer.wrap(bytes));
+            if (!hasWarned.getAndSet(true)) {
+                LOG.warn(
+                        "A value of {} was written that releases up to 0.6 cannot read after a rollback: {}",
+                        prototype.getClass().getName(),
+                        refusal.getMessage());
+            }
+        }
+        return ByteBuffer.wrap(bytes);
+    }
+
+    @Override
+    public ByteBuffer encodeCommand(T command) {
+        byte[] bytes = command.toByteArray();
+        parse(CodedInputStream.newInstance(bytes));
+        return ByteBuffer.wrap(bytes);
+    }
+
+    @Override
+    public T decode(ByteBuffer bytes) {
+        CodedInputStream input = CodedInputStream.newInstance(bytes);
+        input.setRecursionLimit(MAX_DEPTH);
+        return parse(input);
+    }
+
+    @SuppressWarnings("unchecked") // the parser of a message makes messages of its type
+    private T parse(CodedInputStream input) {
+        try {
+            T message = (T) prototype.getParserForType().parseFrom(input);
+            input.checkLastTagWas(0);
+            return message;
+        } catch (InvalidProtocolBufferException unreadable) {
+            throw new IllegalArgumentException(
+                    "no " + prototype.getClass().getName() + ": " + unreadable.getMessage(), unreadable);
+        }
+    }
+}

@@ -1,0 +1,8 @@
+/**
+ * Codecs for the formats of other libraries: {@code ProtobufCodec}. It is not in {@code io.reactorraft}, because the starter has a
+ * released class of the same name, and a program may import both packages with {@code *}.
+ */
+@NullMarked
+package io.reactorraft.codec;
+
+import org.jspecify.annotations.NullMarked;
