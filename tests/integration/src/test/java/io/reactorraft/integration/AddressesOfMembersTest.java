@@ -24,12 +24,14 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
 /** An address that can never work is refused where it is typed, and a group that has one already continues. */
+@Tag("slow")
 class AddressesOfMembersTest {
     private static final Duration SOON = RealNodes.SOON;
     private static final RaftConfig QUICK =
