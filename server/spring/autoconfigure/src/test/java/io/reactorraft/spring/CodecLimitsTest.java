@@ -53,10 +53,17 @@ class CodecLimitsTest {
         return List.of(new Jackson2Codecs(new ObjectMapper()), new Jackson3Codecs(new JsonMapper()));
     }
 
+    /** 20 million in the oldest versions of Jackson, and 100 million in the newest. */
+    private static int maxStringLength(JsonCodecs json) {
+        return json instanceof Jackson2Codecs
+                ? com.fasterxml.jackson.core.StreamReadConstraints.defaults().getMaxStringLength()
+                : tools.jackson.core.StreamReadConstraints.defaults().getMaxStringLength();
+    }
+
     @ParameterizedTest
     @MethodSource("starters")
     void aStateBeyondJacksonsLimitsIsReadAndWarnedOfOnce(JsonCodecs json, CapturedOutput output) {
-        State longText = new State("x".repeat(20_000_001), BigInteger.ONE, Map.of());
+        State longText = new State("x".repeat(maxStringLength(json) + 1), BigInteger.ONE, Map.of());
         for (State state : List.of(LONG_NUMBER, longText)) {
             Codec<State> codec = json.of(State.class);
             codec.encode(state);
@@ -115,8 +122,9 @@ class CodecLimitsTest {
     @MethodSource("applications")
     void binaryDataIsNotHeldToTheLimitOfStrings(JsonCodecs json, CapturedOutput output) {
         Codec<byte[]> codec = json.of(byte[].class);
+        int length = maxStringLength(json) / 4 * 3 + 100_000; // Base64 exceeds the limit
 
-        assertThat(codec.decode(codec.encode(new byte[15_100_000])).length).isEqualTo(15_100_000);
+        assertThat(codec.decode(codec.encode(new byte[length])).length).isEqualTo(length);
         assertThat(output.getAll()).doesNotContain(WARNING);
     }
 
