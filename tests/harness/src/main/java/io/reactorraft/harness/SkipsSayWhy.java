@@ -33,7 +33,8 @@ public final class SkipsSayWhy implements TestExecutionListener {
     @Override
     public void executionFinished(TestIdentifier test, TestExecutionResult result) {
         if (result.getStatus() == TestExecutionResult.Status.ABORTED) {
-            executionSkipped(test, result.getThrowable().map(Throwable::getMessage).orElse("no reason was given"));
+            executionSkipped(
+                    test, result.getThrowable().map(Throwable::getMessage).orElse("no reason was given"));
         }
     }
 

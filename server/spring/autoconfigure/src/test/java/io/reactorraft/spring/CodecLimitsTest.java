@@ -13,6 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,6 +24,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** A codec reads whatever it writes, although Jackson and Protobuf write values that their parsers refuse by default. */
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("slow")
 class CodecLimitsTest {
 
     private static final String WARNING = "cannot read after a rollback";

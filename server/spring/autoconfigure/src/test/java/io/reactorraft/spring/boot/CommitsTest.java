@@ -21,6 +21,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import javax.sql.DataSource;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -144,6 +145,7 @@ class CommitsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"standalone", "fixed", "discovery", "database"})
+    @Tag("slow")
     void streamsGoOnFromAReadAndFailBeforeTheWebServerStops(String form) {
         application(form).run(context -> {
             RaftNode<Long, Long> node = node(context);

@@ -30,6 +30,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.beans.factory.DisposableBean;
@@ -46,6 +47,7 @@ import reactor.core.publisher.Sinks;
 import reactor.core.scheduler.Schedulers;
 
 /** Whole applications in one process, which a bean lists. */
+@Tag("slow")
 class DiscoveryTest {
     private final Set<String> listed = ConcurrentHashMap.newKeySet();
     private final List<ConfigurableApplicationContext> started = new ArrayList<>();

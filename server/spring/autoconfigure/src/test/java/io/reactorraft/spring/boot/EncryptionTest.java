@@ -23,6 +23,7 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import reactor.core.publisher.Flux;
 
 /** Members that talk over an SSL bundle of their application. */
+@Tag("slow")
 class EncryptionTest {
     private static final Duration SOON = Duration.ofSeconds(60);
 

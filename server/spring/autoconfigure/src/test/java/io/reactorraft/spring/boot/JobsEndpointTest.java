@@ -13,6 +13,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.actuate.autoconfigure.endpoint.EndpointAutoConfiguration;
@@ -148,6 +149,7 @@ class JobsEndpointTest {
     }
 
     @Test
+    @Tag("slow")
     void anOperatorRunsAndPausesAJobAndFreesALock() throws Exception {
         try (ConfigurableApplicationContext context = start("management.endpoint.raftjobs.access=unrestricted")) {
             WebTestClient web = web(context);

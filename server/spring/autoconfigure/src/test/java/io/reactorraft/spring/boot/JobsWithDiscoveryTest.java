@@ -22,6 +22,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
@@ -37,6 +38,7 @@ import reactor.core.publisher.Sinks;
 import reactor.core.scheduler.Schedulers;
 
 /** Jobs and roles in a group that manages itself. */
+@Tag("slow")
 class JobsWithDiscoveryTest {
     private final InMemoryNetwork network = new InMemoryNetwork(Schedulers.parallel(), 1);
     private final Set<String> listed = ConcurrentHashMap.newKeySet();

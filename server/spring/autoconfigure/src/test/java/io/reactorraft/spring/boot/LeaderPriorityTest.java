@@ -19,6 +19,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,6 +33,7 @@ import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
 
 /** {@code reactor-raft.leader-priority}. The instance n1 begins the group, and the others join it with higher priorities. */
+@Tag("slow")
 class LeaderPriorityTest {
     /** Longer than the wait for a priority and the limit of a planned handover together. */
     private static final Duration LONG_RUN = Duration.ofSeconds(12);

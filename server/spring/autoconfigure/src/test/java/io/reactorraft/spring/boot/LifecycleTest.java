@@ -161,6 +161,7 @@ class LifecycleTest {
     }
 
     @Test
+    @Tag("slow")
     void aLibraryDoesNotWarnAtEachStartUnlessTheApplicationWantsItTo() throws IOException {
         String[] properties = properties();
         LoggingSystem levels = LoggingSystem.get(getClass().getClassLoader());

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.WebApplicationType;
@@ -139,6 +140,7 @@ class PlannedStopTest {
     }
 
     @Test
+    @Tag("slow")
     void runningWorkEndsThenAnotherLeadsThenTheNodeStops() throws Exception {
         String members = "n1=127.0.0.1:" + FreePorts.one() + ",n2=127.0.0.1:" + FreePorts.one() + ",n3=127.0.0.1:"
                 + FreePorts.one();

@@ -16,6 +16,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.WebApplicationType;
@@ -136,6 +137,7 @@ class ProtectedEndpointTest {
     }
 
     @Test
+    @Tag("slow")
     void withoutSpringSecurityAForeignPageCannotPost() throws Exception {
         try (ConfigurableApplicationContext application = start(Application.class, "--" + EXCLUDE + "," + SECURITY)) {
             assertThat(get(application, "local.server.port", false)).isEqualTo(200);
@@ -161,6 +163,7 @@ class ProtectedEndpointTest {
     }
 
     @Test
+    @Tag("slow")
     void theBeanOfThePageLetsOperatorsDoAllAlsoOnAPortOfItsOwn() throws Exception {
         try (ConfigurableApplicationContext application =
                 start(Protected.class, "--management.server.port=0", "--management.server.address=127.0.0.1")) {

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
@@ -36,6 +37,7 @@ class RecoveryTest {
     }
 
     @Test
+    @Tag("slow")
     void theAdviceIsInTheApplicationsWordsAndTheSurvivorGoesOnAlone() {
         AtomicLong lastIndex = new AtomicLong();
         member("n1", "n1").run(one -> {

@@ -27,6 +27,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 import org.springframework.scheduling.annotation.Async;
@@ -42,6 +43,7 @@ import reactor.core.scheduler.Schedulers;
 import reactor.test.publisher.PublisherProbe;
 
 /** Scheduled methods on one instance of a group that remembers them. */
+@Tag("slow")
 class RememberedJobsTest {
     private final BlockingQueue<Seen> seen = new LinkedBlockingQueue<>();
 

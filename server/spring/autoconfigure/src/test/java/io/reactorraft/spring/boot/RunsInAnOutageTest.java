@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.context.ApplicationContext;
@@ -94,6 +95,7 @@ class RunsInAnOutageTest {
     }
 
     @Test
+    @Tag("slow")
     void aMethodThatOutlastsItsSessionAndThrowsHasFailed() {
         JobApplication.withMemory()
                 .withPropertyValues("reactor-raft.coordination.session-time=2s")

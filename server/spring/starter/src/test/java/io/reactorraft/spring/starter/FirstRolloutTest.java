@@ -13,6 +13,7 @@ import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.ApplicationRunner;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -24,6 +25,7 @@ import org.springframework.context.annotation.Bean;
 import reactor.core.publisher.Mono;
 
 /** An instance with the starter is listed beside an old one, which has no node and stays until the new one is healthy. */
+@Tag("slow")
 class FirstRolloutTest {
     private final String own = "127.0.0.1:" + FreePorts.one();
     private final AtomicReference<Set<String>> listed =

@@ -9,6 +9,7 @@ import io.reactorraft.spring.LeaderOnly;
 import io.reactorraft.spring.boot.CurrentFiring;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
@@ -19,6 +20,7 @@ import org.springframework.web.reactive.function.client.WebClient;
 import reactor.core.publisher.Mono;
 
 /** The memory of jobs takes the place of a class of Spring. The other tests of it run with the oldest Spring, and this one with the newest. */
+@Tag("slow")
 class ScheduledJobTest {
     private static final Duration SOON = Duration.ofSeconds(60);
 

@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import javax.sql.DataSource;
 import net.javacrumbs.shedlock.core.LockConfiguration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -42,6 +43,7 @@ import reactor.core.publisher.Mono;
 
 /** Applications that have the one property, from their start to their stop. */
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("slow")
 class GroupInDatabaseTest {
     private final TestDatabase database = new TestDatabase();
 

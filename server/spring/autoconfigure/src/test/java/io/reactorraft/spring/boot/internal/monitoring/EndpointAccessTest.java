@@ -7,6 +7,7 @@ import io.reactorraft.spring.boot.RaftJobsActuatorAutoConfiguration;
 import io.reactorraft.spring.boot.RaftJobsAutoConfiguration;
 import io.reactorraft.spring.boot.TestMember;
 import io.reactorraft.spring.boot.internal.monitoring.EndpointAccess.Level;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -43,6 +44,7 @@ class EndpointAccessTest {
         "endpoints.access.max-permitted=read-only, READ_ONLY, READ_ONLY",
         "endpoint.raft.enabled=false, NONE, READ_ONLY"
     })
+    @Tag("slow")
     void thePropertiesMeanWhatTheyDoInTheNewestSpringBoot(String property, Level raft, Level jobs, CapturedOutput log) {
         exposed(property).run(context -> {
             assertThat(EndpointAccess.ofRaft(context.getEnvironment()).level()).isEqualTo(raft);

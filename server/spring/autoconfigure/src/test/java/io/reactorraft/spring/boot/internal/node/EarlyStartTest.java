@@ -32,6 +32,7 @@ import net.javacrumbs.shedlock.core.LockProvider;
 import net.javacrumbs.shedlock.core.SimpleLock;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -45,6 +46,7 @@ import reactor.core.publisher.Mono;
 
 /** Beans that wait for the group while they are made. */
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("slow")
 class EarlyStartTest {
     private static final List<Consumer<BeanFactory>> LOCKS =
             List.of(EarlyStartTest::lock, EarlyStartTest::hold, EarlyStartTest::shedLock);

@@ -21,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.beans.factory.ObjectProvider;
@@ -122,6 +123,7 @@ class NodeReadinessTest {
     }
 
     @Test
+    @Tag("slow")
     void aRunnerThatWritesAtTheFirstStartWaitsForTheOtherMembers() throws Exception {
         String members = "--reactor-raft.members=n1=127.0.0.1:" + FreePorts.one() + ",n2=127.0.0.1:" + FreePorts.one();
         CountDownLatch started = new CountDownLatch(1);

@@ -10,6 +10,7 @@ import io.reactorraft.spring.boot.internal.form.HealthReport;
 import io.reactorraft.testkit.InMemoryNetwork;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
@@ -37,6 +38,7 @@ class StatefulSetTest {
     }
 
     @Test
+    @Tag("slow")
     void aPodThatWasLostHoldsNobodyUp() {
         String lost = "reactor-raft.found-without=orders-2";
         pod("orders-0").withPropertyValues(lost).run(one -> {

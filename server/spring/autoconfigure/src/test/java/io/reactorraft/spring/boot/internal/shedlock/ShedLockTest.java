@@ -37,6 +37,7 @@ import net.javacrumbs.shedlock.support.LockException;
 import net.javacrumbs.shedlock.test.support.AbstractExtensibleLockProviderIntegrationTest;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.mockito.Mockito;
@@ -52,6 +53,7 @@ import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
 
 /** ShedLock's own tests of a lock provider, and the provider in an application. {@link ShedLocksTest} has the faults of the group. */
+@Tag("slow")
 class ShedLockTest extends AbstractExtensibleLockProviderIntegrationTest {
     private static final Duration SOON = Duration.ofSeconds(30);
     private static final Duration HOUR = Duration.ofHours(1);

@@ -22,6 +22,7 @@ import java.util.stream.IntStream;
 import net.javacrumbs.shedlock.core.ClockProvider;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -231,6 +232,7 @@ class ShedLocksTest {
     }
 
     @Test
+    @Tag("slow")
     void tooManyUnlocksUnderWayRefuseTheTake() {
         List<Hold> holds = IntStream.range(0, ShedLocks.MAX_UNLOCKS)
                 .mapToObj(i -> take("job" + i))

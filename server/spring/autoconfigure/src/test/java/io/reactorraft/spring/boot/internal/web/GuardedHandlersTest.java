@@ -11,6 +11,7 @@ import io.reactorraft.spring.boot.internal.leader.NamedLeaderships;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.mockito.Mockito;
@@ -175,6 +176,7 @@ class GuardedHandlersTest {
     }
 
     @Test
+    @Tag("slow")
     void aFollowerRefusesAndTheLeaderAnswers() {
         leadership.follow(1);
         application().run(context -> {

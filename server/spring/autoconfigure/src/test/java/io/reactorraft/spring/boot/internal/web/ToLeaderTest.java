@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.mockito.Mockito;
 import org.springframework.context.annotation.Configuration;
@@ -89,6 +90,7 @@ class ToLeaderTest {
     }
 
     @Test
+    @Tag("slow")
     void aRequestIsForwardedOneHopAtMost() {
         SettableLeadership second = new SettableLeadership();
         AtomicReference<String> ofFirst = new AtomicReference<>("n2");
