@@ -21,7 +21,7 @@
     <spring-boot-4.version>4.0.0</spring-boot-4.version>
     <jackson-3.version>3.0.2</jackson-3.version>
     <!-- Spring remembers class loaders softly; LifecycleTest looks for those that are held for good. -->
-    <surefire.jvm.flags>-XX:SoftRefLRUPolicyMSPerMB=0</surefire.jvm.flags>
+    <surefire.jvm.flags>${mockito.jvm.flags} -XX:SoftRefLRUPolicyMSPerMB=0</surefire.jvm.flags>
     <!-- Its tests mostly wait: three classes run at once, each in a JVM of its own. -->
     <forkCount>3</forkCount>
   </properties>

@@ -13,7 +13,7 @@
   <properties>
     <tested.module>${project.basedir}/../../../server/spring/autoconfigure</tested.module>
     <!-- As in that module. -->
-    <surefire.jvm.flags>-XX:SoftRefLRUPolicyMSPerMB=0</surefire.jvm.flags>
+    <surefire.jvm.flags>${mockito.jvm.flags} -XX:SoftRefLRUPolicyMSPerMB=0</surefire.jvm.flags>
     <forkCount>3</forkCount>
     <jackson-2.tests>**/JsonCodecsTest.java, **/CodecLimitsTest.java, **/RSocketStrategiesFilterTest.java, **/LibraryTest.java</jackson-2.tests>
   </properties>

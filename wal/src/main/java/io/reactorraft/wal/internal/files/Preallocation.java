@@ -1,6 +1,5 @@
 package io.reactorraft.wal.internal.files;
 
-import com.sun.nio.file.ExtendedOpenOption;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -23,7 +22,20 @@ final class Preallocation {
     /** What is written in one piece: a sync of the log that comes meanwhile waits for no more than that. */
     private static final int CHUNK = 128 << 10;
 
+    private static final OpenOption DIRECT = direct();
+
     private Preallocation() {}
+
+    /** By name, because the compilers after JDK 17 warn of this class, and nothing suppresses that warning. */
+    private static OpenOption direct() {
+        try {
+            return (OpenOption) Class.forName("com.sun.nio.file.ExtendedOpenOption")
+                    .getField("DIRECT")
+                    .get(null);
+        } catch (ReflectiveOperationException missing) {
+            throw new LinkageError("this Java lacks the module jdk.unsupported", missing);
+        }
+    }
 
     static void fill(Path file, int bytes) throws IOException {
         Files.deleteIfExists(file); // begun before, and cut off
@@ -35,7 +47,7 @@ final class Preallocation {
         try {
             try {
                 long block = Math.max(Disk.PAGE, Math.min(disk.getBlockSize(), 1 << 16));
-                fill(file, bytes, (int) block, ExtendedOpenOption.DIRECT);
+                fill(file, bytes, (int) block, DIRECT);
             } catch (IOException | UnsupportedOperationException notThere) {
                 // some file systems know no way past the cache, or ask for blocks of other sizes
                 fill(file, bytes, Disk.PAGE, StandardOpenOption.WRITE);
