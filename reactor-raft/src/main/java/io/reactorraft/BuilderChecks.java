@@ -1,5 +1,7 @@
 package io.reactorraft;
 
+import io.reactorraft.internal.context.NodeSettings;
+import io.reactorraft.internal.context.TypedAddresses;
 import io.reactorraft.spi.LogStore;
 import io.reactorraft.spi.SettingRefusedException;
 import io.reactorraft.spi.Transport;
@@ -40,6 +42,15 @@ final class BuilderChecks {
                                     .collect(Collectors.joining(",")));
         }
         return ids;
+    }
+
+    /** A new group must not store an address that can never work. A tool that only founds groups may have no transport. */
+    static void requireFirstAddresses(NodeSettings settings, @Nullable Transport given) {
+        List<ServiceLoader.Provider<Transport>> found = given == null ? providersOf(Transport.class) : List.of();
+        Transport transport = found.size() == 1 ? found.get(0).get() : given;
+        if (transport != null) {
+            TypedAddresses.check(settings, transport, () -> false);
+        }
     }
 
     /** After a loss of power, the store would hold entries that the log has lost. */
@@ -112,9 +123,7 @@ final class BuilderChecks {
 
     /** Makes objects of that implementation, and does not read the class path again. */
     static <S> Supplier<S> makerOf(Class<S> service) {
-        List<ServiceLoader.Provider<S>> found =
-                ServiceLoader.load(service, RaftNodeBuilder.class.getClassLoader()).stream()
-                        .toList();
+        List<ServiceLoader.Provider<S>> found = providersOf(service);
         if (found.size() == 1) {
             return found.get(0);
         }
@@ -128,6 +137,11 @@ final class BuilderChecks {
                                 + ", or pass one to " + setter + "(...)"
                         : "more than one " + service.getSimpleName() + " on the class path (" + names
                                 + "): pass the one you want to " + setter + "(...)");
+    }
+
+    private static <S> List<ServiceLoader.Provider<S>> providersOf(Class<S> service) {
+        return ServiceLoader.load(service, RaftNodeBuilder.class.getClassLoader()).stream()
+                .toList();
     }
 
     /** What {@code members} say of this node; null if the node is none of them, and joins. */

@@ -12,6 +12,7 @@ import io.reactorraft.proto.ForwardReply;
 import io.reactorraft.proto.ForwardRequest;
 import io.reactorraft.proto.Member;
 import io.reactorraft.proto.MemberRequest;
+import io.reactorraft.spi.HostPort;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
@@ -58,6 +59,10 @@ final class OwnAddress {
         this.node = node;
         this.directory = directory;
         this.client = client;
+        // A member that has data starts with an address that can never work. The log must not lose its former address
+        // for that.
+        this.agreed = node.services().transport().dialsHosts()
+                && HostPort.objectionTo(node.settings().self().address()) != null;
     }
 
     /** Once a tick. */

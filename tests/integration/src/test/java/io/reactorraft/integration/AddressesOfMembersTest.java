@@ -27,8 +27,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
+import reactor.test.StepVerifier;
 
 /** An address that can never work is refused where it is typed, and a group that has one already continues. */
 @Tag("slow")
@@ -83,6 +85,30 @@ class AddressesOfMembersTest {
         } finally {
             host.stop().block(SOON);
         }
+    }
+
+    @Test
+    void aGroupIsNotFoundedWithSuchAnAddress() {
+        assertThatExceptionOfType(SettingRefusedException.class)
+                .isThrownBy(() -> node().members(OWN, "n2=" + URL).found(Flux.empty()))
+                .withMessageContainingAll("member 'n2'", "leave out http://");
+        assertThat(directory).isEmptyDirectory();
+    }
+
+    @Test
+    void aMemberThatRestartsWithSuchAnAddressKeepsItsFormerOne() {
+        String address = "127.0.0.1:" + FreePorts.one();
+        leading(node().members("n1=" + address));
+        stop();
+
+        Membership group = leading(node().members("n1=" + address).address(URL).listen(address))
+                .membership();
+
+        // A member asks for its new address at its first tick as the leader.
+        StepVerifier.create(Flux.interval(QUICK.electionTimeout()).take(3).flatMapIterable(tick -> group.members()))
+                .expectNext(Member.voter("n1", address), Member.voter("n1", address), Member.voter("n1", address))
+                .expectComplete()
+                .verify(SOON);
     }
 
     @Test

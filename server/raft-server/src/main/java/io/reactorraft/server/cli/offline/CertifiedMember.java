@@ -45,7 +45,11 @@ record CertifiedMember(String id, HostPort address, List<String> names) {
         }
         List<String> names = hosts.subList(1, hosts.size());
         for (String name : names) {
-            Addresses.parse((NetUtil.isValidIpV6Address(name) ? "[" + name + "]" : name) + ":" + defaultPort);
+            // A certificate may have wildcards, although no address has them.
+            String objection = HostPort.objectionTo(new HostPort(name.replace('*', 'x'), defaultPort).toString());
+            if (objection != null) {
+                throw new IllegalArgumentException("'" + SettingText.shown(name) + "' is no host: " + objection);
+            }
             requireName(name);
         }
         return new CertifiedMember(id, address, List.copyOf(names));

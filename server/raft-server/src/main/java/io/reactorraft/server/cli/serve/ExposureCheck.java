@@ -58,7 +58,7 @@ final class ExposureCheck {
             refuseBeyondLoopback("--peer-listen", peerListen, needed);
             refuseBeyondLoopback("--peer-advertise", options.peerAdvertise, needed);
             members.forEach(
-                    member -> refuseBeyondLoopback("--initial-cluster", HostPort.parse(member.address()), needed));
+                    member -> refuseBeyondLoopback("--initial-cluster", HostPort.split(member.address()), needed));
         }
         boolean needsTls = clients == null && !waivers.contains(Waiver.HTTP);
         boolean needsTokens = tokens == null && !waivers.contains(Waiver.TOKENS);

@@ -67,7 +67,7 @@ public final class ServeSettings {
                 "--peer-listen is missing: " + identity.id() + " joins the cluster and must be reached by its members");
         HostPort listen = options.peerListen != null || self == null
                 ? Objects.requireNonNull(options.peerListen)
-                : HostPort.parse(self.address());
+                : HostPort.split(self.address());
         refuse(
                 self == null && options.peerAdvertise == null && listen.isWildcard(),
                 "--peer-advertise is missing: nobody can connect to --peer-listen " + listen);
@@ -244,10 +244,14 @@ public final class ServeSettings {
                 "--rsocket-advertise needs --rsocket-listen: without it, the port is closed");
     }
 
-    private static void requireReachable(String flag, @Nullable HostPort address) {
-        refuse(
-                address != null && address.isUnreachable(),
-                flag + " " + address + ": nobody can connect to that; give a host and a port");
+    /** A member that has run may have run well with a host that can never work. {@link ServeCommand} only warns of that. */
+    private void requireReachable(String flag, @Nullable HostPort address) {
+        if (address == null) {
+            return;
+        }
+        refuse(address.isUnreachable(), flag + " " + address + ": nobody can connect to that; give a host and a port");
+        String objection = HostPort.objectionTo(address.toString());
+        refuse(objection != null && !identity.isKnown(), flag + " " + address + " is not HOST:PORT: " + objection);
     }
 
     public static void requireClusterId(String clusterId) {

@@ -15,16 +15,20 @@ import io.reactorraft.server.cli.serve.ServeOptions;
 import io.reactorraft.server.cli.serve.ServeSettings;
 import io.reactorraft.server.member.ServerConfig;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.security.GeneralSecurityException;
+import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -56,6 +60,18 @@ class CertsCommandTest {
         assertThat(security.peers()).isNotNull();
         assertThat(security.clients()).isNotNull();
         assertThat(security.tokens()).isEqualTo(directory.resolve("certs/n2/tokens"));
+    }
+
+    @Test
+    void aFurtherNameMayHaveAWildcard() throws IOException, GeneralSecurityException {
+        assertThat(run("n1=10.0.0.1,*.raft.example,fd00::1").code()).isZero();
+
+        try (InputStream file = Files.newInputStream(
+                Objects.requireNonNull(config("n1").ports().security().peers()).certificate())) {
+            X509Certificate made =
+                    (X509Certificate) CertificateFactory.getInstance("X.509").generateCertificate(file);
+            assertThat(made.getSubjectAlternativeNames()).anyMatch(name -> name.contains("*.raft.example"));
+        }
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.reactorraft.server.cli.serve;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.reactorraft.Member;
@@ -58,6 +59,27 @@ class ServeSettingsTest {
         options.initialCluster = "n1=127.0.0.1:7001,n2=http://n2:7002";
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> ServeSettings.check(options, line -> {}))
+                .withMessageContaining("leave out http://");
+    }
+
+    @Test
+    void anAdvertisedHostThatCanNeverWorkIsRefusedUnlessTheMemberHasRun(@TempDir Path directory) {
+        CommandLine flags = FlagValues.readBy(new CommandLine(options));
+        flags.parseArgs(
+                "--id=n1",
+                "--data-dir=" + directory,
+                "--initial-cluster=n1=127.0.0.1:7001",
+                "--insecure=http,tokens",
+                "--http-advertise=.svc:8001");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> ServeSettings.check(options, line -> {}))
+                .withMessageContaining("--http-advertise .svc:8001 is not HOST:PORT: a name is missing");
+
+        new MemberFile("n1", options.clusterId, options.initialCluster).write(directory);
+
+        assertThat(ServeSettings.check(options, line -> {}).httpAdvertise()).hasToString(".svc:8001");
+        assertThatExceptionOfType(CommandLine.ParameterException.class)
+                .isThrownBy(() -> flags.parseArgs("--http-advertise=http://n1:8001"))
                 .withMessageContaining("leave out http://");
     }
 
