@@ -518,12 +518,6 @@
         <groupId>org.liquibase</groupId>
         <artifactId>liquibase-core</artifactId>
         <version>${liquibase.version}</version>
-        <exclusions>
-          <exclusion>
-            <groupId>com.opencsv</groupId>
-            <artifactId>opencsv</artifactId>
-          </exclusion>
-        </exclusions>
       </dependency>
     </dependencies>
   </dependencyManagement>

@@ -54,7 +54,12 @@ jobs:
           java-version: |
             25
             17
-          cache: maven
+      # Each step needs other libraries, and only the first job with a key saves them.
+      - uses: actions/cache@v4
+        with:
+          path: ~/.m2/repository
+          key: maven-${{ matrix.step }}-${{ hashFiles('**/pom.xml') }}
+          restore-keys: maven-${{ matrix.step }}-
       # The script fetches Kubernetes' controllers with micromamba, and Gradle if that is missing.
       - uses: mamba-org/setup-micromamba@v2
         with:
@@ -70,6 +75,7 @@ jobs:
       - name: Make root's files readable for the cache and the logs
         if: always()
         run: |
+          mkdir -p ~/.m2
           sudo find . ~/.m2 -xdev -user root -exec chown -h "$USER" {} +
           sudo find /tmp -xdev -path '/tmp/junit*' -exec chown -h "$USER" {} +
       - if: failure() || cancelled()

@@ -118,8 +118,6 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-shade-plugin</artifactId>
         <configuration>
-          <!-- No test needs this jar, so a build that only tests may say -Dtools.jar.skip. -->
-          <skip>${tools.jar.skip}</skip>
           <filters combine.children="append">
             <filter>
               <!-- The door to the log's hidden parts stands in its package, which is described there. -->

@@ -74,8 +74,6 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-shade-plugin</artifactId>
         <configuration>
-          <!-- No test needs this jar, so a build that only tests may say -Dtools.jar.skip. -->
-          <skip>${tools.jar.skip}</skip>
           <filters combine.children="append">
             <filter>
               <!-- The doors to hidden parts stand in the packages of the product, which are described there. -->

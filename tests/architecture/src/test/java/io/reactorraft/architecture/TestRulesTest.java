@@ -24,7 +24,7 @@ class TestRulesTest {
         assertThat(filesWith("pom.xml", "rerunFailingTestsCount")).isEmpty();
     }
 
-    /** Without the harness, a failure does not name its log. The examples are no modules: {@code tests/examples} runs their tests. */
+    /** Without the harness, a failure does not name its log. The examples are not modules: {@code tests/examples} runs their tests. */
     @Test
     void everyModuleWithTestsHasTheHarness() {
         assertThat(filesWith("pom.xml", "<artifactId>"))

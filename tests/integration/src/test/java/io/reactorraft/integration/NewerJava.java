@@ -8,13 +8,17 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.regex.Pattern;
 
-/** A Java of version 25 or later. Where the machine has none, the test is skipped. */
+/** A Java of version 25 or later, which the variable {@code JDK25} may name. Where the machine has none, the test is skipped. */
 final class NewerJava {
     private static final Pattern VERSION = Pattern.compile("JAVA_VERSION=\"(2[5-9]|[3-9][0-9])");
 
     private NewerJava() {}
 
     static Path home() throws IOException {
+        String named = System.getenv("JDK25");
+        if (named != null && !named.isEmpty()) {
+            return Path.of(named);
+        }
         File[] homes = new File("/usr/lib/jvm").listFiles();
         for (File home : homes == null ? new File[0] : homes) {
             Path release = home.toPath().resolve("release");
@@ -23,6 +27,6 @@ final class NewerJava {
                 return home.toPath();
             }
         }
-        return abort("/usr/lib/jvm has no Java 25");
+        return abort("/usr/lib/jvm has no Java 25, and the variable JDK25 names none");
     }
 }
