@@ -1,7 +1,5 @@
 package io.reactorraft;
 
-import io.reactorraft.internal.context.NodeSettings;
-import io.reactorraft.internal.context.TypedAddresses;
 import io.reactorraft.spi.LogStore;
 import io.reactorraft.spi.SettingRefusedException;
 import io.reactorraft.spi.Transport;
@@ -9,6 +7,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.ServiceLoader;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -44,13 +43,10 @@ final class BuilderChecks {
         return ids;
     }
 
-    /** A new group must not store an address that can never work. A tool that only founds groups may have no transport. */
-    static void requireFirstAddresses(NodeSettings settings, @Nullable Transport given) {
+    /** The given transport, or the only one on the class path. A tool that only founds groups may have none. */
+    static Optional<Transport> transportIfAny(@Nullable Transport given) {
         List<ServiceLoader.Provider<Transport>> found = given == null ? providersOf(Transport.class) : List.of();
-        Transport transport = found.size() == 1 ? found.get(0).get() : given;
-        if (transport != null) {
-            TypedAddresses.check(settings, transport, () -> false);
-        }
+        return Optional.ofNullable(found.size() == 1 ? found.get(0).get() : given);
     }
 
     /** After a loss of power, the store would hold entries that the log has lost. */

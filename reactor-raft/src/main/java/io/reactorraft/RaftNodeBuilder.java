@@ -387,7 +387,7 @@ public final class RaftNodeBuilder<C, R> {
             throw new SettingRefusedException(
                     "members", "node '" + id + "' is not among members(...), which start the group");
         }
-        BuilderChecks.requireFirstAddresses(settings, transport);
+        BuilderChecks.transportIfAny(transport).ifPresent(peers -> TypedAddresses.check(settings, peers, () -> false));
         return new Founding(settings, stateMachine.version(), ofParts)
                 .write(
                         logStore == null ? theOne(LogStore.class) : logStore,
