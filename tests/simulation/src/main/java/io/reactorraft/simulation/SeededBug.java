@@ -4,12 +4,14 @@ import com.github.difflib.unifieddiff.UnifiedDiff;
 import com.github.difflib.unifieddiff.UnifiedDiffFile;
 import com.github.difflib.unifieddiff.UnifiedDiffParserException;
 import com.github.difflib.unifieddiff.UnifiedDiffReader;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -20,6 +22,8 @@ import java.util.stream.Stream;
 record SeededBug(String id, String what, List<UnifiedDiffFile> files) {
 
     private static final String SUFFIX = ".patch";
+    private static final Pattern NOT_ASCII = Pattern.compile("[^\\x01-\\x7F]");
+    private static final Pattern ESCAPE = Pattern.compile("\\x00([0-9]+);");
 
     SeededBug {
         files = List.copyOf(files);
@@ -41,9 +45,10 @@ record SeededBug(String id, String what, List<UnifiedDiffFile> files) {
     }
 
     static SeededBug read(Path patch) throws IOException {
-        try (InputStream content = Files.newInputStream(patch)) {
-            UnifiedDiff diff = UnifiedDiffReader.parseUnifiedDiff(content);
-            String head = diff.getHeader() == null ? "" : diff.getHeader().strip();
+        try {
+            UnifiedDiff diff = parse(Files.readString(patch));
+            String head =
+                    diff.getHeader() == null ? "" : unescaped(diff.getHeader()).strip();
             int colon = head.indexOf(": ");
             if (colon < 1 || head.contains("\n") || diff.getFiles().isEmpty()) {
                 throw new IOException(patch + ": begins with a line 'ID: what it does', and a unified diff follows");
@@ -52,6 +57,24 @@ record SeededBug(String id, String what, List<UnifiedDiffFile> files) {
         } catch (UnifiedDiffParserException garbled) {
             throw new IOException(patch + ": no unified diff: " + garbled.getMessage(), garbled);
         }
+    }
+
+    /** The library reads only with the default charset, which is ASCII where no locale is set. So all other characters are escaped. */
+    private static UnifiedDiff parse(String text) throws IOException {
+        String ascii =
+                NOT_ASCII.matcher(text).replaceAll(found -> "\0" + found.group().codePointAt(0) + ";");
+        UnifiedDiff diff =
+                UnifiedDiffReader.parseUnifiedDiff(new ByteArrayInputStream(ascii.getBytes(StandardCharsets.US_ASCII)));
+        diff.getFiles().stream()
+                .flatMap(file -> file.getPatch().getDeltas().stream())
+                .flatMap(delta -> Stream.of(delta.getSource(), delta.getTarget()))
+                .forEach(chunk -> chunk.setLines(
+                        chunk.getLines().stream().map(SeededBug::unescaped).toList()));
+        return diff;
+    }
+
+    private static String unescaped(String text) {
+        return ESCAPE.matcher(text).replaceAll(found -> Character.toString(Integer.parseInt(found.group(1))));
     }
 
     /** Whether it is one of the list that the campaign's bars count; the others are our own additions. */
