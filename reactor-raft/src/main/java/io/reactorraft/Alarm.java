@@ -60,6 +60,15 @@ public record Alarm(Kind kind, String message) {
         /** With a store: the record was deleted or replaced by an older one. Two groups may have run, and a firing may be repeated. */
         STORE_TURNED_BACK,
         /** A group keeps a shared log from shrinking: it has no node, or its node takes no snapshot. The message names the group. */
-        LOG_HELD
+        LOG_HELD,
+        /**
+         * This member has accepted a command that the group rejected, or the other way round. It also raises {@link #APPLIER_HALTED},
+         * unless {@link RaftConfig#haltOnOtherOutcome} is off.
+         */
+        OUTCOME_DIFFERS,
+        /** The {@linkplain HashedState hash} of this member's state differs from the leader's. Either of the two may be wrong. */
+        STATE_DIFFERS,
+        /** This node has proposed a command with a property that a member of another release drops. See {@link EvolvingCodec#isStrict}. */
+        PROPERTY_DROPPED
     }
 }

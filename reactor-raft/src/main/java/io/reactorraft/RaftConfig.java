@@ -149,6 +149,14 @@ public final class RaftConfig {
         return values.keepEntries;
     }
 
+    /**
+     * Whether this member halts when it finds that it has accepted a command that the group rejected, or the other way round. If not,
+     * it only raises {@link Alarm.Kind#OUTCOME_DIFFERS}, and serves from a state that differs from what clients were told. On.
+     */
+    public boolean haltOnOtherOutcome() {
+        return values.haltOnOtherOutcome;
+    }
+
     public RaftConfig withHeartbeatInterval(Duration heartbeatInterval) {
         return with(draft -> draft.heartbeatInterval = heartbeatInterval);
     }
@@ -250,6 +258,10 @@ public final class RaftConfig {
         });
     }
 
+    public RaftConfig withHaltOnOtherOutcome(boolean haltOnOtherOutcome) {
+        return with(draft -> draft.haltOnOtherOutcome = haltOnOtherOutcome);
+    }
+
     /** With early snapshots, as far as nothing else was set. */
     RaftConfig forTemporaryLog() {
         return with(draft -> {
@@ -298,6 +310,7 @@ public final class RaftConfig {
         long snapshotEntries;
         Duration snapshotPause = Duration.ofSeconds(10);
         long keepEntries = 5_000;
+        boolean haltOnOtherOutcome = true;
         boolean hasSnapshotLogBytes;
         boolean hasSnapshotPause;
         boolean hasKeepEntries;

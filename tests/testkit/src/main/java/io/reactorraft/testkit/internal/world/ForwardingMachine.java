@@ -3,14 +3,21 @@ package io.reactorraft.testkit.internal.world;
 import io.reactorraft.Codec;
 import io.reactorraft.Committed;
 import io.reactorraft.StateMachine;
+import io.reactorraft.internal.state.Wrapper;
 import java.time.Instant;
+import org.jspecify.annotations.Nullable;
 
 /** Passes calls on to a user's state machine. Subclasses decide what snapshots do. */
-public abstract class ForwardingMachine<C, R> implements StateMachine<C, R> {
+public abstract class ForwardingMachine<C, R> implements StateMachine<C, R>, Wrapper {
     private final StateMachine<C, R> machine;
 
     protected ForwardingMachine(StateMachine<C, R> machine) {
         this.machine = machine;
+    }
+
+    @Override
+    public <T> @Nullable T wrapped(Class<T> optional) {
+        return Wrapper.find(machine, optional);
     }
 
     @Override
