@@ -2,6 +2,7 @@ package io.reactorraft.replicated;
 
 import io.reactorraft.proto.CommandEffects;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -26,6 +27,7 @@ public final class Effects {
     private final TreeMap<Long, Long> skips = new TreeMap<>();
 
     private long knownAfter;
+    private volatile long doubtfulUpTo;
     private boolean awaitsOrigin;
     private volatile long origin;
     private volatile Object edition = new Object();
@@ -37,6 +39,9 @@ public final class Effects {
      * @param leastTimeMillis its time was the later of this time and the stamp of its entry
      */
     public record Effect(long index, long leastTimeMillis, int version) {}
+
+    /** The commands that took effect in any part. Bit n stands for the entry at index {@code after + 1 + n}. */
+    public record Accepted(long after, long last, BitSet bits) {}
 
     /** Knows nothing of the entries up to this index. */
     public Effects(long knownAfter) {
@@ -140,6 +145,34 @@ public final class Effects {
         return found;
     }
 
+    /** The record up to this index may differ from the group's for a harmless reason. */
+    public synchronized void doubt(long index) {
+        doubtfulUpTo = Math.max(doubtfulUpTo, index);
+    }
+
+    public long doubtfulUpTo() {
+        return doubtfulUpTo;
+    }
+
+    /**
+     * The commands that took effect in this range. The answer begins later if the first entries are unknown, forgotten or doubtful, and
+     * ends earlier if it would cover more than {@code maxEntries}.
+     */
+    public synchronized Accepted accepted(long after, long upTo, int maxEntries) {
+        long certainAfter = Math.max(after, Math.max(knownAfter, doubtfulUpTo));
+        for (PartEffects part : parts.values()) {
+            certainAfter = Math.max(certainAfter, part.lastForgotten());
+        }
+        long last = Math.min(upTo, certainAfter + maxEntries);
+        BitSet bits = new BitSet();
+        if (certainAfter < last) {
+            for (PartEffects part : parts.values()) {
+                part.copyInto(bits, certainAfter + 1, last);
+            }
+        }
+        return new Accepted(certainAfter, last, bits);
+    }
+
     /** The log begins at this index now. Of the earlier commands, each part remembers its last one. */
     public synchronized void forgetBefore(long index) {
         parts.values().forEach(part -> part.forgetBefore(index));
@@ -154,6 +187,7 @@ public final class Effects {
     public synchronized CommandEffects capture() {
         CommandEffects.Builder captured = CommandEffects.newBuilder()
                 .setKnownAfter(knownAfter)
+                .setDoubtfulUpTo(doubtfulUpTo)
                 .addAllTimes(leastTimes.capture())
                 .addAllSkips(Steps.capture(skips));
         if (awaitsOrigin || origin != 0) {
@@ -165,6 +199,7 @@ public final class Effects {
 
     public static Effects of(CommandEffects captured) {
         Effects effects = new Effects(captured.getKnownAfter());
+        effects.doubtfulUpTo = captured.getDoubtfulUpTo();
         effects.origin = captured.getOrigin();
         effects.awaitsOrigin = captured.hasOrigin() && captured.getOrigin() == 0;
         effects.leastTimes.restore(captured.getTimesList());

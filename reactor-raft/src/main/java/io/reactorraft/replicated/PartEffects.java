@@ -47,6 +47,21 @@ final class PartEffects {
         return Effects.NONE;
     }
 
+    /** Sets a bit for each command in this range. Bit 0 stands for the entry at {@code first}. */
+    void copyInto(BitSet target, long first, long upTo) {
+        blocks.subMap(first / BLOCK_ENTRIES, true, upTo / BLOCK_ENTRIES, true).forEach((number, bits) -> {
+            long begin = number * BLOCK_ENTRIES;
+            int bit = bits.nextSetBit((int) Math.max(0, first - begin));
+            for (; bit >= 0 && begin + bit <= upTo; bit = bits.nextSetBit(bit + 1)) {
+                target.set(Math.toIntExact(begin + bit - first));
+            }
+        });
+    }
+
+    long lastForgotten() {
+        return lastForgotten;
+    }
+
     boolean isForgotten(long index) {
         return index <= lastForgotten;
     }

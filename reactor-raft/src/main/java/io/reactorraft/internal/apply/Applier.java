@@ -4,6 +4,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.reactorraft.Alarm;
 import io.reactorraft.RaftException;
 import io.reactorraft.core.ApplyBatch;
+import io.reactorraft.internal.check.Checks;
 import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.state.AppliedView;
 import io.reactorraft.internal.state.Machines;
@@ -82,6 +83,7 @@ public final class Applier<C, R> {
     public void begin(ApplyListener toLoop) {
         listener = toLoop;
         skipping.begin();
+        checks().begin(restoration.firstStates().areKnown());
     }
 
     /** Applies committed entries, and reads them from the log if they are not in memory. */
@@ -122,6 +124,10 @@ public final class Applier<C, R> {
     /** Whether it could undo the entry at which it halted; null if it has not halted, or has yet to find out. Any thread. */
     public ApplierHalt.@Nullable WayBack wayBack() {
         return skipping.wayBack();
+    }
+
+    public Checks checks() {
+        return application.checks();
     }
 
     public HaltedState haltedState() {

@@ -1,6 +1,7 @@
 package io.reactorraft.internal.apply;
 
 import io.reactorraft.RaftException;
+import io.reactorraft.internal.check.OtherOutcomeException;
 import io.reactorraft.proto.Entry;
 import io.reactorraft.replicated.NewerRulesException;
 import io.reactorraft.replicated.OtherStateException;
@@ -32,7 +33,12 @@ public record ApplierHalt(String name, long index, String part, Throwable cause)
 
     /** Nothing is wrong with the entry. The program is too old for it, or the state is not that of the others. */
     private boolean concernsThisMemberAlone() {
-        return cause instanceof NewerRulesException || cause instanceof OtherStateException;
+        return cause instanceof NewerRulesException || hasOtherState();
+    }
+
+    /** Whether even the state from before the entry is not the group's. */
+    boolean hasOtherState() {
+        return cause instanceof OtherStateException || cause instanceof OtherOutcomeException;
     }
 
     /** What requests at this node are told. */

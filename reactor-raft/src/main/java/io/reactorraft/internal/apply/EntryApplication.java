@@ -5,6 +5,7 @@ import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.reactorraft.Committed;
 import io.reactorraft.RaftException;
+import io.reactorraft.internal.check.Checks;
 import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.state.Machine;
 import io.reactorraft.internal.state.Machines;
@@ -30,6 +31,7 @@ public final class EntryApplication<R> {
     private final ReplicatedState state;
     private final RuntimeState shared;
     private final AppendedProposals<R> proposals;
+    private final Checks checks;
     private final TaskWatchdog watchdog;
     private volatile String part = ""; // that the latest command was for
 
@@ -43,11 +45,16 @@ public final class EntryApplication<R> {
         this.state = state;
         this.shared = state.runtime();
         this.proposals = proposals;
+        this.checks = new Checks(node, state);
         this.watchdog = new TaskWatchdog(
                 applyThread,
                 node.config().slowApply(),
                 () -> node.settings().logPrefix() + ": " + machine() + ", after index " + appliedIndex.getAsLong()
                         + ",");
+    }
+
+    Checks checks() {
+        return checks;
     }
 
     /** Whether a state machine blocks the apply thread. Called on the loop. */
@@ -192,6 +199,9 @@ public final class EntryApplication<R> {
             case PARTS -> state.beginParts(PartList.parseFrom(payload.getBody()).getPartsList());
             default -> {}
         }
+        if (payload.hasCheck()) {
+            checks.apply(payload.getCheck(), index);
+        }
         RaftException refused = shared.apply(payload, index);
         if (payload.getSkippedIndex() > 0 && payload.getSkippedIndex() < index) {
             state.effects().skipped(payload.getSkippedIndex(), index);
@@ -217,6 +227,7 @@ public final class EntryApplication<R> {
             part = name;
         }
         int version = state.commandComes(name);
+        checks.commandComes(name, entry.getIndex());
         R result = apply(machines.of(payload), entry, payload, version);
         state.effects().applied(name, entry.getIndex(), payload.getTimeMillis(), shared.timeMillis(), version);
         return result;

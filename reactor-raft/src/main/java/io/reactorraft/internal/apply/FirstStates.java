@@ -45,6 +45,7 @@ final class FirstStates {
     private final LogStore log;
     private final SnapshotStore store;
     private final List<Unsaved> unsaved = new CopyOnWriteArrayList<>();
+    private volatile boolean areKnown = true;
 
     /** A first state that could not be saved while the log had its mark at this index. */
     private record Unsaved(PartState part, long markIndex, String message) {}
@@ -105,7 +106,13 @@ final class FirstStates {
                 && EntryApplication.payloadOf(entry).getPart().equals(part.name());
     }
 
+    /** False if the log is applied to whatever a state machine held at the start. */
+    boolean areKnown() {
+        return areKnown;
+    }
+
     private void sayItLacksOne(PartState part) {
+        areKnown = false;
         LOG.info(
                 "{} has neither a snapshot nor a first state of {}, and applies the log to whatever that holds",
                 node.settings().logPrefix(),

@@ -7,7 +7,6 @@ import io.reactorraft.internal.state.ReplicatedState;
 import io.reactorraft.internal.threads.SerialQueue;
 import io.reactorraft.proto.Entry;
 import io.reactorraft.proto.SnapshotMetadata;
-import io.reactorraft.replicated.OtherStateException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -96,8 +95,8 @@ public final class HaltedState {
     /** Begins to rebuild the state, after the applier has halted. */
     void rebuild(ApplierHalt at) {
         haltedIndex = at.index();
-        // A member that has applied a skipped entry must not keep the effect of that entry. Skipping undoes it.
-        if (!isNeeded || at.cause() instanceof OtherStateException) {
+        // A state that differs from the group's must be neither saved nor passed on. Skipping may still undo an entry.
+        if (!isNeeded || at.hasOtherState()) {
             return;
         }
         if (isRewound()) {

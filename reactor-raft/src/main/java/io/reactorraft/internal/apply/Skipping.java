@@ -1,6 +1,7 @@
 package io.reactorraft.internal.apply;
 
 import io.reactorraft.RaftNode;
+import io.reactorraft.internal.check.OtherOutcomeException;
 import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.state.AppliedView;
 import io.reactorraft.internal.state.ReplicatedState;
@@ -71,7 +72,12 @@ final class Skipping {
         stages.moveTo(ApplierStage.HALTED); // first: there may be no memory for the rest
         ApplierHalt at = ApplierHalt.at(node.settings().logPrefix(), entry, failure);
         halt = at;
-        LOG.error("{}", at.message(), failure);
+        if (failure instanceof OtherOutcomeException) { // its stack says nothing, and no skip can free it
+            LOG.error("{}", at.message());
+            node.lifecycle().cannotBecomeReady(at.refusal());
+        } else {
+            LOG.error("{}", at.message(), failure);
+        }
         search = new SkipSearch(entry);
         node.loop().wake(); // the loop's turn tells the proposals and reads that wait there
         examineWayBack(at);

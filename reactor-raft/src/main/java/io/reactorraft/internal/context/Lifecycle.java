@@ -202,6 +202,11 @@ public final class Lifecycle {
         signals.post(ready::tryEmitEmpty);
     }
 
+    /** Fails those who wait for {@link #ready}, unless this node has been ready before. The node continues to run. */
+    public void cannotBecomeReady(RaftException.Stopped why) {
+        signals.post(() -> ready.tryEmitError(why));
+    }
+
     private void opened() {
         if (state.compareAndSet(State.STARTING, State.RUNNING)) {
             signals.post(started::tryEmitEmpty);

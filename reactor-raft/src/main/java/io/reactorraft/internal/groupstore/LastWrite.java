@@ -80,10 +80,12 @@ public final class LastWrite {
     }
 
     private static boolean knowsHaltedVoter(LocalNode<?, ?> member) {
-        return member.status().peers().stream()
-                .filter(peer -> !peer.member().learner())
-                .map(Peer::succession)
-                .anyMatch(voter -> voter != null && Obstacle.HALTED.words().equals(voter.obstacle()));
+        return member.status().peers().stream().anyMatch(peer -> !peer.member().learner() && hasHalted(peer));
+    }
+
+    static boolean hasHalted(Peer peer) {
+        Peer.Succession succession = peer.succession();
+        return succession != null && Obstacle.HALTED.words().equals(succession.obstacle());
     }
 
     /**

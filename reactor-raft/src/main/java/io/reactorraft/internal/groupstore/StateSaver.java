@@ -1,5 +1,6 @@
 package io.reactorraft.internal.groupstore;
 
+import io.reactorraft.Peer;
 import io.reactorraft.internal.apply.HaltedState;
 import io.reactorraft.internal.node.LocalNode;
 import io.reactorraft.internal.state.AppliedView;
@@ -131,7 +132,7 @@ final class StateSaver {
     }
 
     private boolean isRested(GroupRecord record) {
-        Duration pause = (areAllMembersLeaving() ? Duration.ZERO : PAUSE)
+        Duration pause = (areAllMembersLeaving() || haveAllOtherVotersHalted() ? Duration.ZERO : PAUSE)
                 .plusSeconds(record.getState().getBytes() / BYTES_PER_SECOND);
         return endedNanos == null || context.since(endedNanos).compareTo(pause) >= 0;
     }
@@ -142,6 +143,14 @@ final class StateSaver {
      */
     private boolean areAllMembersLeaving() {
         return member.applier().view().roster().all().stream().allMatch(each -> each.getStage() != Stage.STAYS);
+    }
+
+    /** Returns whether only this leader's memory has the latest writes, so that its crash would lose all that is not saved. */
+    private boolean haveAllOtherVotersHalted() {
+        List<Peer> others = member.status().peers().stream()
+                .filter(peer -> !peer.member().learner() && !peer.member().id().equals(member.id()))
+                .toList();
+        return !others.isEmpty() && others.stream().allMatch(LastWrite::hasHalted);
     }
 
     /**

@@ -78,9 +78,13 @@ public final class NodeFitness {
                 subscribers.isBlocked(now),
                 applier.halt());
         lookAtState(core.commitIndex());
-        List<Alarm> ofSnapshots = snapshots.alarms();
-        if (!ofSnapshots.isEmpty()) {
-            alarms = Stream.concat(alarms.stream(), ofSnapshots.stream()).toList();
+        raise(snapshots.alarms());
+        raise(applier.checks().alarms());
+    }
+
+    private void raise(List<Alarm> further) {
+        if (!further.isEmpty()) {
+            alarms = Stream.concat(alarms.stream(), further.stream()).toList();
         }
     }
 

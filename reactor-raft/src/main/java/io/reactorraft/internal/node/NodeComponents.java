@@ -12,6 +12,7 @@ import io.reactorraft.internal.leadership.NodeFitness;
 import io.reactorraft.internal.leadership.TransferRequests;
 import io.reactorraft.internal.members.GroupMembers;
 import io.reactorraft.internal.peers.PeerWatch;
+import io.reactorraft.internal.proposal.CheckWriter;
 import io.reactorraft.internal.proposal.GroupClock;
 import io.reactorraft.internal.proposal.PendingProposals;
 import io.reactorraft.internal.read.PendingReads;
@@ -34,6 +35,7 @@ record NodeComponents<C, R>(
         Applier<C, R> applier,
         GroupClock clock,
         PendingProposals<R> proposals,
+        CheckWriter checks,
         SnapshotTaker snapshots,
         PendingReads reads,
         Reader reader,
@@ -75,6 +77,7 @@ record NodeComponents<C, R>(
                 applier,
                 clock,
                 proposals,
+                new CheckWriter(node, applier, proposals.entryLimit()),
                 snapshots,
                 reads,
                 reader,

@@ -70,6 +70,7 @@ final class TickWork implements RunLoop.Turn {
         tieBreaker.askIfDue(core);
         if (parts.leadership().latest().leading()) {
             agreement.tick();
+            parts.checks().tick(core);
             parts.members().lead(core);
         } else if (parts.node().lease().isElected()) {
             parts.members().lead(core); // members still stop, and take over from a leader that cannot reach the store

@@ -30,6 +30,7 @@ final class Layers {
             "context",
             "directory",
             "state",
+            "check",
             "apply",
             "log",
             "read",

@@ -84,7 +84,8 @@ class ServersInOneJvmTest {
                         ServerConfig.Sync.BATCH,
                         ServerConfig.Join.NONE,
                         null,
-                        0),
+                        0,
+                        true),
                 "test");
     }
 

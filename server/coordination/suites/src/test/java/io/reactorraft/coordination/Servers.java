@@ -60,7 +60,8 @@ final class Servers {
                             ServerConfig.Sync.NONE,
                             ServerConfig.Join.NONE,
                             null,
-                            0));
+                            0,
+                            true));
         }
         Flux.fromIterable(configs.keySet()).flatMap(this::start).blockLast(Form.PATIENCE);
     }

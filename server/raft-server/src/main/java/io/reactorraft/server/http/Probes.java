@@ -1,5 +1,6 @@
 package io.reactorraft.server.http;
 
+import io.reactorraft.Alarm;
 import io.reactorraft.server.api.Problem;
 import io.reactorraft.server.api.ProblemType;
 import io.reactorraft.server.api.Replica;
@@ -85,7 +86,19 @@ final class Probes {
         checks.put("log", gate.recovered() ? null : "is being recovered");
         checks.put("open", gate.closed());
         checks.put("leader", leader(gate));
+        if (hasOtherState(gate.running())) {
+            checks.put("state", "differs from the cluster's, so this member has halted");
+        }
         return checks;
+    }
+
+    /** Other halts may hit all members at once, and leave the readiness alone. */
+    private static boolean hasOtherState(@Nullable Replica replica) {
+        return replica != null
+                && replica.node().status().alarms().stream()
+                        .map(Alarm::kind)
+                        .toList()
+                        .containsAll(List.of(Alarm.Kind.OUTCOME_DIFFERS, Alarm.Kind.APPLIER_HALTED));
     }
 
     private static @Nullable String leader(RequestGate gate) {

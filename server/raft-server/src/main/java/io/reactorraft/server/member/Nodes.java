@@ -44,7 +44,8 @@ interface Nodes {
                     .transport(transport)
                     .metrics(metrics)
                     .tracing(new TraceLog(config.id()))
-                    .config(raftConfig(config.timing(), config.snapshots()));
+                    .config(raftConfig(config.timing(), config.snapshots())
+                            .withHaltOnOtherOutcome(config.haltOnOtherOutcome()));
             if (config.sync() == ServerConfig.Sync.NONE) {
                 builder.ownLogStore(new ChronicleLogStore(WalConfig.defaults().withSyncEntries(false)));
             }

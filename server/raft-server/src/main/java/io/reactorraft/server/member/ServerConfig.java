@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param join whom a member asks that is none of the initial cluster
  * @param force to go on alone; null: never
  * @param leaderPriority a leader hands over to a fit voter with a higher one
+ * @param haltOnOtherOutcome see {@link io.reactorraft.RaftConfig#haltOnOtherOutcome}
  */
 public record ServerConfig(
         String id,
@@ -39,7 +40,8 @@ public record ServerConfig(
         Sync sync,
         Join join,
         @Nullable Force force,
-        int leaderPriority) {
+        int leaderPriority,
+        boolean haltOnOtherOutcome) {
 
     public ServerConfig {
         initialCluster = List.copyOf(initialCluster);

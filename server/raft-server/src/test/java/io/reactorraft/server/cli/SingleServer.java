@@ -42,7 +42,8 @@ public final class SingleServer implements AutoCloseable {
                 ServerConfig.Sync.BATCH,
                 ServerConfig.Join.NONE,
                 null,
-                0);
+                0,
+                true);
         server = new Server(config, "1.2.3");
         options.endpoints =
                 "http://" + Objects.requireNonNull(server.start().block(SOON)).http();

@@ -186,7 +186,8 @@ class PageInBrowserTest extends InBrowser {
                         ServerConfig.Sync.BATCH,
                         ServerConfig.Join.NONE,
                         null,
-                        0),
+                        0,
+                        true),
                 "0.1.0");
     }
 

@@ -48,6 +48,7 @@ public final class FakeServers {
                 ServerConfig.Sync.BATCH,
                 ServerConfig.Join.NONE,
                 null,
-                0);
+                0,
+                true);
     }
 }

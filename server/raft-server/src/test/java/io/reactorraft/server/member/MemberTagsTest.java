@@ -88,6 +88,7 @@ class MemberTagsTest {
                 ServerConfig.Sync.BATCH,
                 ServerConfig.Join.NONE,
                 null,
-                0);
+                0,
+                true);
     }
 }

@@ -212,7 +212,8 @@ class ServerTest {
                 ServerConfig.Sync.BATCH,
                 ServerConfig.Join.NONE,
                 null,
-                0);
+                0,
+                true);
         return new Server(config, "1.2.3", (ignored, tags, store, locks, metrics) -> {
             toldUrl.set(tags.get("http"));
             return node;

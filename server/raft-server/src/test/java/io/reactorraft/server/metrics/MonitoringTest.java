@@ -279,7 +279,8 @@ class MonitoringTest {
                         ServerConfig.Sync.BATCH,
                         ServerConfig.Join.NONE,
                         null,
-                        0),
+                        0,
+                        true),
                 "test");
     }
 }

@@ -106,7 +106,8 @@ final class DemoFolder implements AutoCloseable {
                 ServerConfig.Sync.BATCH,
                 ServerConfig.Join.NONE,
                 null,
-                0);
+                0,
+                true);
     }
 
     private static List<Member> freshMembers(int nodes) throws IOException {

@@ -148,6 +148,15 @@ public final class ServeOptions {
     int leaderPriority;
 
     @Option(
+            names = "--halt-on-other-outcome",
+            paramLabel = "BOOLEAN",
+            arity = "1",
+            defaultValue = "true",
+            description = "Whether this member halts when it decides a write otherwise than the cluster. If false, it"
+                    + " only raises an alarm, and serves from its differing state. Default: ${DEFAULT-VALUE}.")
+    boolean haltOnOtherOutcome;
+
+    @Option(
             names = "--heartbeat",
             paramLabel = "TIME",
             defaultValue = "100ms",

@@ -93,7 +93,8 @@ public final class ServeSettings {
                 options.sync,
                 new ServerConfig.Join(seeds(), options.learner, foundWithout()),
                 force(report),
-                options.leaderPriority);
+                options.leaderPriority,
+                options.haltOnOtherOutcome);
     }
 
     private SecurityFiles security(HostPort peerListen, List<Member> members) {

@@ -23,6 +23,7 @@ import io.reactorraft.spring.boot.internal.host.OrderedEvents;
 import io.reactorraft.spring.boot.internal.lifecycle.LeadershipStreams;
 import io.reactorraft.spring.boot.internal.lifecycle.Leaving;
 import io.reactorraft.spring.boot.internal.lifecycle.Shutdown;
+import io.reactorraft.spring.boot.internal.node.DifferingInstance;
 import io.reactorraft.spring.boot.internal.node.EarlyStart;
 import io.reactorraft.spring.boot.internal.node.FirstDecisions;
 import io.reactorraft.spring.boot.internal.node.InjectedNode;
@@ -33,6 +34,7 @@ import io.reactorraft.spring.boot.internal.node.NodeParts;
 import io.reactorraft.spring.boot.internal.node.NodeReadiness;
 import io.reactorraft.spring.boot.internal.node.NodeRunner;
 import io.reactorraft.spring.boot.internal.node.NodeTypes;
+import io.reactorraft.spring.boot.internal.node.OutcomeProperties;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -82,7 +84,7 @@ public class RaftAutoConfiguration {
             case SERVERS -> throw new AssertionError("a client has no node");
         };
         return injected.of(assembly.build(
-                builder.config(config),
+                builder.config(OutcomeProperties.applyTo(config, environment)),
                 beans.getBeanProvider(RaftNodeBuilderCustomizer.class)
                         .orderedStream()
                         .toList()));
@@ -169,6 +171,11 @@ public class RaftAutoConfiguration {
     NodeReadiness raftNodeReadiness(
             NodeRunner runner, FirstDecisions decisions, ConfigurableApplicationContext context) {
         return new NodeReadiness(runner, decisions, context);
+    }
+
+    @Bean
+    DifferingInstance raftDifferingInstance(RaftNode<?, ?> node, Shutdown shutdown, ApplicationContext context) {
+        return new DifferingInstance(node, shutdown, context);
     }
 
     @Bean

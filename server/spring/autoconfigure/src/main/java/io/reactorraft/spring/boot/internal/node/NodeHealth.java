@@ -68,7 +68,9 @@ final class NodeHealth {
             return waits;
         }
         if (isHalted(status)) {
-            return "the state machine failed on an entry";
+            return has(status, Alarm.Kind.OUTCOME_DIFFERS)
+                    ? "this instance decides commands otherwise than its group"
+                    : "the state machine failed on an entry";
         }
         String obstacle = obstacle(status);
         if (obstacle != null) {
@@ -109,7 +111,11 @@ final class NodeHealth {
     }
 
     private static boolean isHalted(RaftStatus status) {
-        return status.alarms().stream().anyMatch(alarm -> alarm.kind() == Alarm.Kind.APPLIER_HALTED);
+        return has(status, Alarm.Kind.APPLIER_HALTED);
+    }
+
+    private static boolean has(RaftStatus status, Alarm.Kind kind) {
+        return status.alarms().stream().anyMatch(alarm -> alarm.kind() == kind);
     }
 
     private static void describe(Peer peer, Map<String, Object> details) {

@@ -1,0 +1,164 @@
+package io.reactorraft.internal.check;
+
+import com.google.protobuf.ByteString;
+import io.reactorraft.Alarm;
+import io.reactorraft.internal.context.NodeContext;
+import io.reactorraft.internal.state.AppliedView;
+import io.reactorraft.internal.state.ReplicatedState;
+import io.reactorraft.proto.Check;
+import io.reactorraft.replicated.Effects;
+import java.util.BitSet;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Compares the checks in the log with this member's decisions, and makes the next check for a leader.
+ *
+ * <p><b>Threads.</b> Apply thread, but for {@link #begin}, {@link #hasNext}, {@link #next} and {@link #alarms}.
+ */
+public final class Checks {
+    private static final Logger LOG = LoggerFactory.getLogger(Checks.class);
+
+    /** The entries that one check covers, which take 4 KiB. */
+    public static final int MAX_CHECKED_ENTRIES = 32_768;
+
+    private final NodeContext node;
+    private final ReplicatedState state;
+    private final StateHashes hashes;
+    private final boolean isElectionOnly;
+    private long lastIndexAtStart;
+    private long doubtfulUpTo;
+
+    /** The record that the latest command went into. A snapshot brings another record. */
+    private @Nullable Effects effects;
+
+    /** The entries up to here are checked, or were not decided by this process as they came. */
+    private volatile long settledUpTo;
+
+    private volatile long lastCommand;
+
+    /** It lasts until the node ends, even if a leader's snapshot replaces the state: the code that decided otherwise still runs. */
+    private volatile @Nullable Alarm difference;
+
+    public Checks(NodeContext node, ReplicatedState state) {
+        this.node = node;
+        this.state = state;
+        this.hashes = new StateHashes(node, state);
+        this.isElectionOnly = state.machines().program().isElectionOnly();
+    }
+
+    /** Comes before the first entry. {@code isStateKnown} is false if the log is applied to whatever a state machine held. */
+    public void begin(boolean isStateKnown) {
+        lastIndexAtStart = node.services().log().view(node.groupId()).lastIndex();
+        doubtfulUpTo = isStateKnown ? 0 : lastIndexAtStart;
+    }
+
+    /** The state machine of this part is about to decide the command at this index. */
+    @SuppressWarnings("ReferenceEquality")
+    public void commandComes(String part, long index) {
+        Effects present = state.effects();
+        if (present != effects) {
+            effects = present;
+            present.doubt(doubtfulUpTo);
+            settle(Math.max(lastIndexAtStart, index - 1));
+        }
+        if (isElectionOnly && part.isEmpty()) {
+            present.doubt(index);
+        }
+        lastCommand = index;
+    }
+
+    private void settle(long index) {
+        settledUpTo = Math.max(settledUpTo, index);
+    }
+
+    /**
+     * Applies the check at this index.
+     *
+     * @throws OtherOutcomeException if this member has decided otherwise, and is to halt
+     */
+    public void apply(Check check, long index) {
+        if (check.getSkippedIndex() == state.runtime().skippedIndex()
+                && state.effects().undoneAt(check.getLast()) == 0) {
+            compare(check);
+        }
+        settle(check.getLast());
+        hashes.apply(check, index, Math.max(doubtfulUpTo, state.effects().doubtfulUpTo()));
+    }
+
+    private void compare(Check check) {
+        Effects.Accepted own = state.effects().accepted(check.getAfter(), check.getLast(), Integer.MAX_VALUE);
+        if (own.after() >= check.getLast()) {
+            return;
+        }
+        BitSet differing = BitSet.valueOf(check.getAccepted().asReadOnlyByteBuffer())
+                .get(
+                        Math.toIntExact(own.after() - check.getAfter()),
+                        Math.toIntExact(check.getLast() - check.getAfter()));
+        differing.xor(own.bits());
+        int first = differing.nextSetBit(0);
+        if (first >= 0) {
+            differs(check.getLeaderId(), own.after() + 1 + first, own.bits().get(first));
+        }
+    }
+
+    private void differs(String leader, long index, boolean isAcceptedHere) {
+        String what = "the group " + (isAcceptedHere ? "rejected" : "accepted") + " the command at index " + index
+                + " while " + leader + " led, and this member " + (isAcceptedHere ? "accepted" : "rejected")
+                + " it. So this member's code or state differs. " + wayOut(leader);
+        if (node.config().haltOnOtherOutcome()) {
+            difference = new Alarm(Alarm.Kind.OUTCOME_DIFFERS, what);
+            throw new OtherOutcomeException(
+                    what
+                            + ". As a last resort, turn the setting halt-on-other-outcome off: the member then serves from its differing state");
+        }
+        if (difference == null) {
+            String message = what + ". It continues, because the setting halt-on-other-outcome is off";
+            difference = new Alarm(Alarm.Kind.OUTCOME_DIFFERS, message);
+            LOG.error("{}: {}", node.settings().logPrefix(), message);
+        }
+    }
+
+    private String wayOut(String leader) {
+        return node.settings().isSelfManaged()
+                ? "Give all instances the same code. Restart this instance before " + leader
+                        + ", so that it gets the group's state"
+                : "Start this member with the code that " + leader + " ran then, and replace it if it differs again";
+    }
+
+    /** Whether this member has something to say as the leader. A member that differs would halt those that are right. Any thread. */
+    public boolean hasNext(AppliedView view) {
+        return difference == null && (hasUnchecked(view) || hashes.hasWork(view, lastCommand));
+    }
+
+    private boolean hasUnchecked(AppliedView view) {
+        return Math.max(settledUpTo, view.effects().doubtfulUpTo()) < Math.min(lastCommand, view.index());
+    }
+
+    /** The check that this member appends as the leader. Any thread. */
+    public Check next(AppliedView view) {
+        Check.Builder check =
+                Check.newBuilder().setLeaderId(node.settings().id()).setSkippedIndex(view.skippedIndex());
+        if (hasUnchecked(view)) {
+            Effects.Accepted own = view.effects().accepted(settledUpTo, view.index(), MAX_CHECKED_ENTRIES);
+            check.setAfter(own.after())
+                    .setLast(own.last())
+                    .setAccepted(ByteString.copyFrom(own.bits().toByteArray()));
+        }
+        hashes.addTo(check, view, lastCommand);
+        return check.build();
+    }
+
+    /** Any thread. */
+    public List<Alarm> alarms() {
+        Alarm ofOutcome = difference;
+        Alarm ofHash = hashes.alarm();
+        return ofOutcome == null && ofHash == null
+                ? List.of()
+                : Stream.concat(Stream.ofNullable(ofOutcome), Stream.ofNullable(ofHash))
+                        .toList();
+    }
+}

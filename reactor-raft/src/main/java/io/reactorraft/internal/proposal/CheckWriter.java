@@ -1,0 +1,83 @@
+package io.reactorraft.internal.proposal;
+
+import io.reactorraft.core.RaftRole;
+import io.reactorraft.core.RawNode;
+import io.reactorraft.core.StepOutcome;
+import io.reactorraft.internal.apply.Applier;
+import io.reactorraft.internal.check.Checks;
+import io.reactorraft.internal.context.NodeContext;
+import io.reactorraft.internal.state.AppliedView;
+import io.reactorraft.proto.Check;
+import io.reactorraft.proto.Payload;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Has a leader append what its state machines have decided, for the members to compare. See {@link Checks}.
+ *
+ * <p>A check goes straight to the core. Nobody waits for it, and it must not take the room of a proposal. It has no time stamp, so it
+ * moves no time and ends no session.
+ *
+ * <p><b>Threads.</b> Loop only.
+ */
+public final class CheckWriter {
+
+    /** How long commands wait for their check, so that one check covers many. A check that could not cover all is continued at once. */
+    static final Duration DELAY = Duration.ofSeconds(1);
+
+    private final NodeContext node;
+    private final Applier<?, ?> applier;
+    private final EntryLimit limit;
+    private @Nullable Written latest;
+
+    /** Since when there has been something to check. */
+    private @Nullable Long waitingNanos;
+
+    private record Written(long term, long index, boolean isCutShort) {}
+
+    public CheckWriter(NodeContext node, Applier<?, ?> applier, EntryLimit limit) {
+        this.node = node;
+        this.applier = applier;
+        this.limit = limit;
+    }
+
+    /** Once a tick, while this node leads. Only one check is under way at a time. */
+    public void tick(RawNode core) {
+        Written last = latest;
+        if (last != null && last.term == core.term() && applier.view().index() < last.index) {
+            return;
+        }
+        if (!applier.checks().hasNext(applier.view())) {
+            waitingNanos = null;
+        } else if (waitingNanos == null && (last == null || !last.isCutShort)) {
+            waitingNanos = node.nanoTime();
+        } else if (waitingNanos == null || node.nanoTime() - waitingNanos >= DELAY.toNanos()) {
+            write(core);
+        }
+    }
+
+    /** Appends a check now if there is something to say, and returns whether it has. This node must have applied an entry of its term. */
+    public boolean write(RawNode core) {
+        if (core.role() != RaftRole.LEADER || core.isTransferring() || applier.halt() != null) {
+            return false;
+        }
+        AppliedView view = applier.view();
+        if (!applier.checks().hasNext(view) || node.services().log().isFull()) {
+            return false;
+        }
+        Check check = applier.checks().next(view);
+        Payload entry = Payload.newBuilder()
+                .setKind(Payload.Kind.SETTING)
+                .setCheck(check)
+                .build();
+        if (limit.objection(EntryLimit.bytes(entry)) != null
+                || core.propose(List.of(entry.toByteString())) != StepOutcome.TAKEN) {
+            return false;
+        }
+        boolean isCutShort = check.getLast() - check.getAfter() == Checks.MAX_CHECKED_ENTRIES;
+        latest = new Written(core.term(), core.lastIndex(), isCutShort);
+        waitingNanos = null;
+        return true;
+    }
+}

@@ -1,0 +1,102 @@
+package io.reactorraft.spring.boot.internal.node;
+
+import io.reactorraft.Alarm;
+import io.reactorraft.RaftNode;
+import io.reactorraft.spring.boot.internal.host.ReadinessEvents;
+import io.reactorraft.spring.boot.internal.lifecycle.Shutdown;
+import java.time.Duration;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.boot.availability.AvailabilityChangeEvent;
+import org.springframework.boot.availability.ReadinessState;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.ApplicationListener;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Schedulers;
+
+/**
+ * Withdraws the application's readiness when its node halts because it decides commands otherwise than its group. The load balancer
+ * then sends requests elsewhere, and a rollout stops. Other halts leave the readiness alone, since they may hit all instances at once.
+ */
+public final class DifferingInstance implements ApplicationListener<AvailabilityChangeEvent<?>> {
+    private static final Logger LOG = LoggerFactory.getLogger(DifferingInstance.class);
+
+    /** The node has no stream of its alarms. Reading them costs next to nothing. */
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
+
+    private final RaftNode<?, ?> node;
+    private final Shutdown shutdown;
+    private final ApplicationContext context;
+    private boolean isWatching;
+    private boolean hasHalted;
+
+    /** Whether the latest event said that the application accepts traffic. */
+    private volatile boolean isAccepting;
+
+    /** Whether the latest event was this object's refusal. A refusal of the application's own must not be taken back. */
+    private volatile boolean hasWithdrawn;
+
+    public DifferingInstance(RaftNode<?, ?> node, Shutdown shutdown, ApplicationContext context) {
+        this.node = node;
+        this.shutdown = shutdown;
+        this.context = context;
+    }
+
+    @Override
+    @SuppressWarnings("ReferenceEquality")
+    public void onApplicationEvent(AvailabilityChangeEvent<?> event) {
+        if (event.getState() == ReadinessState.REFUSING_TRAFFIC) {
+            isAccepting = false;
+            hasWithdrawn = event.getSource() == this;
+        } else if (event.getState() == ReadinessState.ACCEPTING_TRAFFIC) {
+            isAccepting = true;
+            hasWithdrawn = false;
+        }
+        if (ReadinessEvents.isReady(event, context)) {
+            watch();
+        }
+    }
+
+    private synchronized void watch() {
+        if (!isWatching) {
+            isWatching = true;
+            Flux.interval(POLL_INTERVAL)
+                    .onBackpressureDrop()
+                    .takeUntilOther(shutdown.stopping())
+                    .map(poll -> differs())
+                    .filter(differs -> differs ? isAccepting : hasWithdrawn)
+                    .flatMap(this::publish, 1)
+                    .subscribe();
+        }
+    }
+
+    /** The alarm outlasts the halt, and ends only with the member. With a discovery, the next member has the group's state. */
+    private boolean differs() {
+        List<Alarm.Kind> alarms =
+                node.status().alarms().stream().map(Alarm::kind).toList();
+        hasHalted = alarms.contains(Alarm.Kind.OUTCOME_DIFFERS)
+                && (hasHalted || alarms.contains(Alarm.Kind.APPLIER_HALTED));
+        return hasHalted;
+    }
+
+    /** Listeners may block. */
+    private Mono<?> publish(boolean differs) {
+        return Mono.fromRunnable(() -> {
+                    if (!shutdown.hasBegun()) {
+                        LOG.warn(
+                                differs
+                                        ? "This instance refuses traffic, because it decides commands otherwise than its group"
+                                        : "This instance accepts traffic again, because it has the state of its group");
+                        AvailabilityChangeEvent.publish(
+                                context,
+                                this,
+                                differs ? ReadinessState.REFUSING_TRAFFIC : ReadinessState.ACCEPTING_TRAFFIC);
+                    }
+                })
+                .subscribeOn(Schedulers.boundedElastic())
+                .doOnError(failed -> LOG.error("A listener failed on the change of the readiness", failed))
+                .onErrorComplete();
+    }
+}
