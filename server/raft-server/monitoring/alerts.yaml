@@ -167,7 +167,7 @@ groups:
           summary: "No member of {{ or $labels.cluster_id $labels.job }} can reach {{ $labels.peer }}"
           action: Start it again, or replace it. In a cluster of three, one more failure stops all writes.
       - alert: RaftReplicasDiffer
-        expr: raft_alarm{kind="divergence"} == 1
+        expr: raft_alarm{kind=~"divergence|outcome-differs"} == 1
         labels:
           severity: page
         annotations:

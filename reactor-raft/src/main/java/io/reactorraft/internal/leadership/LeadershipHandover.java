@@ -102,6 +102,10 @@ public final class LeadershipHandover {
             }
             toAnyVoter(core);
         }
+        // The pause after a handover to another halted member must not keep a voter waiting that has become fit since.
+        if (leads && health.fitness() == Fitness.HALTED && hasFitVoter(core) && mayTryAgain(node.nanoTime())) {
+            toAnyVoter(core);
+        }
         if (leads && isLearner(core) && mayTryAgain(node.nanoTime())) {
             toAnyVoter(core);
         }
@@ -121,6 +125,14 @@ public final class LeadershipHandover {
                 .map(voter -> successors.obstacle(core, voter.getKey(), voter.getValue()))
                 .anyMatch(obstacle ->
                         !health.mayCampaign() || (obstacle != Obstacle.RESTORES && obstacle != Obstacle.BEHIND));
+    }
+
+    /** A voter counts only once it has applied more than this leader could. Until then it may halt at the same entry. */
+    private boolean hasFitVoter(RawNode core) {
+        return !core.isTransferring()
+                && otherVoters(core)
+                        .anyMatch(voter -> successors.hasApplied(core, voter.getKey(), health.appliedIndex() + 1)
+                                && successors.obstacle(core, voter.getKey(), voter.getValue()) == null);
     }
 
     /** This leader serves nobody until its state has caught up, and a voter could serve at once. */

@@ -183,8 +183,12 @@ public final class Successors {
 
     /** Whether the member has applied all that this leader found in its log when it won. */
     boolean hasReachedThisTerm(RawNode core, String id) {
+        return hasApplied(core, id, ledFromIndex);
+    }
+
+    boolean hasApplied(RawNode core, String id, long index) {
         SuccessorReport report = answerOf(core, id);
-        return report != null && report.hasApplied(ledFromIndex);
+        return report != null && report.hasApplied(index);
     }
 
     /**

@@ -2,6 +2,7 @@ package io.reactorraft.server.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.reactorraft.Alarm;
 import io.reactorraft.Role;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
@@ -66,6 +67,22 @@ class ProbesTest {
         assertThat(http.get("/readyz?exclude=leader").status()).isEqualTo(200);
         http.gate.caughtUp();
         assertThat(http.get("/readyz").status()).isEqualTo(200);
+    }
+
+    @Test
+    void onlyAMemberThatHasHaltedWithAnotherStateIsNotReady() {
+        Alarm halted = new Alarm(Alarm.Kind.APPLIER_HALTED, "halted");
+        Alarm differs = new Alarm(Alarm.Kind.OUTCOME_DIFFERS, "differs");
+        http.running();
+        http.node.alarms(halted);
+        assertThat(http.get("/readyz").status()).isEqualTo(200);
+        http.node.alarms(differs);
+        assertThat(http.get("/readyz").status()).isEqualTo(200);
+
+        http.node.alarms(halted, differs);
+
+        assertThat(http.get("/readyz").status()).isEqualTo(503);
+        assertThat(http.get("/readyz").body()).contains("[-]state differs from the cluster's");
     }
 
     @Test

@@ -29,6 +29,10 @@ class TroubleshootingPageTest {
             Alarm.Kind.STORE_UNREADABLE,
             Alarm.Kind.STORE_TURNED_BACK);
 
+    /** The server's state machines have no hash and no evolving codec. */
+    private static final Set<Alarm.Kind> OF_APPLICATIONS =
+            Set.of(Alarm.Kind.STATE_DIFFERS, Alarm.Kind.PROPERTY_DROPPED);
+
     private static List<String> headings() {
         return Pattern.compile("(?m)^### (.+)")
                 .matcher(MonitoringFiles.read(PAGE))
@@ -62,7 +66,7 @@ class TroubleshootingPageTest {
     void everyAlarmHasASectionAndAdviceOnThePage() {
         List<String> kinds = new ArrayList<>(List.of("divergence", "sessions-nearly-full", "locks-nearly-full"));
         Stream.of(Alarm.Kind.values())
-                .filter(kind -> !OF_DISCOVERY.contains(kind))
+                .filter(kind -> !OF_DISCOVERY.contains(kind) && !OF_APPLICATIONS.contains(kind))
                 .map(TroubleshootingPageTest::name)
                 .forEach(kinds::add);
         for (String kind : kinds) {

@@ -26,6 +26,7 @@ final class Boxes {
 
     Boxes(int size) {
         this.cluster = new VirtualCluster(1, size);
+        cluster.network.askPeers();
         this.ids = IntStream.rangeClosed(1, size).mapToObj(n -> "n" + n).toList();
     }
 

@@ -11,6 +11,7 @@ import io.reactorraft.RaftException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -68,7 +69,10 @@ class OtherOutcomeTest {
         all.write(1);
         all.cluster.pass(Duration.ofMillis(400));
         long index = all.write(3);
-        all.await(Flux.fromIterable(all.ids).flatMap(id -> all.node(id).stop()).then());
+        List<String> followers = all.followers();
+        all.stop(all.leader());
+        all.await(
+                Flux.fromIterable(followers).flatMap(id -> all.node(id).stop()).then());
 
         all.startAll(() -> new Box(2));
 

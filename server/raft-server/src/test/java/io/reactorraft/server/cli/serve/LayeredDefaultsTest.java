@@ -26,6 +26,17 @@ class LayeredDefaultsTest {
     Path directory;
 
     @Test
+    void theHaltAtAnotherOutcomeIsOnUnlessItIsTurnedOff() throws IOException {
+        assertThat(parse(Map.of(), "").haltOnOtherOutcome).isTrue();
+        assertThat(parse(Map.of(), "", "--halt-on-other-outcome", "false").haltOnOtherOutcome)
+                .isFalse();
+        assertThat(parse(Map.of(), "halt-on-other-outcome: false\n").haltOnOtherOutcome)
+                .isFalse();
+        assertThat(parse(Map.of("RAFT_HALT_ON_OTHER_OUTCOME", "False "), "").haltOnOtherOutcome)
+                .isFalse();
+    }
+
+    @Test
     void theNearestLayerWins() throws IOException {
         Map<String, String> environment = Map.of("RAFT_HEARTBEAT", "2ms", "RAFT_ELECTION_TIMEOUT", "20ms");
         String file = "heartbeat: 3ms\nelection-timeout: 30ms\nrequest-timeout: 300ms\n";

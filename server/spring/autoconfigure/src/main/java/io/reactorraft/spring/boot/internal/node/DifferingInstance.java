@@ -73,7 +73,7 @@ public final class DifferingInstance implements ApplicationListener<Availability
     }
 
     /** The alarm outlasts the halt, and ends only with the member. With a discovery, the next member has the group's state. */
-    private boolean differs() {
+    synchronized boolean differs() {
         List<Alarm.Kind> alarms =
                 node.status().alarms().stream().map(Alarm::kind).toList();
         hasHalted = alarms.contains(Alarm.Kind.OUTCOME_DIFFERS)
