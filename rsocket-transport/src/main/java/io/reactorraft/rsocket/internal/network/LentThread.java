@@ -1,8 +1,11 @@
 package io.reactorraft.rsocket.internal.network;
 
 import io.netty.channel.EventLoop;
+import io.netty.util.concurrent.Future;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 
 /**
@@ -35,17 +38,23 @@ final class LentThread implements Executor {
 
     /** Netty runs a scheduled task only after it has looked at its sockets. */
     private void afterReading(Runnable task) {
-        var unused = thread.schedule(
+        AtomicBoolean isTaken = new AtomicBoolean();
+        Future<?> scheduled = thread.schedule(
                         () -> {
                             readNanos = nanoTime.getAsLong();
                             task.run();
                         },
                         0,
                         TimeUnit.NANOSECONDS)
-                .addListener(scheduled -> {
-                    if (scheduled.isCancelled()) { // the thread ends, and this is its last chance to run the task
+                .addListener(done -> {
+                    // The thread ends, and this is its last chance to run the task.
+                    if (done.isCancelled() && isTaken.compareAndSet(false, true)) {
                         task.run();
                     }
                 });
+        // A thread that has ended before the listener was added never calls it.
+        if (scheduled.isCancelled() && isTaken.compareAndSet(false, true)) {
+            throw new RejectedExecutionException("the thread of the connections has ended");
+        }
     }
 }

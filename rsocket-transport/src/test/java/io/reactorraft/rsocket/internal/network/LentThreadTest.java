@@ -1,10 +1,12 @@
 package io.reactorraft.rsocket.internal.network;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.netty.channel.DefaultEventLoop;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.time.Duration;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -46,5 +48,22 @@ class LentThreadTest {
         nanos.addAndGet(LentThread.MAX_WITHOUT_READING_NANOS);
         runOne();
         assertThat(waitedForReading).hasValue(2);
+    }
+
+    @Test
+    void aTaskIsRejectedIfTheThreadEndsWhileTheTaskIsHandedOver() {
+        DefaultEventLoop ending = new DefaultEventLoop() {
+            @Override
+            public ScheduledFuture<?> schedule(Runnable task, long delay, TimeUnit unit) {
+                ScheduledFuture<?> waiting = super.schedule(task, 1, TimeUnit.HOURS);
+                submit(() -> {}).syncUninterruptibly();
+                shutdownGracefully(0, 0, TimeUnit.SECONDS).syncUninterruptibly();
+                return waiting;
+            }
+        };
+        LentThread thread = new LentThread(ending, nanos::get);
+        nanos.addAndGet(LentThread.MAX_WITHOUT_READING_NANOS);
+
+        assertThatThrownBy(() -> thread.execute(() -> {})).isInstanceOf(RejectedExecutionException.class);
     }
 }
