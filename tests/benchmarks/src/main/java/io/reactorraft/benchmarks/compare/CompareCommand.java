@@ -43,7 +43,7 @@ import picocli.CommandLine.Spec;
             "All contenders run at once, with three members or one database each. Only one has load at a time. Each ratio is the median of neighbouring "
                     + "turns, with the range of the middle three fifths. Build the other systems with 'mvn -Dquick -Ppeers package'.",
             "",
-            "The contenders of the subjects groups and disk run one after the other.",
+            "The contenders of the subject disk run one after the other. So do those of groups, unless all are builds of ours.",
             ""
         })
 public final class CompareCommand implements Callable<Integer> {
@@ -191,9 +191,11 @@ public final class CompareCommand implements Callable<Integer> {
         }
         if (subject == Subject.COLD) {
             measureCold(entrants, loads.get(0));
+        } else if (subject == Subject.GROUPS && entrants.stream().noneMatch(Entrant::isPeer)) {
+            measureGroups(entrants, loads); // builds of ours slow each other alike, so they can take turns
         } else if (subject == Subject.GROUPS) {
-            for (Entrant entrant : entrants) {
-                measureGroups(entrant, loads);
+            for (Entrant entrant : entrants) { // the heartbeats of idle groups would take the CPU from another system
+                measureGroups(List.of(entrant), loads);
             }
         } else if (subject == Subject.DISK) {
             for (Entrant entrant : entrants) {
@@ -325,32 +327,46 @@ public final class CompareCommand implements Callable<Integer> {
         }
     }
 
-    /** A system runs alone, because the heartbeats of its idle groups would take the CPU from another system's turns. */
-    private void measureGroups(Entrant entrant, List<Load> loads) throws InterruptedException, IOException {
+    private void measureGroups(List<Entrant> entrants, List<Load> loads) throws InterruptedException, IOException {
         try (RunScope scope = new RunScope()) {
-            progress.println(entrant.name() + " starts and warms up");
             delay(0);
-            RunningGroups system = new RunningGroups(start(entrant, JavaCommand.withFlags(), scope), groups);
-            if (!system.awaitSpread(true)) {
-                progress.println(entrant.name() + " has not spread its leaders: see 'led'");
+            List<RunningGroups> systems = new ArrayList<>();
+            for (Entrant entrant : entrants) {
+                systems.add(startGroups(entrant, loads, scope));
             }
-            for (int pass = 0; pass < WARM_PASSES; pass++) {
-                for (Load load : loads) {
-                    system.turn(load, duration(warm / WARM_PASSES / loads.size()));
-                }
-            }
+            Random order = new Random(1);
             for (double delay : delays) {
                 delay(delay);
                 for (int turn = 0; turn < turns; turn++) {
                     for (Load load : loads) {
-                        note(system.turn(load, duration(seconds)), delay);
+                        for (RunningGroups system : systems) {
+                            note(system.turn(load, duration(seconds)), delay);
+                        }
                     }
+                    Collections.shuffle(systems, order);
                 }
             }
             delay(0);
             Pause.REAL.pass(duration(idle));
-            system.idle(duration(idle)).forEach(out::println);
+            for (RunningGroups system : systems) {
+                system.idle(duration(idle)).forEach(out::println);
+            }
         }
+    }
+
+    private RunningGroups startGroups(Entrant entrant, List<Load> loads, RunScope scope)
+            throws InterruptedException, IOException {
+        progress.println(entrant.name() + " starts and warms up");
+        RunningGroups system = new RunningGroups(start(entrant, JavaCommand.withFlags(), scope), groups);
+        if (!system.awaitSpread(true)) {
+            progress.println(entrant.name() + " has not spread its leaders: see 'led'");
+        }
+        for (int pass = 0; pass < WARM_PASSES; pass++) {
+            for (Load load : loads) {
+                system.turn(load, duration(warm / WARM_PASSES / loads.size()));
+            }
+        }
+        return system;
     }
 
     private void measureCold(List<Entrant> entrants, Load load) throws InterruptedException, IOException {
