@@ -100,7 +100,8 @@ public interface RaftNode<C, R> {
     /**
      * Completes once this node has caught up with a leader for the first time. Does not start the node.
      *
-     * <p>Errors: {@link RaftException.Stopped} if the node ends before, or halts with {@link Alarm.Kind#OUTCOME_DIFFERS}.
+     * <p>Errors: {@link RaftException.Stopped} if the node ends before, or if a fixed member halts with
+     * {@link Alarm.Kind#OUTCOME_DIFFERS}.
      */
     Mono<Void> ready();
 

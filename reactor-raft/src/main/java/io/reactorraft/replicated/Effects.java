@@ -6,6 +6,7 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Records which commands in the log took effect, and how. The log itself does not say so: a command may have been
@@ -20,6 +21,9 @@ public final class Effects {
     /** Stands for the index of a command that has not come yet. */
     public static final long NONE = Long.MAX_VALUE;
 
+    /** The entries before the log's first whose bits are kept for a check. A leader of release 0.6 writes no checks. */
+    static final long MAX_KEPT_FOR_CHECKS = 131_072;
+
     private final Map<String, PartEffects> parts = new TreeMap<>();
     private final Steps leastTimes = new Steps();
 
@@ -28,6 +32,8 @@ public final class Effects {
 
     private long knownAfter;
     private volatile long doubtfulUpTo;
+    private long checkedUpTo = NONE;
+    private volatile @Nullable Difference difference;
     private boolean awaitsOrigin;
     private volatile long origin;
     private volatile Object edition = new Object();
@@ -42,6 +48,9 @@ public final class Effects {
 
     /** The commands that took effect in any part. Bit n stands for the entry at index {@code after + 1 + n}. */
     public record Accepted(long after, long last, BitSet bits) {}
+
+    /** This member has found that the record differs from the group's. That lasts as long as the state, also through a restart. */
+    public record Difference(String memberId, String message) {}
 
     /** Knows nothing of the entries up to this index. */
     public Effects(long knownAfter) {
@@ -150,6 +159,19 @@ public final class Effects {
         doubtfulUpTo = Math.max(doubtfulUpTo, index);
     }
 
+    public void differs(Difference found) {
+        difference = found;
+    }
+
+    public @Nullable Difference difference() {
+        return difference;
+    }
+
+    /** The entries after this index wait for their check, even if the log loses them before. */
+    public synchronized void checkedUpTo(long index) {
+        checkedUpTo = index;
+    }
+
     public long doubtfulUpTo() {
         return doubtfulUpTo;
     }
@@ -175,8 +197,9 @@ public final class Effects {
 
     /** The log begins at this index now. Of the earlier commands, each part remembers its last one. */
     public synchronized void forgetBefore(long index) {
-        parts.values().forEach(part -> part.forgetBefore(index));
-        leastTimes.forgetBefore(index);
+        long first = Math.max(index - MAX_KEPT_FOR_CHECKS, Math.min(index, checkedUpTo));
+        parts.values().forEach(part -> part.forgetBefore(first));
+        leastTimes.forgetBefore(first);
     }
 
     /** Whether nothing is known of the entries up to this index, so that a snapshot there has nothing to say. */
@@ -190,6 +213,10 @@ public final class Effects {
                 .setDoubtfulUpTo(doubtfulUpTo)
                 .addAllTimes(leastTimes.capture())
                 .addAllSkips(Steps.capture(skips));
+        Difference found = difference;
+        if (found != null) {
+            captured.setDifferingMember(found.memberId()).setDifference(found.message());
+        }
         if (awaitsOrigin || origin != 0) {
             captured.setOrigin(origin);
         }
@@ -200,6 +227,9 @@ public final class Effects {
     public static Effects of(CommandEffects captured) {
         Effects effects = new Effects(captured.getKnownAfter());
         effects.doubtfulUpTo = captured.getDoubtfulUpTo();
+        if (!captured.getDifferingMember().isEmpty()) {
+            effects.difference = new Difference(captured.getDifferingMember(), captured.getDifference());
+        }
         effects.origin = captured.getOrigin();
         effects.awaitsOrigin = captured.hasOrigin() && captured.getOrigin() == 0;
         effects.leastTimes.restore(captured.getTimesList());

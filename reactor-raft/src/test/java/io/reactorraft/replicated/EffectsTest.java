@@ -84,4 +84,20 @@ class EffectsTest {
         assertThat(effects.next("", 11)).isNotEqualTo(Effects.NONE);
         assertThat(effects.next("", 12)).isEqualTo(Effects.NONE);
     }
+
+    @Test
+    void outcomesWaitForTheirCheckUpToALimit() {
+        Effects waiting = new Effects(0);
+        waiting.checkedUpTo(0);
+        waiting.applied("", 5, 0, 0, 1);
+        waiting.applied("part", 4_100, 0, 0, 1);
+
+        waiting.forgetBefore(Effects.MAX_KEPT_FOR_CHECKS);
+        assertThat(waiting.accepted(2, 5_000, 10_000).bits().stream()).containsExactly(2, 4_097);
+
+        waiting.forgetBefore(Effects.MAX_KEPT_FOR_CHECKS + 4_096);
+        Effects.Accepted rest = waiting.accepted(2, 5_000, 10_000);
+        assertThat(rest.after()).isEqualTo(5);
+        assertThat(rest.bits().stream()).containsExactly(4_094);
+    }
 }

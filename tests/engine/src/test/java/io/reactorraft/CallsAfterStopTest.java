@@ -297,7 +297,7 @@ class CallsAfterStopTest {
             pass(Duration.ofMillis(10));
         }
         HardState atTheStop = log.hardState("default");
-        assertThat(log.lastIndex()).as("the command and its check").isEqualTo(before + 2);
+        assertThat(log.lastIndex()).isEqualTo(before + 1);
         pass(GRACE);
         assertThat(log.hardState("default")).isEqualTo(atTheStop);
         assertThat(log.isClosed()).isFalse();

@@ -184,7 +184,7 @@ public final class Applier<C, R> {
             queue.post(() -> {
                 tickWaits.set(false);
                 reads.purge();
-                skipping.search(durable);
+                skipping.search(durable, reads.indexOfFirstCatchUp());
             });
         }
         return application.isBlocked(nowNanos) || restoration.takesLong(nowNanos);

@@ -227,7 +227,7 @@ public final class EntryApplication<R> {
             part = name;
         }
         int version = state.commandComes(name);
-        checks.commandComes(name, entry.getIndex());
+        checks.commandComes(name, entry.getTerm(), entry.getIndex());
         R result = apply(machines.of(payload), entry, payload, version);
         state.effects().applied(name, entry.getIndex(), payload.getTimeMillis(), shared.timeMillis(), version);
         return result;

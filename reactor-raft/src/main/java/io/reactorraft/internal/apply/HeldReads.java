@@ -52,6 +52,15 @@ final class HeldReads {
         }
     }
 
+    /** What a node that is not ready has to apply, as its leader has said. {@link Long#MAX_VALUE} if no such read waits. */
+    long indexOfFirstCatchUp() {
+        return waiting.stream()
+                .filter(batch -> batch.reads().stream().anyMatch(PendingRead::isPatient))
+                .mapToLong(ReadBatch::index)
+                .min()
+                .orElse(Long.MAX_VALUE);
+    }
+
     /** Forgets reads that were answered, or whose subscribers have left. */
     void purge() {
         waiting.removeIf(batch -> {

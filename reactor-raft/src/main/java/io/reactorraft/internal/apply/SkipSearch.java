@@ -9,12 +9,15 @@ import org.jspecify.annotations.Nullable;
 /** A halted applier's search of the log for the entry that has every replica pass over the one at which it halted. Apply thread. */
 final class SkipSearch {
     private final Entry poison;
+    private final long differingIndex;
     private long searchedTo;
     private boolean seesChange;
     private boolean isInVain;
 
-    SkipSearch(Entry poison) {
+    /** {@code differingIndex} is the command that this member decided otherwise, if the poison is a check. Otherwise it is 0. */
+    SkipSearch(Entry poison, long differingIndex) {
         this.poison = poison;
+        this.differingIndex = differingIndex;
         this.searchedTo = poison.getIndex();
         this.seesChange = poison.getType() != EntryType.ENTRY_NORMAL; // of a later version
     }
@@ -35,11 +38,13 @@ final class SkipSearch {
 
     /** The entry among these that frees the applier; null if it is not among them. */
     @Nullable
-    Entry find(List<Entry> entries) {
+    Entry find(List<Entry> entries, RuntimeState state) {
         for (Entry entry : entries) {
             searchedTo = entry.getIndex();
             seesChange |= entry.getType() != EntryType.ENTRY_NORMAL;
-            if (EntryApplication.frees(entry, poison.getIndex())) {
+            long undone = EntryApplication.undone(entry);
+            boolean voidsTheCheck = undone > 0 && undone <= differingIndex && !state.isPassedOver(undone);
+            if (voidsTheCheck || EntryApplication.frees(entry, poison.getIndex())) {
                 return entry;
             }
         }

@@ -28,7 +28,7 @@ final class Skipping {
     private final Rewind rewind;
     private final Steps applier;
     private volatile @Nullable ApplierHalt halt;
-    private SkipSearch search = new SkipSearch(Entry.getDefaultInstance()); // of the latest halt
+    private SkipSearch search = new SkipSearch(Entry.getDefaultInstance(), 0); // of the latest halt
     private volatile ApplierHalt.@Nullable WayBack wayBack;
     private SnapshotMetadata examinedMark = SnapshotMetadata.getDefaultInstance();
     private long lastIndexAtStart;
@@ -72,13 +72,9 @@ final class Skipping {
         stages.moveTo(ApplierStage.HALTED); // first: there may be no memory for the rest
         ApplierHalt at = ApplierHalt.at(node.settings().logPrefix(), entry, failure);
         halt = at;
-        if (failure instanceof OtherOutcomeException) { // its stack says nothing, and no skip can free it
-            LOG.error("{}", at.message());
-            node.lifecycle().cannotBecomeReady(at.refusal());
-        } else {
-            LOG.error("{}", at.message(), failure);
-        }
-        search = new SkipSearch(entry);
+        long differingIndex = failure instanceof OtherOutcomeException other ? other.commandIndex() : 0;
+        LOG.error("{}", at.message(), differingIndex > 0 ? null : failure); // the stack of a check says nothing
+        search = new SkipSearch(entry, differingIndex);
         node.loop().wake(); // the loop's turn tells the proposals and reads that wait there
         examineWayBack(at);
         return at;
@@ -160,11 +156,18 @@ final class Skipping {
         }
     }
 
-    /** Searches the committed entries up to {@code durable} for a skip. */
-    void search(long durable) {
+    /**
+     * Searches the committed entries up to {@code durable} for a skip.
+     *
+     * @param catchUpIndex a node that is not ready becomes ready at this index
+     */
+    void search(long durable, long catchUpIndex) {
         ApplierHalt at = halt;
         if (stages.now() != ApplierStage.HALTED || at == null) {
             return;
+        }
+        if (at.cause() instanceof OtherOutcomeException && search.searchedTo() >= catchUpIndex) {
+            node.lifecycle().cannotBecomeReady(at.refusal()); // no skip frees it, and it needs no leader's snapshot
         }
         if (!rewind.mark().equals(examinedMark)) { // a snapshot was under way
             examineWayBack(at);
@@ -185,24 +188,24 @@ final class Skipping {
 
     private void searched(List<Entry> entries) {
         stages.moveTo(ApplierStage.HALTED);
-        Entry found = search.find(entries);
+        Entry found = search.find(entries, state.runtime());
         if (found == null) {
             reportConfiguration();
             return;
         }
-        Entry poison = search.poison();
+        long skipped = EntryApplication.payloadOf(found).getSkippedIndex();
         LOG.warn(
                 "{} passes over the entry at index {}, as the one at {} says",
                 node.settings().logPrefix(),
-                poison.getIndex(),
+                skipped,
                 found.getIndex());
         if (EntryApplication.undone(found) > 0) {
             if (isNews(found) && !hadHalted(found)) { // the failure may be new, as an I/O error is
-                applier.listener().undid(poison.getIndex(), false);
+                applier.listener().undid(skipped, false);
             }
-            rewind(poison.getIndex());
+            rewind(skipped);
         } else { // a member up to release 0.2 takes part, which goes on from the state as it is
-            applier.goOnAfter(poison);
+            applier.goOnAfter(search.poison());
         }
     }
 

@@ -2,6 +2,7 @@ package io.reactorraft.internal.check;
 
 import com.google.protobuf.ByteString;
 import io.reactorraft.Alarm;
+import io.reactorraft.core.LogView;
 import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.state.AppliedView;
 import io.reactorraft.internal.state.ReplicatedState;
@@ -30,6 +31,7 @@ public final class Checks {
     private final StateHashes hashes;
     private final boolean isElectionOnly;
     private long lastIndexAtStart;
+    private long termAtStart;
     private long doubtfulUpTo;
 
     /** The record that the latest command went into. A snapshot brings another record. */
@@ -40,9 +42,6 @@ public final class Checks {
 
     private volatile long lastCommand;
 
-    /** It lasts until the node ends, even if a leader's snapshot replaces the state: the code that decided otherwise still runs. */
-    private volatile @Nullable Alarm difference;
-
     public Checks(NodeContext node, ReplicatedState state) {
         this.node = node;
         this.state = state;
@@ -52,18 +51,24 @@ public final class Checks {
 
     /** Comes before the first entry. {@code isStateKnown} is false if the log is applied to whatever a state machine held. */
     public void begin(boolean isStateKnown) {
-        lastIndexAtStart = node.services().log().view(node.groupId()).lastIndex();
+        LogView log = node.services().log().view(node.groupId());
+        lastIndexAtStart = log.lastIndex();
+        termAtStart = log.term(lastIndexAtStart);
         doubtfulUpTo = isStateKnown ? 0 : lastIndexAtStart;
     }
 
-    /** The state machine of this part is about to decide the command at this index. */
+    /** The state machine of this part is about to decide the command of this entry. */
     @SuppressWarnings("ReferenceEquality")
-    public void commandComes(String part, long index) {
+    public void commandComes(String part, long term, long index) {
         Effects present = state.effects();
         if (present != effects) {
             effects = present;
             present.doubt(doubtfulUpTo);
-            settle(Math.max(lastIndexAtStart, index - 1));
+            present.checkedUpTo(0);
+            settle(index - 1);
+        }
+        if (index <= lastIndexAtStart && term <= termAtStart) {
+            settle(index);
         }
         if (isElectionOnly && part.isEmpty()) {
             present.doubt(index);
@@ -86,6 +91,7 @@ public final class Checks {
             compare(check);
         }
         settle(check.getLast());
+        state.effects().checkedUpTo(check.getLast() > 0 ? check.getLast() : settledUpTo);
         hashes.apply(check, index, Math.max(doubtfulUpTo, state.effects().doubtfulUpTo()));
     }
 
@@ -106,20 +112,34 @@ public final class Checks {
     }
 
     private void differs(String leader, long index, boolean isAcceptedHere) {
-        String what = "the group " + (isAcceptedHere ? "rejected" : "accepted") + " the command at index " + index
-                + " while " + leader + " led, and this member " + (isAcceptedHere ? "accepted" : "rejected")
-                + " it. So this member's code or state differs. " + wayOut(leader);
+        String what = "the leader " + leader + (isAcceptedHere ? " rejected" : " accepted") + " the command at index "
+                + index + ", and this member " + (isAcceptedHere ? "accepted" : "rejected") + " it. "
+                + (index < state.termStart()
+                        ? "An earlier leader appended that command, and what its caller was told is not recorded. "
+                        : "")
+                + wayOut(leader);
+        boolean isNews = difference(state.effects()) == null;
+        if (isNews) {
+            state.effects().differs(new Effects.Difference(node.settings().id(), what));
+        }
         if (node.config().haltOnOtherOutcome()) {
-            difference = new Alarm(Alarm.Kind.OUTCOME_DIFFERS, what);
             throw new OtherOutcomeException(
-                    what
-                            + ". As a last resort, turn the setting halt-on-other-outcome off: the member then serves from its differing state");
+                    index,
+                    what + ". As a last resort, set halt-on-other-outcome to false: the member then serves from its"
+                            + " differing state");
         }
-        if (difference == null) {
-            String message = what + ". It continues, because the setting halt-on-other-outcome is off";
-            difference = new Alarm(Alarm.Kind.OUTCOME_DIFFERS, message);
-            LOG.error("{}: {}", node.settings().logPrefix(), message);
+        if (isNews) {
+            LOG.error(
+                    "{} continues with a differing state, because halt-on-other-outcome is false: {}",
+                    node.settings().logPrefix(),
+                    what);
         }
+    }
+
+    /** What this member has found. Another member's finding is not inherited with its snapshot, or no replacement could end it. */
+    private @Nullable String difference(Effects ofState) {
+        Effects.Difference found = ofState.difference();
+        return found != null && found.memberId().equals(node.settings().id()) ? found.message() : null;
     }
 
     private String wayOut(String leader) {
@@ -131,7 +151,7 @@ public final class Checks {
 
     /** Whether this member has something to say as the leader. A member that differs would halt those that are right. Any thread. */
     public boolean hasNext(AppliedView view) {
-        return difference == null && (hasUnchecked(view) || hashes.hasWork(view, lastCommand));
+        return difference(view.effects()) == null && (hasUnchecked(view) || hashes.hasWork(view, lastCommand));
     }
 
     private boolean hasUnchecked(AppliedView view) {
@@ -153,8 +173,9 @@ public final class Checks {
     }
 
     /** Any thread. */
-    public List<Alarm> alarms() {
-        Alarm ofOutcome = difference;
+    public List<Alarm> alarms(AppliedView view) {
+        String difference = difference(view.effects());
+        Alarm ofOutcome = difference == null ? null : new Alarm(Alarm.Kind.OUTCOME_DIFFERS, difference);
         Alarm ofHash = hashes.alarm();
         return ofOutcome == null && ofHash == null
                 ? List.of()

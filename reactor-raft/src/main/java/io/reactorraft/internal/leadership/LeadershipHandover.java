@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -52,6 +53,7 @@ public final class LeadershipHandover {
     private final HandoverDrains drains;
     private final Successors successors;
     private final List<String> triedSuccessors = new ArrayList<>(); // to whom leadership was handed, the latest last
+    private Consumer<RawNode> lastEntries = core -> {};
     private List<Alarm> warnedOf = List.of();
     private @Nullable Long handedOverNanos;
     private @Nullable Long triedNanos;
@@ -147,7 +149,7 @@ public final class LeadershipHandover {
                             "{} hands leadership to {}, because its own state has yet to catch up",
                             node.settings().logPrefix(),
                             voter.getKey());
-                    core.transferLeadership(voter.getKey());
+                    transfer(core, voter.getKey());
                 });
     }
 
@@ -228,8 +230,23 @@ public final class LeadershipHandover {
                             otherVoters(core).map(Map.Entry::getKey).toList());
                     triedSuccessors.remove(next);
                     triedSuccessors.add(next);
-                    core.transferLeadership(next);
+                    transfer(core, next);
                 });
+    }
+
+    /** Sets what this leader appends before it hands over. It can append nothing during the transfer. */
+    public void beforeEachTransfer(Consumer<RawNode> work) {
+        lastEntries = work;
+    }
+
+    /** Comes before a transfer that is begun elsewhere. */
+    public void appendLastEntries(RawNode core) {
+        lastEntries.accept(core);
+    }
+
+    private void transfer(RawNode core, String id) {
+        appendLastEntries(core);
+        core.transferLeadership(id);
     }
 
     /** Hands leadership to this voter. Answers why that cannot be, or null if it has begun. */
@@ -243,7 +260,7 @@ public final class LeadershipHandover {
         nominatedIndex = core.lastIndex();
         nominatedNanos = node.nanoTime();
         if (nominee == null) {
-            core.transferLeadership(id);
+            transfer(core, id);
         }
         return null;
     }

@@ -79,7 +79,7 @@ public final class NodeFitness {
                 applier.halt());
         lookAtState(core.commitIndex());
         raise(snapshots.alarms());
-        raise(applier.checks().alarms());
+        raise(applier.checks().alarms(applier.view()));
     }
 
     private void raise(List<Alarm> further) {

@@ -163,6 +163,9 @@ final class VoterReconciler implements MemberChanges {
             voters.add(nominee); // as the leader it deals the seats anew
             successors = roster.voters().contains(nominee) && current.contains(nominee) ? List.of(nominee) : successors;
         }
+        if (!successors.isEmpty()) {
+            handover.appendLastEntries(core);
+        }
         return succession.tick(core, successors, nowNanos)
                 || changeVotes(core, roster, voters, current)
                 || changeMembers(core, roster, members);

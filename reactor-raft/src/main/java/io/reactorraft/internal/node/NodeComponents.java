@@ -66,6 +66,8 @@ record NodeComponents<C, R>(
         NodeFitness health = new NodeFitness(node, () -> applier.view().index());
         LeaderWork leaderWork = new LeaderWork(leadership, directory);
         LeadershipHandover handover = new LeadershipHandover(node, directory, health);
+        CheckWriter checks = new CheckWriter(node, applier, proposals.entryLimit(), leadership::latest);
+        handover.beforeEachTransfer(checks::write); // the next leader cannot know what this one has answered
         NodeStatus status = new NodeStatus(node, directory, leadership, applier, handover, clock);
         PeerWatch peers = new PeerWatch(node, directory, configurations, status, handover);
         return new NodeComponents<>(
@@ -77,7 +79,7 @@ record NodeComponents<C, R>(
                 applier,
                 clock,
                 proposals,
-                new CheckWriter(node, applier, proposals.entryLimit()),
+                checks,
                 snapshots,
                 reads,
                 reader,

@@ -3,7 +3,6 @@ package io.reactorraft.internal.node;
 import io.reactorraft.Alarm;
 import io.reactorraft.RaftException;
 import io.reactorraft.Role;
-import io.reactorraft.core.RawNode;
 import io.reactorraft.internal.apply.HaltedState;
 import io.reactorraft.internal.context.Lifecycle;
 import io.reactorraft.internal.context.NodeContext;
@@ -163,17 +162,9 @@ final class NodeStop {
         }
         Duration patience = shortest(node.config().electionTimeout(), share(1));
         return within(1, cancelled)
-                .then(Mono.fromRunnable(() -> node.loop().post(this::handOver)))
+                .then(Mono.fromRunnable(() -> node.loop().post(parts.handover()::toAnyVoter)))
                 .then(until(() -> !leadsOthers(), patience))
                 .then(within(1, until(parts.proposals()::drained, share(1)).then(Mono.defer(this::checkAlone))));
-    }
-
-    /** If all members stop, no later leader can vouch for the last commands. */
-    private void handOver(RawNode core) {
-        if (leadsOthers()) {
-            parts.checks().write(core);
-        }
-        parts.handover().toAnyVoter(core);
     }
 
     /** The only voter hands nothing over, so it checks its last commands once they are applied, and waits for its disk. */

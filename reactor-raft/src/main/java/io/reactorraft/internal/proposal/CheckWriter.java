@@ -1,5 +1,6 @@
 package io.reactorraft.internal.proposal;
 
+import io.reactorraft.Leadership;
 import io.reactorraft.core.RaftRole;
 import io.reactorraft.core.RawNode;
 import io.reactorraft.core.StepOutcome;
@@ -11,6 +12,7 @@ import io.reactorraft.proto.Check;
 import io.reactorraft.proto.Payload;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +31,7 @@ public final class CheckWriter {
     private final NodeContext node;
     private final Applier<?, ?> applier;
     private final EntryLimit limit;
+    private final Supplier<Leadership> shown;
     private @Nullable Written latest;
 
     /** Since when there has been something to check. */
@@ -36,14 +39,18 @@ public final class CheckWriter {
 
     private record Written(long term, long index, boolean isCutShort) {}
 
-    public CheckWriter(NodeContext node, Applier<?, ?> applier, EntryLimit limit) {
+    public CheckWriter(NodeContext node, Applier<?, ?> applier, EntryLimit limit, Supplier<Leadership> shown) {
         this.node = node;
         this.applier = applier;
         this.limit = limit;
+        this.shown = shown;
     }
 
     /** Once a tick, while this node leads. Only one check is under way at a time. */
     public void tick(RawNode core) {
+        if (node.lifecycle().refusal() != null) { // the last state that a stop saves must cover the whole log
+            return;
+        }
         Written last = latest;
         if (last != null && last.term == core.term() && applier.view().index() < last.index) {
             return;
@@ -57,9 +64,11 @@ public final class CheckWriter {
         }
     }
 
-    /** Appends a check now if there is something to say, and returns whether it has. This node must have applied an entry of its term. */
+    /** Appends a check now if there is something to say, and returns whether it has. */
     public boolean write(RawNode core) {
-        if (core.role() != RaftRole.LEADER || core.isTransferring() || applier.halt() != null) {
+        Leadership now = shown.get(); // a leader is shown once it has applied the checks of earlier leaders
+        boolean leads = core.role() == RaftRole.LEADER && now.leading() && now.term() == core.term();
+        if (!leads || core.isTransferring() || applier.halt() != null) {
             return false;
         }
         AppliedView view = applier.view();

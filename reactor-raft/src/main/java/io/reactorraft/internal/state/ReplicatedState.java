@@ -12,6 +12,7 @@ import io.reactorraft.proto.MemberList;
 import io.reactorraft.proto.MembershipChange;
 import io.reactorraft.proto.Part;
 import io.reactorraft.proto.SnapshotMetadata;
+import io.reactorraft.proto.TermStart;
 import io.reactorraft.replicated.Effects;
 import io.reactorraft.replicated.NewerRulesException;
 import io.reactorraft.replicated.Roster;
@@ -144,6 +145,12 @@ public final class ReplicatedState {
     /** The index of the last entry that was applied. */
     public long index() {
         return index;
+    }
+
+    /** The index at which the term of the last applied entry began, or 0 if that is not known. */
+    public long termStart() {
+        List<TermStart> starts = terms.all();
+        return starts.isEmpty() ? 0 : starts.get(starts.size() - 1).getIndex();
     }
 
     /** Bytes of entries that were applied since the process began, or since the snapshot that it began after. */

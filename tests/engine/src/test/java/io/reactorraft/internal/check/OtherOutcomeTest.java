@@ -35,7 +35,7 @@ class OtherOutcomeTest {
 
         assertThat(group.alarms(changed)).containsExactly(APPLIER_HALTED, OUTCOME_DIFFERS);
         assertThat(group.message(changed, APPLIER_HALTED))
-                .contains("the group accepted the command at index " + index + " while " + leader + " led")
+                .contains("the leader " + leader + " accepted the command at index " + index + ",")
                 .contains("this member rejected it", "with the code that " + leader + " ran", "halt-on-other-outcome");
         assertThatThrownBy(() -> group.await(group.node(changed).ready()))
                 .hasCauseInstanceOf(RaftException.Stopped.class);
@@ -58,7 +58,7 @@ class OtherOutcomeTest {
         assertThatThrownBy(() -> group.write(3)).hasCauseInstanceOf(RaftException.Rejected.class);
         group.pass(3);
 
-        assertThat(group.message(changed, OUTCOME_DIFFERS)).contains("the group rejected", "this member accepted it");
+        assertThat(group.message(changed, OUTCOME_DIFFERS)).contains("rejected the command", "this member accepted it");
         assertThat(group.alarms(group.leader())).isEmpty();
     }
 
@@ -77,7 +77,7 @@ class OtherOutcomeTest {
         all.startAll(() -> new Box(2));
 
         assertThat(all.ids)
-                .allSatisfy(id -> assertThat(all.message(id, OUTCOME_DIFFERS)).contains("at index " + index + " "));
+                .allSatisfy(id -> assertThat(all.message(id, OUTCOME_DIFFERS)).contains("at index " + index + ","));
     }
 
     @Test
@@ -121,6 +121,7 @@ class OtherOutcomeTest {
         Boxes alone = new Boxes(1).startAll(() -> new Box(4));
         alone.write(3);
         alone.restart("n1", new Box(2));
+        assertThat(alone.alarms("n1")).contains(APPLIER_HALTED);
         long halted = alone.node("n1").status().appliedIndex() + 1;
 
         assertThatThrownBy(() -> alone.await(alone.node("n1").skip(halted)))
@@ -162,6 +163,97 @@ class OtherOutcomeTest {
     }
 
     @Test
+    void aMemberThatHasContinuedKeepsItsAlarmThroughARestart() {
+        group.startAll(() -> new Box(4));
+        group.write(3);
+        String changed = group.followers().get(0);
+        group.pass(2);
+        group.cluster.config(RaftConfig.defaults().withHaltOnOtherOutcome(false));
+        group.restart(changed, new Box(2));
+        group.await(group.node(changed).snapshot());
+
+        group.cluster.config(RaftConfig.defaults());
+        group.restart(changed, new Box(4));
+
+        assertThat(group.alarms(changed)).containsExactly(OUTCOME_DIFFERS);
+    }
+
+    @Test
+    void aLeaderChecksItsCommandsBeforeItHandsOverToAMemberWithAChangedRule() {
+        group.startAll(() -> new Box(4));
+        String changed = group.followers().get(0);
+        group.restart(changed, new Box(2));
+        group.write(3);
+
+        group.node(changed).transferLeadership(changed).onErrorComplete().subscribe();
+        group.pass(10);
+
+        assertThat(group.ids)
+                .allSatisfy(id -> assertThat(group.alarms(id).contains(APPLIER_HALTED))
+                        .as(id)
+                        .isEqualTo(id.equals(changed)));
+        assertThat(group.await(group.node(group.leader()).propose(1L)).result()).isEqualTo(4);
+    }
+
+    @Test
+    void aSkipOfTheDifferingCommandFreesTheMember() {
+        group.start("n1", new Box(4));
+        group.start("n2", new FailsAtThree());
+        group.start("n3", new FailsAtThree());
+        group.pass(4);
+        group.await(group.node("n1").transferLeadership("n1"));
+        group.write(1);
+        long index = group.write(3);
+        group.pass(3);
+        group.cluster.kill("n1");
+        group.pass(10);
+        group.await(group.node("n2").skip(index, Set.of("n1")));
+
+        group.start("n1", new Box(2));
+        group.await(group.node("n1").ready());
+        group.pass(3);
+
+        assertThat(group.alarms("n1")).doesNotContain(APPLIER_HALTED, OUTCOME_DIFFERS);
+        assertThat(group.ids).allSatisfy(id -> assertThat(group.box(id).sum).isEqualTo(1));
+    }
+
+    private static final class FailsAtThree extends Box {
+        FailsAtThree() {
+            super(4);
+        }
+
+        @Override
+        public Long apply(Committed<Long> entry) {
+            if (entry.command() == 3) {
+                throw new IllegalStateException("a bug");
+            }
+            return super.apply(entry);
+        }
+    }
+
+    @Test
+    void aLeadersSnapshotEndsTheDifference() {
+        group.cluster.config(RaftConfig.defaults().withKeepEntries(0));
+        group.startAll(() -> new Box(4));
+        group.write(3);
+        String changed = group.followers().get(0);
+        group.pass(2);
+        group.stop(changed);
+        for (int i = 0; i < 3; i++) {
+            group.write(1);
+            group.await(group.node(group.leader()).snapshot());
+            group.pass(40);
+        }
+
+        group.start(changed, new Box(2));
+        group.await(group.node(changed).ready());
+        group.pass(1);
+
+        assertThat(group.alarms(changed)).isEmpty();
+        assertThat(group.box(changed).sum).isEqualTo(6);
+    }
+
+    @Test
     void aPartIsCheckedToo() {
         group.ids.forEach(id -> group.start(id, new Box(4), Map.of("part", new Part(id.equals("n3") ? 2 : 4))));
         group.pass(6);
@@ -185,7 +277,9 @@ class OtherOutcomeTest {
         Set<Long> appliedBefore = new HashSet<>();
         Boxes alone = new Boxes(1).startAll(() -> new WithOwnFiles(appliedBefore));
         alone.write(1);
-        alone.write(2);
+        long last = alone.write(2);
+        alone.pass(3);
+        assertThat(alone.lastIndex()).as("a check").isGreaterThan(last);
 
         alone.restart("n1", new WithOwnFiles(appliedBefore));
         alone.write(1);
@@ -251,6 +345,6 @@ class OtherOutcomeTest {
         group.pass(3);
 
         assertThat(group.lastIndex() - before).as("checks").isEqualTo(2);
-        assertThat(group.message(changed, OUTCOME_DIFFERS)).contains("at index " + index + " ");
+        assertThat(group.message(changed, OUTCOME_DIFFERS)).contains("at index " + index + ",");
     }
 }

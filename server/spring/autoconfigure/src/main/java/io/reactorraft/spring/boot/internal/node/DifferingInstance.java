@@ -26,11 +26,13 @@ public final class DifferingInstance implements ApplicationListener<Availability
     /** The node has no stream of its alarms. Reading them costs next to nothing. */
     private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
+    /** The other listeners hear meanwhile that the application is ready, so that they hear of the refusal after that. */
+    private static final Duration FIRST_POLL = Duration.ofMillis(20);
+
     private final RaftNode<?, ?> node;
     private final Shutdown shutdown;
     private final ApplicationContext context;
     private boolean isWatching;
-    private boolean hasHalted;
 
     /** Whether the latest event said that the application accepts traffic. */
     private volatile boolean isAccepting;
@@ -62,7 +64,7 @@ public final class DifferingInstance implements ApplicationListener<Availability
     private synchronized void watch() {
         if (!isWatching) {
             isWatching = true;
-            Flux.interval(POLL_INTERVAL)
+            Flux.interval(FIRST_POLL, POLL_INTERVAL)
                     .onBackpressureDrop()
                     .takeUntilOther(shutdown.stopping())
                     .map(poll -> differs())
@@ -72,13 +74,11 @@ public final class DifferingInstance implements ApplicationListener<Availability
         }
     }
 
-    /** The alarm outlasts the halt, and ends only with the member. With a discovery, the next member has the group's state. */
-    synchronized boolean differs() {
-        List<Alarm.Kind> alarms =
-                node.status().alarms().stream().map(Alarm::kind).toList();
-        hasHalted = alarms.contains(Alarm.Kind.OUTCOME_DIFFERS)
-                && (hasHalted || alarms.contains(Alarm.Kind.APPLIER_HALTED));
-        return hasHalted;
+    boolean differs() {
+        return node.status().alarms().stream()
+                .map(Alarm::kind)
+                .toList()
+                .containsAll(List.of(Alarm.Kind.OUTCOME_DIFFERS, Alarm.Kind.APPLIER_HALTED));
     }
 
     /** Listeners may block. */
