@@ -2,9 +2,11 @@ package io.reactorraft.codec;
 
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Message;
 import com.google.protobuf.MessageLite;
-import io.reactorraft.Codec;
+import io.reactorraft.EvolvingCodec;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -12,23 +14,49 @@ import org.slf4j.LoggerFactory;
 /**
  * Writes messages of Protocol Buffers, and refuses a message that it could not read back. A command may be nested 100 deep, which is
  * Protobuf's default limit. Any other message, such as a state, may be nested 1,000 deep.
+ *
+ * <p>Messages of the lite runtime have no descriptors, so the codec sees no change of their schema.
  */
-public final class ProtobufCodec<T extends MessageLite> implements Codec<T> {
+public final class ProtobufCodec<T extends MessageLite> implements EvolvingCodec<T> {
     /** The deepest nesting that is read. The parser recurses, so the depth must be limited. */
     private static final int MAX_DEPTH = 1_000;
 
     private static final Logger LOG = LoggerFactory.getLogger(ProtobufCodec.class);
 
     private final T prototype;
+    private final boolean isStrict;
     private final AtomicBoolean hasWarned = new AtomicBoolean();
 
-    private ProtobufCodec(T prototype) {
+    private ProtobufCodec(T prototype, boolean isStrict) {
         this.prototype = prototype;
+        this.isStrict = isStrict;
     }
 
     /** The codec of a message, for instance {@code ProtobufCodec.of(Order.getDefaultInstance())}. */
     public static <T extends MessageLite> ProtobufCodec<T> of(T prototype) {
-        return new ProtobufCodec<>(prototype);
+        return new ProtobufCodec<>(prototype, false);
+    }
+
+    /** A codec for commands, which has a command refused while a member does not know one of its fields or enum values. */
+    public static <T extends Message> ProtobufCodec<T> strict(T prototype) {
+        return new ProtobufCodec<>(prototype, true);
+    }
+
+    @Override
+    public boolean isStrict() {
+        return isStrict;
+    }
+
+    @Override
+    public long shape() {
+        return prototype instanceof Message message ? ProtobufSchema.shape(message) : 0;
+    }
+
+    @Override
+    public List<String> unknownProperties(ByteBuffer command) {
+        return decode(command.duplicate()) instanceof Message message
+                ? ProtobufSchema.unknownParts(message)
+                : List.of();
     }
 
     @Override
