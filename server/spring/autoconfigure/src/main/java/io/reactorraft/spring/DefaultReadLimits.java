@@ -29,7 +29,7 @@ final class DefaultReadLimits {
     }
 
     /** Warns once that a value was written which the parser's defaults refuse with this error. */
-    void exceeded(Exception refusal) {
+    void exceeded(Throwable refusal) {
         if (!hasWarned.getAndSet(true)) {
             LOG.warn(
                     "A value of {} was written that releases up to 0.6 cannot read after a rollback: {}",

@@ -1,7 +1,6 @@
 package io.reactorraft.spring;
 
 import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import com.fasterxml.jackson.databind.JavaType;
@@ -12,9 +11,8 @@ import com.fasterxml.jackson.databind.PropertyNamingStrategy;
 import io.reactorraft.Codec;
 import java.io.IOException;
 import java.lang.reflect.Type;
-import java.nio.ByteBuffer;
-import java.util.Arrays;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.ParameterizedTypeReference;
@@ -40,6 +38,9 @@ public final class Jackson2Codecs implements JsonCodecs {
     /** Read what exceeds Jackson's default limits, or was written with other names for the same properties. */
     private final Supplier<List<ObjectMapper>> others;
 
+    private final Supplier<ObjectMapper> withoutZeros;
+    private final Supplier<ObjectMapper> trees;
+
     /** Codecs as the starter has them. No setting of the application changes what they write and read. */
     public Jackson2Codecs() {
         this(Jackson2Format.mapper(null), SingletonSupplier.of(() -> Jackson2Format.fallbacks(null)));
@@ -53,6 +54,8 @@ public final class Jackson2Codecs implements JsonCodecs {
     private Jackson2Codecs(ObjectMapper mapper, Supplier<List<ObjectMapper>> others) {
         this.mapper = mapper;
         this.others = others;
+        this.withoutZeros = SingletonSupplier.of(() -> Jackson2Format.withoutZeros(mapper));
+        this.trees = SingletonSupplier.of(() -> Jackson2Format.forTrees(mapper));
     }
 
     /**
@@ -77,109 +80,63 @@ public final class Jackson2Codecs implements JsonCodecs {
 
     private <T> Codec<T> codec(Type type) {
         JavaType resolved = mapper.constructType(type);
-        return new Json<>(
-                resolved,
-                mapper.writerFor(resolved),
-                mapper.readerFor(resolved),
-                mapper.reader(),
-                others,
-                new DefaultReadLimits(resolved.toCanonical()));
+        return new JsonCodec<>(resolved, new Binding<>(resolved), new Jackson2Types(mapper));
     }
 
-    private record Json<T>(
-            JavaType type,
-            ObjectWriter writer,
-            ObjectReader reader,
-            ObjectReader plain,
-            Supplier<List<ObjectMapper>> others,
-            DefaultReadLimits limits)
-            implements Codec<T> {
+    private final class Binding<T> implements JsonBinding<T> {
+        private final JavaType type;
+        private final ObjectWriter writer;
+        private final ObjectReader reader;
+        private final Supplier<ObjectWriter> writerWithoutZeros;
 
-        @Override
-        public ByteBuffer encode(T value) {
-            byte[] json = write(value);
-            IOException refusal = exceededLimit(json);
-            if (refusal != null) {
-                readWithOthers(json, refusal);
-                limits.exceeded(refusal);
-            }
-            return ByteBuffer.wrap(json);
+        Binding(JavaType type) {
+            this.type = type;
+            this.writer = mapper.writerFor(type);
+            this.reader = mapper.readerFor(type);
+            this.writerWithoutZeros =
+                    SingletonSupplier.of(() -> withoutZeros.get().writerFor(type));
         }
 
         @Override
-        public ByteBuffer encodeCommand(T command) {
-            byte[] json = write(command);
-            byte[] again = write(readCommand(json));
-            if (!Arrays.equals(json, again)) {
-                StoredJson.requireAll(type.toCanonical(), tree(json), tree(again));
-            }
-            return ByteBuffer.wrap(json);
+        public String typeName() {
+            return type.toCanonical();
         }
 
         @Override
-        public T decode(ByteBuffer bytes) {
-            byte[] json = new byte[bytes.remaining()];
-            bytes.get(json);
-            return read(json);
+        public byte[] write(T value) {
+            return writeWith(writer, value);
         }
 
-        private byte[] write(T value) {
-            try {
-                return writer.writeValueAsBytes(value);
-            } catch (JsonProcessingException unwritable) {
-                throw new IllegalArgumentException("cannot be written as JSON: " + unwritable.getMessage(), unwritable);
-            }
+        @Override
+        public byte[] writeWithoutZeros(T value) {
+            return writeWith(writerWithoutZeros.get(), value);
         }
 
-        private T read(byte[] json) {
-            try {
-                return reader.readValue(json);
-            } catch (IOException unreadable) {
-                return readWithOthers(json, unreadable);
-            }
+        @Override
+        public byte[] writeTree(@Nullable Object tree) {
+            return writeWith(trees.get().writer(), tree);
         }
 
-        /** Members of earlier releases would halt at a command beyond the limits. */
-        private T readCommand(byte[] json) {
-            try {
-                return reader.readValue(json);
-            } catch (IOException unreadable) {
-                if (isLimit(unreadable)) {
-                    throw refusal(unreadable);
-                }
-                return readWithOthers(json, unreadable);
-            }
+        @Override
+        public T read(byte[] json) {
+            return readWith(reader, json);
         }
 
-        private T readWithOthers(byte[] json, IOException unreadable) {
-            for (ObjectMapper other : others.get()) {
-                try {
-                    return other.readerFor(type).readValue(json);
-                } catch (IOException neither) {
-                    unreadable.addSuppressed(neither);
-                }
-            }
-            throw refusal(unreadable);
+        @Override
+        public List<Function<byte[], T>> otherReaders() {
+            return others.get().stream()
+                    .<Function<byte[], T>>map(other -> json -> readWith(other.readerFor(type), json))
+                    .toList();
         }
 
-        /** Returns the error with which a limit of the mapper refuses this JSON, or null. */
-        private @Nullable IOException exceededLimit(byte[] json) {
-            try {
-                if (mayExceedLimit(json)) {
-                    reader.readValue(json);
-                }
-                return null;
-            } catch (IOException | StackOverflowError unreadable) {
-                if (DefaultReadLimits.isCausedBy(unreadable, StackOverflowError.class)) {
-                    throw new IllegalArgumentException("cannot be read as JSON: it is nested too deeply", unreadable);
-                }
-                return unreadable instanceof IOException refusal && isLimit(refusal) ? refusal : null;
-            }
+        @Override
+        public @Nullable Object readTree(byte[] json) {
+            return readWith(trees.get().readerFor(Object.class), json);
         }
 
-        /** A scan is cheaper than building the value, but cannot decide: binary data is exempt from the limit of strings. */
-        private boolean mayExceedLimit(byte[] json) {
-            try (JsonParser tokens = plain.createParser(json)) {
+        @Override
+        public boolean mayExceedLimit(byte[] json) {
+            try (JsonParser tokens = reader.createParser(json)) {
                 while (tokens.nextToken() != null) {
                     if (tokens.hasToken(JsonToken.VALUE_STRING)) {
                         tokens.streamReadConstraints().validateStringLength(tokens.getTextLength());
@@ -194,19 +151,24 @@ public final class Jackson2Codecs implements JsonCodecs {
             }
         }
 
-        private static boolean isLimit(IOException error) {
+        @Override
+        public boolean isLimit(Throwable error) {
             return DefaultReadLimits.isCausedBy(error, StreamConstraintsException.class);
         }
 
-        private static IllegalArgumentException refusal(IOException unreadable) {
-            return new IllegalArgumentException("cannot be read as JSON: " + unreadable.getMessage(), unreadable);
+        private static byte[] writeWith(ObjectWriter writer, @Nullable Object value) {
+            try {
+                return writer.writeValueAsBytes(value);
+            } catch (IOException unwritable) {
+                throw JsonBinding.unwritable(unwritable);
+            }
         }
 
-        private @Nullable Object tree(byte[] json) {
+        private T readWith(ObjectReader reader, byte[] json) {
             try {
-                return plain.forType(Object.class).readValue(json);
+                return reader.readValue(json);
             } catch (IOException unreadable) {
-                throw refusal(unreadable);
+                throw JsonBinding.unreadable(unreadable);
             }
         }
     }

@@ -13,13 +13,39 @@ import org.springframework.core.ParameterizedTypeReference;
  * <p>For another format, define a bean of type {@code Jackson3Codecs} or {@code Jackson2Codecs} with a mapper of yours.
  *
  * <p>The log keeps old commands, so a changed class has to read what an earlier one wrote: add fields, and do not rename or
- * remove them.
+ * remove them. The codecs are {@link io.reactorraft.EvolvingCodec}s, so members of another release read a command before it is proposed.
  */
 public interface JsonCodecs {
 
-    /** The codec of a class. */
+    /** The lenient codec of a class. For commands, prefer {@link #strict(Class)}. */
     <T> Codec<T> of(Class<T> type);
 
     /** The codec of a generic type, for instance {@code new ParameterizedTypeReference<List<Order>>() {}}. */
     <T> Codec<T> of(ParameterizedTypeReference<T> type);
+
+    /**
+     * The codec of a class of commands, which refuses a command rather than lose a part of it: a field that Jackson does not write, or a
+     * property that a member of another release would drop. It decodes whatever {@link #of(Class)} decodes.
+     *
+     * <p>It leaves primitive properties that are zero or false out of a command, if the command is read alike without them. So a new
+     * property has only those commands refused that use it. Do not change the value that a property gets when it is absent.
+     *
+     * @throws UnsupportedOperationException if {@link #of(Class)} returns no codec of {@link Jackson2Codecs} or {@link Jackson3Codecs}
+     */
+    default <T> Codec<T> strict(Class<T> type) {
+        return asStrict(of(type));
+    }
+
+    /** The {@linkplain #strict(Class) strict} codec of a generic type. */
+    default <T> Codec<T> strict(ParameterizedTypeReference<T> type) {
+        return asStrict(of(type));
+    }
+
+    private <T> Codec<T> asStrict(Codec<T> codec) {
+        if (codec instanceof JsonCodec<T> json) {
+            return json.strict();
+        }
+        throw new UnsupportedOperationException(getClass().getName()
+                + " has no strict codecs. Override its methods strict(...), or use Jackson2Codecs or Jackson3Codecs.");
+    }
 }

@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 final class StoredJson {
     private static final Pattern FOR_TYPES =
             Pattern.compile("(com\\.fasterxml|tools)\\.jackson\\.(datatype|module\\.(paramnames|kotlin))\\..*");
+    private static final Pattern SEPARATORS = Pattern.compile("[-_. ]");
 
     private StoredJson() {}
 
@@ -44,6 +45,11 @@ final class StoredJson {
         }
     }
 
+    /** Whether two trees of JSON mean the same. */
+    static boolean isAlike(@Nullable Object one, @Nullable Object other) {
+        return Objects.equals(one, other) || Objects.equals(plain(one), plain(other));
+    }
+
     /** The path of what is missing or different; null: nothing is. */
     private static @Nullable String lost(String path, @Nullable Object written, @Nullable Object again) {
         if (written instanceof Map<?, ?> before && again instanceof Map<?, ?> after) {
@@ -56,7 +62,7 @@ final class StoredJson {
         return written == null || Objects.equals(plain(written), plain(again)) ? null : path;
     }
 
-    private static String below(String path, Object key) {
+    static String below(String path, Object key) {
         return path.isEmpty() ? String.valueOf(key) : path + "." + key;
     }
 
@@ -123,8 +129,8 @@ final class StoredJson {
                         .orElse(null);
     }
 
-    private static String bare(String name) {
-        return name.replaceAll("[-_. ]", "").toLowerCase(Locale.ROOT);
+    static String bare(String name) {
+        return SEPARATORS.matcher(name).replaceAll("").toLowerCase(Locale.ROOT);
     }
 
     /** The name that Jackson 2 gave by default to the property of a setter: {@code xposition} for {@code setXPosition}. */

@@ -66,7 +66,7 @@ class DocumentedControllerTest {
                 private long count;
 
                 OrderBook(JsonCodecs json) {
-                    orders = json.of(Order.class);
+                    orders = json.strict(Order.class);
                 }
 
                 long count() {

@@ -1,0 +1,48 @@
+package io.reactorraft.spring;
+
+import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How a mapper of Jackson 2 or 3 writes and reads one type. Each method turns Jackson's errors into {@link IllegalArgumentException}.
+ *
+ * <p><b>Threads.</b> Any.
+ */
+interface JsonBinding<T> {
+    /** The types that have a value even if their property is absent. */
+    List<Class<?>> PRIMITIVES = List.of(
+            boolean.class, byte.class, char.class, short.class, int.class, long.class, float.class, double.class);
+
+    String typeName();
+
+    byte[] write(T value);
+
+    /** Leaves out each primitive property that is zero or false. */
+    byte[] writeWithoutZeros(T value);
+
+    T read(byte[] json);
+
+    /** These read what exceeds Jackson's default limits, or was written with other names for the same properties. */
+    List<Function<byte[], T>> otherReaders();
+
+    /** Reads maps, lists and plain values, whatever the mapper's settings are. */
+    @Nullable
+    Object readTree(byte[] json);
+
+    byte[] writeTree(@Nullable Object tree);
+
+    /** A scan is cheaper than building the value, but cannot decide: binary data is exempt from the limit of strings. */
+    boolean mayExceedLimit(byte[] json);
+
+    /** Whether a limit of the parser caused this error. */
+    boolean isLimit(Throwable error);
+
+    static IllegalArgumentException unreadable(Exception cause) {
+        return new IllegalArgumentException("cannot be read as JSON: " + cause.getMessage(), cause);
+    }
+
+    static IllegalArgumentException unwritable(Exception cause) {
+        return new IllegalArgumentException("cannot be written as JSON: " + cause.getMessage(), cause);
+    }
+}

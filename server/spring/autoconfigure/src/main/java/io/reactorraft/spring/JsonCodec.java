@@ -1,0 +1,167 @@
+package io.reactorraft.spring;
+
+import io.reactorraft.EvolvingCodec;
+import java.lang.reflect.Type;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.springframework.util.function.SingletonSupplier;
+
+/**
+ * The codec of one type, for both versions of Jackson.
+ *
+ * <p><b>Threads.</b> Any.
+ */
+final class JsonCodec<T> implements EvolvingCodec<T> {
+    private final JsonBinding<T> binding;
+    private final Supplier<JsonShape> shape;
+    private final HiddenFields hiddenFields;
+    private final DefaultReadLimits limits;
+    private final boolean isStrict;
+
+    JsonCodec(Type type, JsonBinding<T> binding, JsonTypes types) {
+        this(binding, SingletonSupplier.of(() -> JsonShape.of(type, types)), new HiddenFields(types), false);
+    }
+
+    private JsonCodec(JsonBinding<T> binding, Supplier<JsonShape> shape, HiddenFields hiddenFields, boolean isStrict) {
+        this.binding = binding;
+        this.shape = shape;
+        this.hiddenFields = hiddenFields;
+        this.limits = new DefaultReadLimits(binding.typeName());
+        this.isStrict = isStrict;
+    }
+
+    JsonCodec<T> strict() {
+        return new JsonCodec<>(binding, shape, hiddenFields, true);
+    }
+
+    @Override
+    public boolean isStrict() {
+        return isStrict;
+    }
+
+    @Override
+    public long shape() {
+        return shape.get().fingerprint();
+    }
+
+    @Override
+    public List<String> unknownProperties(ByteBuffer command) {
+        return DroppedProperties.of(
+                bytes(command.duplicate()), binding, this::read, shape.get().typeIdProperties());
+    }
+
+    @Override
+    public ByteBuffer encode(T value) {
+        byte[] json = binding.write(value);
+        IllegalArgumentException refusal = exceededLimit(json);
+        if (refusal != null) {
+            readWithOthers(json, refusal);
+            limits.exceeded(Objects.requireNonNullElse(refusal.getCause(), refusal));
+        }
+        return ByteBuffer.wrap(json);
+    }
+
+    @Override
+    public ByteBuffer encodeCommand(T command) {
+        byte[] json = binding.write(command);
+        T copy = readCommand(json);
+        byte[] again = binding.write(copy);
+        if (!Arrays.equals(json, again)) {
+            StoredJson.requireAll(binding.typeName(), binding.readTree(json), binding.readTree(again));
+        }
+        hiddenFields.check(command, copy, isStrict, () -> hasEmptyObject(binding.readTree(json)));
+        return ByteBuffer.wrap(isStrict ? withoutZeros(command, json, again) : json);
+    }
+
+    @Override
+    public T decode(ByteBuffer bytes) {
+        return read(bytes(bytes));
+    }
+
+    /** A type id is no data. */
+    private boolean hasEmptyObject(@Nullable Object tree) {
+        if (tree instanceof Map<?, ?> object) {
+            return object.isEmpty()
+                    || shape.get().typeIdProperties().containsAll(object.keySet())
+                    || object.values().stream().anyMatch(this::hasEmptyObject);
+        }
+        return tree instanceof List<?> list && list.stream().anyMatch(this::hasEmptyObject);
+    }
+
+    private static byte[] bytes(ByteBuffer buffer) {
+        byte[] json = new byte[buffer.remaining()];
+        buffer.get(json);
+        return json;
+    }
+
+    /**
+     * A new primitive property cannot be null, so it would have every command refused during a rollout. The old release cannot tell
+     * whether its zero means anything. This release can: the zero is left out if the command is read alike without it.
+     */
+    private byte[] withoutZeros(T command, byte[] json, byte[] again) {
+        try {
+            byte[] shorter = binding.writeWithoutZeros(command);
+            if (shorter.length == json.length) {
+                return json;
+            }
+            byte[] restored = binding.write(binding.read(shorter));
+            boolean isAlike = Arrays.equals(again, restored)
+                    || StoredJson.isAlike(binding.readTree(again), binding.readTree(restored));
+            return isAlike ? shorter : json;
+        } catch (IllegalArgumentException required) {
+            return json;
+        }
+    }
+
+    private T read(byte[] json) {
+        try {
+            return binding.read(json);
+        } catch (IllegalArgumentException unreadable) {
+            return readWithOthers(json, unreadable);
+        }
+    }
+
+    /** Members of earlier releases would halt at a command beyond the limits. */
+    private T readCommand(byte[] json) {
+        try {
+            return binding.read(json);
+        } catch (IllegalArgumentException unreadable) {
+            if (binding.isLimit(unreadable)) {
+                throw unreadable;
+            }
+            return readWithOthers(json, unreadable);
+        }
+    }
+
+    private T readWithOthers(byte[] json, IllegalArgumentException unreadable) {
+        for (Function<byte[], T> other : binding.otherReaders()) {
+            try {
+                return other.apply(json);
+            } catch (IllegalArgumentException neither) {
+                unreadable.addSuppressed(neither);
+            }
+        }
+        throw unreadable;
+    }
+
+    /** Returns the error with which a limit of the mapper refuses this JSON, or null. */
+    private @Nullable IllegalArgumentException exceededLimit(byte[] json) {
+        try {
+            if (binding.mayExceedLimit(json)) {
+                binding.read(json);
+            }
+            return null;
+        } catch (IllegalArgumentException | StackOverflowError unreadable) {
+            if (DefaultReadLimits.isCausedBy(unreadable, StackOverflowError.class)) {
+                throw new IllegalArgumentException("cannot be read as JSON: it is nested too deeply", unreadable);
+            }
+            return unreadable instanceof IllegalArgumentException refusal && binding.isLimit(refusal) ? refusal : null;
+        }
+    }
+}
