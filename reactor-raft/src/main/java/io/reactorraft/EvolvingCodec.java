@@ -8,6 +8,12 @@ import java.util.List;
  * releases, a node has the other release read each command before it proposes that command. The codecs of the starter's
  * {@code JsonCodecs} are of this kind.
  *
+ * <p>A command that the other release cannot decode fails with {@link RaftException.Overloaded}, which names the member and the cause,
+ * and never enters the log. Members with release 0.6 of this library or an earlier one cannot be asked. A member that cannot be reached,
+ * or does not answer within an election timeout, is not asked until it answers again. {@link VersionedCommands} protect those, too.
+ *
+ * <p>The node must get this codec itself from {@link StateMachine#commandCodec}. A codec that only wraps it is an ordinary one.
+ *
  * <p><b>Threads.</b> Any, and several at once.
  */
 public interface EvolvingCodec<T> extends Codec<T> {

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param alarms problems that an operator should look at
  * @param timers time-outs that are running; null before the node was started
  * @param parts the parts of the group's state that the group has, or that this node was built with, by name
+ * @param rules the version of the node's own state machine that is in force, and the latest that this node knows
  * @param takenNanos when the status was taken, by {@link System#nanoTime}; a node renews it at least three times in an
  *     election timeout
  */
@@ -29,6 +30,7 @@ public record RaftStatus(
         List<Alarm> alarms,
         @Nullable Timers timers,
         List<Part> parts,
+        Rules rules,
         long takenNanos) {
 
     /**
@@ -49,6 +51,46 @@ public record RaftStatus(
      *     be reached
      */
     public record Part(String name, int version, List<String> heldUpBy) {}
+
+    /**
+     * The rules of the node's own state machine ({@link StateMachine#version}).
+     *
+     * @param version that is in force, as far as this node has applied the log. A program that knows only earlier versions cannot be a
+     *     member any more. 0: the node still starts, or searches for its group
+     * @param latestVersion that this node knows; 0: it has no state machine, or {@code version} is 0
+     * @param heldUpBy ids of the members that keep the group from the latest version: they do not know it, or cannot be reached. With
+     *     {@link VersionedCommands}, the group may stay at an earlier version although nobody holds it up
+     */
+    public record Rules(int version, int latestVersion, List<String> heldUpBy) {
+        /** Of a node that has not read its log yet. */
+        public static final Rules UNKNOWN = new Rules(0, 0, List.of());
+    }
+
+    /** A status that does not tell the version of the rules. */
+    public RaftStatus(
+            Leadership leadership,
+            long firstIndex,
+            long lastIndex,
+            long commitIndex,
+            long appliedIndex,
+            List<Peer> peers,
+            List<Alarm> alarms,
+            @Nullable Timers timers,
+            List<Part> parts,
+            long takenNanos) {
+        this(
+                leadership,
+                firstIndex,
+                lastIndex,
+                commitIndex,
+                appliedIndex,
+                peers,
+                alarms,
+                timers,
+                parts,
+                Rules.UNKNOWN,
+                takenNanos);
+    }
 
     /** The status of a node of a group without parts. */
     public RaftStatus(

@@ -108,17 +108,23 @@ public interface StateMachine<C, R> {
      * <p>To change what {@code apply} does, have the new code answer one more here, and do as before for commands of
      * earlier versions. Restart the members with it one at a time, in any order. After the last one the group goes over
      * to the new version by itself. From then on a member with the old code applies nothing, and says why.
+     *
+     * <p>With {@link VersionedCommands}, the group stays at the old version until a command needs the new one, or {@link
+     * #wantedVersion} asks for it.
      */
     default int version() {
         return 1;
     }
 
     /**
-     * For a {@linkplain RaftNodeBuilder#part part}: the version up to which this member, as the leader, takes the group. A part that
-     * answers less than {@link #version} until somebody needs the new rules keeps the way back open for so long. Called on any thread.
+     * The version up to which this member, as the leader, takes the group once all members know it, without a command that needs it.
+     * Rollback stays possible while the group follows the old version. The answer counts for a {@linkplain RaftNodeBuilder#part part}
+     * and for {@link VersionedCommands}; any other state machine always gets its {@link #version}. Called on any thread.
+     *
+     * <p>By default it is {@link #version}, but 1 for {@link VersionedCommands}: then only commands raise the version.
      */
     default int wantedVersion() {
-        return version();
+        return this instanceof VersionedCommands ? 1 : version();
     }
 
     /**

@@ -8,6 +8,7 @@ import io.reactorraft.internal.state.AppliedView;
 import io.reactorraft.internal.state.DiskStore;
 import io.reactorraft.internal.state.Note;
 import io.reactorraft.internal.state.PartState;
+import io.reactorraft.internal.state.Program;
 import io.reactorraft.internal.state.ReplicatedState;
 import io.reactorraft.internal.state.StoreFolder;
 import io.reactorraft.proto.ConfState;
@@ -36,8 +37,8 @@ import reactor.core.scheduler.Scheduler;
  * its state machines still hold from an earlier group.
  *
  * <p>A group with a survivor's state keeps the versions of the rules that were in force. An empty group begins with the
- * latest versions that all answering instances know. The founder's own versions would not do, because during a rollout
- * the founder may be the only instance that knows them.
+ * latest versions that the founder wants and all answering instances know. The founder's own versions would not do,
+ * because during a rollout the founder may be the only instance that knows them.
  *
  * <p><b>Threads.</b> {@code MembershipRun} or {@code Takeover} makes this object on the control queue. The state
  * machines are captured on the apply thread.
@@ -168,15 +169,13 @@ public final class FirstSnapshot {
 
     /** Returns the versions of a group that begins empty. A part is left out if any instance lacks that part. */
     private GroupState.Builder empty() {
-        int rules = knownToAll(SearchNote::getStateVersion);
+        int rules = Math.min(
+                knownToAll(SearchNote::getStateVersion),
+                instance.machines().program().wantedRules());
         GroupState.Builder group =
                 GroupState.newBuilder().setRulesVersion(rules).setTakesCommands(rules > 0);
         for (Part own : instance.machines().program().wantedParts()) {
-            int version = knownToAll(note -> note.getPartsList().stream()
-                    .filter(part -> part.getName().equals(own.getName()))
-                    .mapToInt(Part::getVersion)
-                    .findFirst()
-                    .orElse(0));
+            int version = knownToAll(note -> Program.versionOf(own.getName(), note.getPartsList()));
             if (version > 0) {
                 group.addParts(part(own.getName(), Math.min(version, own.getVersion())));
             }

@@ -100,12 +100,17 @@ final class PeerGate implements Transport.Receiver {
 
     @Override
     public void met(Member peer) {
+        proposals.guard().met(peer);
         peers.met(peer);
     }
 
     @Override
     public @Nullable Refusal judge(Member peer) {
-        return peers.judge(peer);
+        Refusal refusal = peers.judge(peer);
+        if (refusal == null || refusal.isNotYet()) {
+            proposals.guard().meets(peer);
+        }
+        return refusal;
     }
 
     @Override

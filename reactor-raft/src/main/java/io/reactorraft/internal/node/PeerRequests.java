@@ -5,8 +5,10 @@ import io.reactorraft.RaftException;
 import io.reactorraft.internal.bootstrap.NodeRecovery;
 import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.members.TargetMembers;
+import io.reactorraft.internal.proposal.CommandReader;
 import io.reactorraft.internal.proposal.ForwardedProposals;
 import io.reactorraft.internal.proposal.Forwarding;
+import io.reactorraft.internal.proposal.KnownRules;
 import io.reactorraft.proto.ForwardReply;
 import io.reactorraft.proto.ForwardRequest;
 import io.reactorraft.proto.MemberList;
@@ -24,12 +26,14 @@ final class PeerRequests<R> {
     private final NodeComponents<?, R> parts;
     private final ForwardedProposals<R> proposals;
     private final NodeRecovery recovery;
+    private final CommandReader reader;
 
     PeerRequests(NodeComponents<?, R> parts, NodeRecovery recovery) {
         this.node = parts.node();
         this.parts = parts;
         this.proposals = new ForwardedProposals<>(node, parts.proposals());
         this.recovery = recovery;
+        this.reader = new CommandReader(node, parts.applier().machines());
     }
 
     Mono<ByteBuffer> answer(ByteBuffer body) {
@@ -52,6 +56,9 @@ final class PeerRequests<R> {
                 answerOf(parts.transfer().begin(request.getTransferTo()).thenReturn(done().build()));
             case MEMBERS -> changeMembers(request.getMembers(), limit);
             case PING -> whoAnswers();
+            case TRY_READING ->
+                answerOf(reader.read(request.getTryReading().getPayloadsList())
+                        .map(found -> fromSelf().addAllMisreadings(found).build()));
             case LEASE ->
                 answerOf(node.lease()
                         .answer(request.getFrom(), request.getLease())
@@ -82,10 +89,12 @@ final class PeerRequests<R> {
      * their group also learn how far this node has come.
      */
     private Mono<ForwardReply> whoAnswers() {
-        return recovery.beginning()
-                .map(here -> done().setMembers(MemberList.newBuilder().addMembers(recovery.self()))
-                        .setBeginning(here)
-                        .build());
+        return recovery.beginning().map(here -> fromSelf().setBeginning(here).build());
+    }
+
+    private ForwardReply.Builder fromSelf() {
+        return done().setMembers(MemberList.newBuilder().addMembers(recovery.self()))
+                .setProgram(KnownRules.describe(parts.applier().machines().program()));
     }
 
     private static ForwardReply.Builder done() {

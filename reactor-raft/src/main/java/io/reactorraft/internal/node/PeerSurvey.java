@@ -51,6 +51,7 @@ final class PeerSurvey implements RunLoop.Turn {
             listen(core);
         }
         led = leads;
+        status.raiseOfCommands(parts.proposals().guard().alarms());
         return false;
     }
 

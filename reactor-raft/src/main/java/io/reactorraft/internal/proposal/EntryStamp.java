@@ -17,9 +17,7 @@ final class EntryStamp {
     private EntryStamp() {}
 
     static ByteString on(Payload draft, int rulesVersion, GroupClock clock) {
-        boolean isPlain = (draft.getKind() == Payload.Kind.COMMAND || draft.getKind() == Payload.Kind.PART_COMMAND)
-                && draft.getTimeMillis() == 0
-                && draft.getRulesVersion() == 0;
+        boolean isPlain = Proposer.isCommand(draft) && draft.getTimeMillis() == 0 && draft.getRulesVersion() == 0;
         return isPlain ? ahead(draft, rulesVersion, clock.stamp()) : rebuilt(draft, rulesVersion, clock);
     }
 

@@ -4,19 +4,24 @@ import io.reactorraft.RaftStatus;
 import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.directory.MemberDirectory;
 import io.reactorraft.internal.state.AppliedView;
+import io.reactorraft.internal.state.Program;
 import io.reactorraft.proto.Part;
+import io.reactorraft.proto.Payload;
 import io.reactorraft.proto.Standing;
+import io.reactorraft.replicated.RuntimeState;
 import io.reactorraft.spi.PeerStatus;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.OptionalInt;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
+import java.util.stream.IntStream;
 
 /**
  * Finds the version of the rules that all members know, by what each member says of itself. A member that cannot be
@@ -33,7 +38,10 @@ public final class KnownRules {
     /** The version since which a store breaks the tie between two voters. */
     public static final int BREAKS_TIES = 3;
 
-    public static final int LATEST = BREAKS_TIES;
+    /** The version since which members try reading commands for others, and a leader holds a command until its version is in force. */
+    static final int GUARDS_COMMANDS = 4;
+
+    public static final int LATEST = GUARDS_COMMANDS;
 
     private final NodeContext node;
     private final MemberDirectory members;
@@ -45,55 +53,85 @@ public final class KnownRules {
         this.applied = applied;
     }
 
-    /** The highest version that every member knows, and at least the version in force. */
-    int toAll() {
-        int inForce = applied.get().rulesVersion();
-        int known = applied.get().program().knownRules();
-        if (known <= inForce) {
-            return inForce; // as always, unless members are being upgraded: nobody need be asked
-        }
-        return Math.max(inForce, Math.min(known, leastOfOthers(Standing::getRulesVersion, id -> 0)));
+    /** What a member tells others of its program. */
+    public static Standing.Builder describe(Program program) {
+        return Standing.newBuilder()
+                .setRulesVersion(program.knownRules())
+                .setRuntimeVersion(LATEST)
+                .setStateMachine(program.kind())
+                .addAllParts(program.parts())
+                .putAllShapes(program.shapes());
     }
 
-    /** Parts that every member knows, in the latest wanted version that all know, if that is not in force yet. */
-    List<Part> partsToAll() {
-        SortedMap<String, Integer> inForce = applied.get().parts();
+    /** The version in force of a part, or with the empty name of the application; 0: the group lacks the part. Any thread. */
+    static int inForce(AppliedView view, String part) {
+        return part.isEmpty() ? view.rulesVersion() : view.parts().getOrDefault(part, 0);
+    }
+
+    /**
+     * The version that the group is to follow now in this part: the highest that is wanted or needed, as far as every member knows it. It
+     * is at least the version in force.
+     *
+     * @param waiting drafts of the commands that wait for a version
+     */
+    int toAll(String part, List<Payload> waiting) {
+        int inForce = inForce(applied.get(), part);
+        int wanted = wanted(part);
+        int[] needed = waiting.stream()
+                .filter(draft -> draft.getPart().equals(part))
+                .mapToInt(Payload::getRulesVersion)
+                .toArray();
+        if (wanted <= inForce && needed.length == 0) {
+            return inForce; // as always, unless members are being upgraded: nobody need be asked
+        }
+        int known = Math.min(applied.get().program().latest(part), leastOfOthers(each -> latest(part, each), id -> 0));
+        // A version below the needed one would end the rollback, and the command would still be refused.
+        int usable = IntStream.of(needed).filter(each -> each <= known).max().orElse(0);
+        return Math.max(inForce, Math.max(usable, Math.min(wanted, known)));
+    }
+
+    /** A backup does not say which version its state followed, and an earlier one might write snapshots that lack some of that state. */
+    private int wanted(String part) {
+        Program program = applied.get().program();
+        boolean beginsWithState = Objects.equals(applied.get().parts().get(part), RuntimeState.FOUNDED_WITH);
+        return beginsWithState && program.versioned().contains(part)
+                ? program.latest(part)
+                : program.wanted().applyAsInt(part);
+    }
+
+    /** The parts that are to follow a later version now, each with that version. */
+    List<Part> partsToAll(List<Payload> waiting) {
         List<Part> news = new ArrayList<>();
-        for (Part own : applied.get().program().wantedParts()) {
-            int now = inForce.getOrDefault(own.getName(), 0);
-            if (own.getVersion() > now) { // only then need anybody be asked
-                int ofOthers = leastOfOthers(each -> versionOf(own.getName(), each.getPartsList()), id -> 0);
-                int known = Math.min(own.getVersion(), ofOthers);
-                if (known > now) {
-                    news.add(own.toBuilder().setVersion(known).build());
-                }
+        for (Part own : applied.get().program().parts()) {
+            int version = toAll(own.getName(), waiting);
+            if (version > inForce(applied.get(), own.getName())) {
+                news.add(own.toBuilder().setVersion(version).build());
             }
         }
         return news;
     }
 
-    /** The latest version of the part among those that a member knows; 0: it does not know the part. */
-    private static int versionOf(String part, List<Part> known) {
-        return known.stream()
-                .filter(each -> each.getName().equals(part))
-                .mapToInt(Part::getVersion)
-                .findFirst()
-                .orElse(0);
+    /** The latest version that this member knows of a part, or with the empty name of the application. */
+    private static int latest(String part, Standing member) {
+        return part.isEmpty() ? member.getRulesVersion() : Program.versionOf(part, member.getPartsList());
     }
 
     /** Ids of the members that know no later version of the part than this one, or cannot be asked. */
     List<String> knowNoLater(String part, int version) {
-        Map<String, Integer> told = told(standing -> versionOf(part, standing.getPartsList()));
-        told.put(node.settings().id(), latest(part));
+        Map<String, Integer> told = told(standing -> latest(part, standing));
+        told.put(node.settings().id(), applied.get().program().latest(part));
         return members.roster().members().keySet().stream()
                 .filter(id -> told.getOrDefault(id, 0) <= version)
                 .sorted()
                 .toList();
     }
 
-    /** The latest version of the part that this node knows; 0: it was built without the part. */
-    private int latest(String part) {
-        return versionOf(part, applied.get().program().parts());
+    /** The application's rules, as people are shown them. */
+    public RaftStatus.Rules rules() {
+        AppliedView now = applied.get();
+        int latest = now.program().stateVersion();
+        return new RaftStatus.Rules(
+                now.rulesVersion(), latest, latest > now.rulesVersion() ? knowNoLater("", latest - 1) : List.of());
     }
 
     /** All parts, as people are shown them. */
@@ -104,17 +142,24 @@ public final class KnownRules {
                 .map(part -> new RaftStatus.Part(
                         part.getKey(),
                         part.getValue(),
-                        versionOf(part.getKey(), applied.get().program().wantedParts()) > part.getValue()
+                        mayRiseTo(part.getKey()) > part.getValue()
                                 ? knowNoLater(part.getKey(), part.getValue())
                                 : List.of()))
                 .toList();
     }
 
+    /** A command may need the latest version at any moment, if the part declares the versions of its commands. */
+    private int mayRiseTo(String part) {
+        Program program = applied.get().program();
+        return program.versioned().contains(part)
+                ? program.latest(part)
+                : Program.versionOf(part, program.wantedParts());
+    }
+
     /** As {@link io.reactorraft.RaftPart#versionsOfPeers}. Any thread. */
     public Map<String, OptionalInt> versionsOfPeers(String part) {
         // A member without a role is still starting.
-        Map<String, Integer> told =
-                told(standing -> standing.getRole().isEmpty() ? -1 : versionOf(part, standing.getPartsList()));
+        Map<String, Integer> told = told(standing -> standing.getRole().isEmpty() ? -1 : latest(part, standing));
         Map<String, OptionalInt> versions = new TreeMap<>();
         for (String id : members.roster().members().keySet()) {
             int version = told.getOrDefault(id, -1);
@@ -126,7 +171,12 @@ public final class KnownRules {
 
     /** Whether this member has said that it knows the part. */
     boolean knows(String memberId, String part) {
-        return told(standing -> versionOf(part, standing.getPartsList())).getOrDefault(memberId, 0) > 0;
+        return told(standing -> latest(part, standing)).getOrDefault(memberId, 0) > 0;
+    }
+
+    /** Whether this member has said that, as the leader, it holds a command until its version is in force. Others discard the number. */
+    boolean holdsCommands(String memberId) {
+        return told(Standing::getRuntimeVersion).getOrDefault(memberId, 0) >= GUARDS_COMMANDS;
     }
 
     /** Whether every member knows {@code TIME} entries. A member of release 0.1 would halt in front of them. */

@@ -38,7 +38,8 @@ import reactor.util.concurrent.Queues;
  *                       └─ nobody does ─────▶ parked, for two election timeouts at most
  * </pre>
  *
- * <p>A leader also parks proposals while it transfers its leadership, since a planned handover must not fail a request.
+ * <p>A leader also parks proposals while it transfers its leadership, since a planned handover must not fail a request. While members
+ * run different releases, a proposal passes the {@link CommandGuard} before it is appended or handed on.
  *
  * <p><b>Threads.</b> Any thread submits, and asks whether all is {@link #drained}. The loop does the rest.
  */
@@ -65,6 +66,7 @@ public final class PendingProposals<R> implements RunLoop.Turn {
     private String followedId = "";
     private final FirstCommands firstCommands;
     private final EarlyCommands earlyCommands;
+    private final CommandGuard<R> guard;
     private final AppendedProposals<R> appended;
     private final Queue<PendingProposal<R>> incoming =
             Queues.<PendingProposal<R>>unboundedMultiproducer().get();
@@ -93,6 +95,7 @@ public final class PendingProposals<R> implements RunLoop.Turn {
         this.skips = new SkipCheck(node, members);
         this.firstCommands = new FirstCommands(node, members, applier::view);
         this.earlyCommands = new EarlyCommands(node, applier::view, rules);
+        this.guard = new CommandGuard<>(node, members, applier, incoming);
         this.appended = applier.appended();
         this.pace = node.services().log().isTemporary()
                 ? new LogPace(logBound, node::nanoTime, node.config().electionTimeout())
@@ -111,6 +114,15 @@ public final class PendingProposals<R> implements RunLoop.Turn {
     /** What the members' logs can hold. Loop only. */
     public EntryLimit entryLimit() {
         return entryLimit;
+    }
+
+    public CommandGuard<R> guard() {
+        return guard;
+    }
+
+    /** Drafts that name the versions which commands wait for. Loop only. */
+    List<Payload> awaitingVersions() {
+        return earlyCommands.awaitingVersions(parked);
     }
 
     /** Takes a proposal, which the loop's next turn appends, forwards or parks. */
@@ -159,7 +171,7 @@ public final class PendingProposals<R> implements RunLoop.Turn {
             if (!core.isTransferring() && node.lease().holds(core.term())) {
                 unpark();
             }
-            if (!incoming.isEmpty()) {
+            if (guard.hasNext()) {
                 long room = room(core);
                 if (room <= 0) {
                     refuseLate();
@@ -173,11 +185,11 @@ public final class PendingProposals<R> implements RunLoop.Turn {
                 unpark();
             }
             PendingProposal<R> proposal;
-            while ((proposal = incoming.poll()) != null) {
+            while ((proposal = guard.next()) != null) {
                 passOn(proposal, core.leaderId());
             }
         }
-        return !incoming.isEmpty();
+        return guard.hasNext();
     }
 
     /** While the applier is halted, a leader appends nothing but the entry that frees it. */
@@ -196,8 +208,9 @@ public final class PendingProposals<R> implements RunLoop.Turn {
 
     private void refuseWaiting(RaftException ended) {
         unpark();
+        guard.releaseAll();
         PendingProposal<R> proposal;
-        while ((proposal = incoming.poll()) != null) {
+        while ((proposal = guard.next()) != null) {
             refuse(proposal, ended);
         }
     }
@@ -228,19 +241,19 @@ public final class PendingProposals<R> implements RunLoop.Turn {
         boolean isFull = node.services().log().isFull();
         long bytes = 0;
         PendingProposal<R> proposal;
-        while (entries.size() < MAX_BATCH && bytes < room && (proposal = incoming.poll()) != null) {
+        while (entries.size() < MAX_BATCH && bytes < room && (proposal = guard.next()) != null) {
             RaftException objection = objection(proposal, isFull);
             if (objection != null) {
                 refuse(proposal, objection);
-            } else if (isEarly(proposal, node.settings().id())) {
-                awaitPart(proposal);
+            } else if (earlyCommands.isEarly(proposal.drafts(), node.settings().id())) {
+                awaitRules(proposal, node.settings().id());
             } else if (wayBack == null && proposal.drafts().get(0).getKind() == Payload.Kind.SKIP) {
                 parkOr(proposal, () -> budget.overloaded("the leader still reads its latest snapshot"));
             } else if (core.isTransferring()) {
                 parkOr(proposal, () -> budget.overloaded("the leader still hands its leadership over"));
             } else if (halt == null && !node.lease().holds(core.term())) {
                 parkOr(proposal, () -> budget.overloaded(node.lease().whyNotHeld()));
-            } else if (proposal.markAppended()) {
+            } else if (!guard.holds(proposal) && proposal.markAppended()) {
                 batch.add(proposal);
                 for (Payload draft : proposal.drafts()) {
                     entries.add(stamped(draft));
@@ -342,13 +355,9 @@ public final class PendingProposals<R> implements RunLoop.Turn {
         };
     }
 
-    private boolean isEarly(PendingProposal<R> proposal, String leaderId) {
-        return earlyCommands.isEarly(proposal.drafts().get(0), leaderId);
-    }
-
-    /** It is tried again at the next tick, unless the group has been without its part for too long. */
-    private void awaitPart(PendingProposal<R> proposal) {
-        parkOr(proposal, () -> earlyCommands.refusal(proposal.drafts().get(0)));
+    /** It is tried again at the next tick, unless the group has been without its part or its version for too long. */
+    private void awaitRules(PendingProposal<R> proposal, String leaderId) {
+        parkOr(proposal, () -> earlyCommands.refusal(proposal.drafts(), leaderId));
     }
 
     private void passOn(PendingProposal<R> proposal, String leaderId) {
@@ -362,13 +371,11 @@ public final class PendingProposals<R> implements RunLoop.Turn {
             RaftException early = tooEarly(proposal.drafts().get(0), leaderId);
             if (early != null) {
                 refuse(proposal, early);
-                return;
+            } else if (earlyCommands.isEarly(proposal.drafts(), leaderId)) {
+                awaitRules(proposal, leaderId);
+            } else if (!guard.holds(proposal)) {
+                outgoing.send(proposal, leader);
             }
-            if (isEarly(proposal, leaderId)) {
-                awaitPart(proposal);
-                return;
-            }
-            outgoing.send(proposal, leader);
         }
     }
 
@@ -416,6 +423,7 @@ public final class PendingProposals<R> implements RunLoop.Turn {
         long now = node.nanoTime();
         appended.tick(now);
         outgoing.tick(now);
+        guard.tick(now);
         unpark();
         node.record(Metric.PROPOSALS_PENDING, budget.count());
     }

@@ -3,12 +3,14 @@ package io.reactorraft.internal.proposal;
 import com.google.protobuf.ByteString;
 import io.reactorraft.Applied;
 import io.reactorraft.RaftException;
+import io.reactorraft.VersionedCommands;
 import io.reactorraft.internal.apply.Applier;
 import io.reactorraft.internal.apply.PendingProposal;
 import io.reactorraft.internal.context.Lifecycle;
 import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.state.Machine;
 import io.reactorraft.proto.Payload;
+import io.reactorraft.replicated.RuntimeState;
 import io.reactorraft.replicated.SharedSettings;
 import io.reactorraft.spi.Metric;
 import java.util.List;
@@ -28,6 +30,7 @@ public final class Proposer<C, R> {
     private final Applier<?, ?> applier;
     private final PendingProposals<R> proposals;
     private final long largestEntryBytes;
+    private final int latestVersion;
 
     public Proposer(NodeContext node, Machine<C, R> machine, Applier<?, ?> applier, PendingProposals<R> proposals) {
         this.node = node;
@@ -35,12 +38,14 @@ public final class Proposer<C, R> {
         this.applier = applier;
         this.proposals = proposals;
         this.largestEntryBytes = node.services().log().maxEntryBytes();
+        this.latestVersion = applier.machines().program().latest(machine.part());
     }
 
     /**
      * The entry of a command, but for what the leader stamps.
      *
-     * @throws RuntimeException the codec's, or {@link RaftException.Rejected} if it is too large
+     * @throws RuntimeException the codec's, {@link RaftException.Rejected} if it is too large, or {@link IllegalStateException} if its
+     *     version cannot be told
      */
     Payload draft(C command) {
         ByteString encoded = encode(command);
@@ -53,7 +58,39 @@ public final class Proposer<C, R> {
             throw new RaftException.Rejected(
                     "the command has " + encoded.size() + " bytes, more than maxProposalBytes=" + limit);
         }
-        return machine.draft(encoded);
+        Payload draft = machine.draft(encoded);
+        int needed = versionOf(command);
+        // A version in force stays in force, so the usual draft names none, and is stamped the quick way.
+        return needed > RuntimeState.FIRST_RULES && needed > KnownRules.inForce(applier.view(), machine.part())
+                ? draft.toBuilder().setRulesVersion(needed).build()
+                : draft;
+    }
+
+    /** As in {@link #encode}, a node that stops does not call the state machine, and the proposal is refused later. */
+    private int versionOf(C command) {
+        VersionedCommands<C> versions = machine.versions();
+        if (versions == null || node.lifecycle().state() == Lifecycle.State.CLOSED) {
+            return RuntimeState.FIRST_RULES;
+        }
+        int version;
+        try {
+            version = versions.versionOf(command);
+        } catch (RuntimeException failure) {
+            throw new IllegalStateException(
+                    "versionOf() of " + Machine.describe(machine.part()) + " failed, so the command was not proposed: "
+                            + failure,
+                    failure);
+        }
+        if (version > latestVersion) {
+            throw new IllegalStateException("versionOf() of " + Machine.describe(machine.part()) + " answers " + version
+                    + ", but its version() is " + latestVersion + ", so the command was not proposed. Raise version()");
+        }
+        return version;
+    }
+
+    /** Whether this is a command for a state machine, and no entry of the runtime's own. */
+    static boolean isCommand(Payload draft) {
+        return draft.getKind() == Payload.Kind.COMMAND || draft.getKind() == Payload.Kind.PART_COMMAND;
     }
 
     /**

@@ -52,7 +52,7 @@ public final class SettingsAgreement {
         boolean awaitsOthers = node.settings().isSelfManaged()
                 && Origins.awaitsOtherPrograms(
                         shared.roster(), node.threads().wallClock().millis());
-        int version = awaitsOthers ? shared.rulesVersion() : rules.toAll();
+        int version = awaitsOthers ? shared.rulesVersion() : rules.toAll("", proposals.awaitingVersions());
         boolean agreed =
                 shared.settings().agreedWith(own).equals(shared.settings()) && version == shared.rulesVersion();
         if (underWay) {
@@ -82,7 +82,7 @@ public final class SettingsAgreement {
     }
 
     private void beginParts() {
-        List<Part> news = rules.partsToAll();
+        List<Part> news = rules.partsToAll(proposals.awaitingVersions());
         if (!news.isEmpty()) {
             LOG.info(
                     "{} has the group go on with {}",

@@ -1,15 +1,18 @@
 package io.reactorraft.internal.state;
 
+import io.reactorraft.EvolvingCodec;
 import io.reactorraft.StateMachine;
 import io.reactorraft.proto.Part;
 import io.reactorraft.proto.Payload;
 import io.reactorraft.replicated.NewerRulesException;
 import java.nio.ByteBuffer;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
@@ -39,11 +42,22 @@ public final class Machines<C, R> {
                         .setVersion(part.knownVersion())
                         .build())
                 .toList();
+        Map<String, Long> shapes = new TreeMap<>();
+        all().map(PartState::machine).forEach(machine -> {
+            EvolvingCodec<?> codec = machine.evolving();
+            if (codec != null) {
+                shapes.put(machine.part(), codec.shape());
+            }
+        });
         this.program = new Program(
                 application.stateVersion(),
                 application.isFirstStateMachine(),
                 known,
-                name -> part(name, 0).wantedVersion());
+                name -> (name.isEmpty() ? application : part(name, 0)).wantedVersion(),
+                Collections.unmodifiableMap(shapes),
+                all().filter(part -> part.machine().versions() != null)
+                        .map(PartState::name)
+                        .collect(Collectors.toUnmodifiableSet()));
     }
 
     private static void refuseStore(PartState part) {

@@ -83,8 +83,12 @@ public final class PartState {
 
     /** The version up to which this program takes its group now. */
     int wantedVersion() {
-        return Math.max(
-                RuntimeState.FIRST_RULES, Math.min(knownVersion, machine.state().wantedVersion()));
+        if (isApplications() && machine.versions() == null) {
+            return knownVersion;
+        }
+        // The default depends on VersionedCommands, which a wrapper of the test kit is not.
+        StateMachine<?, ?> asked = machine.versions() instanceof StateMachine<?, ?> wrapped ? wrapped : machine.state();
+        return Math.max(RuntimeState.FIRST_RULES, Math.min(knownVersion, asked.wantedVersion()));
     }
 
     /** The known version, as snapshots and first members note it; 0: there is no state machine. */
@@ -263,6 +267,6 @@ public final class PartState {
 
     /** Names the state machine in a message. */
     public String description() {
-        return isApplications() ? "the state machine" : "the part '" + name() + "'";
+        return Machine.describe(name());
     }
 }

@@ -16,7 +16,6 @@ import io.reactorraft.internal.leadership.NodeFitness;
 import io.reactorraft.internal.loop.RunLoop;
 import io.reactorraft.internal.proposal.GroupClock;
 import io.reactorraft.internal.proposal.KnownRules;
-import io.reactorraft.internal.state.Program;
 import io.reactorraft.proto.Standing;
 import io.reactorraft.replicated.Roster;
 import java.time.Duration;
@@ -55,7 +54,9 @@ public final class NodeStatus implements RunLoop.Turn {
     private volatile Standing standing = Standing.getDefaultInstance();
     private volatile List<Alarm> peerAlarms = List.of();
     private List<Alarm> followerAlarms = List.of();
+    private List<Alarm> commandAlarms = List.of();
     private List<Peer> peers = List.of();
+    private RaftStatus.Rules ownRules = RaftStatus.Rules.UNKNOWN;
     private List<RaftStatus.Part> parts = List.of();
     private SortedMap<String, Integer> partsInForce = Collections.emptySortedMap();
     private Roster shown = Roster.EMPTY;
@@ -154,6 +155,11 @@ public final class NodeStatus implements RunLoop.Turn {
         followerAlarms = ofFollowers;
     }
 
+    /** What other members drop of this node's commands. Loop only. */
+    public void raiseOfCommands(List<Alarm> ofCommands) {
+        commandAlarms = ofCommands;
+    }
+
     /** Looks at all members anew. That costs more than the rest, and is done now and then. Loop only. */
     public void refresh(RawNode core) {
         Peer.Standing own = new Peer.Standing(
@@ -163,6 +169,7 @@ public final class NodeStatus implements RunLoop.Turn {
                 PeerView.nullIfEmpty(core.leaderId()));
         peers = view.peers(core, node.nanoTime(), own);
         parts = rules.parts();
+        ownRules = rules.rules();
     }
 
     /** Measures where the node stands. Loop only. */
@@ -174,7 +181,9 @@ public final class NodeStatus implements RunLoop.Turn {
     public boolean take(RawNode core) {
         Roster known = members.roster();
         SortedMap<String, Integer> inForce = applier.view().parts();
-        if (!known.equals(shown) || !inForce.equals(partsInForce)) {
+        if (!known.equals(shown)
+                || !inForce.equals(partsInForce)
+                || applier.view().rulesVersion() != ownRules.version()) {
             shown = known;
             partsInForce = inForce;
             refresh(core);
@@ -195,14 +204,18 @@ public final class NodeStatus implements RunLoop.Turn {
                 alarms(),
                 timers(core),
                 parts,
+                ownRules,
                 node.nanoTime());
     }
 
     private List<Alarm> alarms() {
-        if (peerAlarms.isEmpty() && followerAlarms.isEmpty() && clock.alarms().isEmpty()) {
+        if (peerAlarms.isEmpty()
+                && followerAlarms.isEmpty()
+                && commandAlarms.isEmpty()
+                && clock.alarms().isEmpty()) {
             return health.alarms();
         }
-        return Stream.of(health.alarms(), peerAlarms, followerAlarms, clock.alarms())
+        return Stream.of(health.alarms(), peerAlarms, followerAlarms, commandAlarms, clock.alarms())
                 .flatMap(List::stream)
                 .toList();
     }
@@ -221,16 +234,11 @@ public final class NodeStatus implements RunLoop.Turn {
                 && before.getVote().equals(core.vote())
                 && before.getLeaderId().equals(core.leaderId());
         if (!same) {
-            Program program = applier.view().program();
-            standing = Standing.newBuilder()
+            standing = KnownRules.describe(applier.view().program())
                     .setRole(role)
                     .setTerm(core.term())
                     .setVote(core.vote())
                     .setLeaderId(core.leaderId())
-                    .setRulesVersion(program.knownRules())
-                    .setRuntimeVersion(KnownRules.LATEST)
-                    .setStateMachine(program.kind())
-                    .addAllParts(program.parts())
                     .setMaxEntryBytes(node.services().log().maxEntryBytes())
                     .build();
         }

@@ -51,6 +51,7 @@ final class Statuses {
                 alarms,
                 status.timers(),
                 status.parts(),
+                status.rules(),
                 status.takenNanos());
     }
 }

@@ -1,0 +1,193 @@
+package io.reactorraft.internal.proposal;
+
+import io.reactorraft.internal.context.NodeContext;
+import io.reactorraft.internal.directory.MemberDirectory;
+import io.reactorraft.internal.state.AppliedView;
+import io.reactorraft.internal.state.Program;
+import io.reactorraft.proto.Member;
+import io.reactorraft.proto.Standing;
+import io.reactorraft.proto.StateMachineKind;
+import io.reactorraft.replicated.Roster;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Knows which release of the application each member runs. A handshake tells it, and each start of a member brings a handshake. The
+ * answers to probes would not do: they come later than the first commands, and may be those of the process before.
+ *
+ * <p><b>Threads.</b> Any, unless a method says otherwise.
+ */
+final class PeerPrograms {
+    /** So many handshakes are remembered beside those of members. A peer that joins shakes hands before it is a member. */
+    static final int MAX_STRANGERS = 64;
+
+    /** The versions of a program's state machines, and the shapes of their codecs, by the name of the part. */
+    record Release(Map<String, Integer> versions, Map<String, Long> shapes) {
+        /** Of a member that cannot be asked to read commands. */
+        static final Release NOT_TO_BE_ASKED = new Release(Map.of(), Map.of());
+
+        static Release of(Standing said) {
+            if (said.getRuntimeVersion() < KnownRules.GUARDS_COMMANDS) {
+                return NOT_TO_BE_ASKED;
+            }
+            Map<String, Integer> versions = new HashMap<>();
+            if (said.getStateMachine() == StateMachineKind.STATE_MACHINE_PRESENT) {
+                versions.put("", said.getRulesVersion());
+            }
+            said.getPartsList().forEach(part -> versions.put(part.getName(), part.getVersion()));
+            return new Release(versions, Map.copyOf(said.getShapesMap()));
+        }
+    }
+
+    /** What is known of a member since its latest handshake. A late answer of the process before changes only an object that is gone. */
+    final class Contact {
+        final String id;
+        private volatile @Nullable Release release;
+        private volatile boolean isSilent;
+
+        private Contact(String id, @Nullable Release release) {
+            this.id = id;
+            this.release = release;
+        }
+
+        /** Null: the member has not said it. */
+        @Nullable
+        Release release() {
+            return release;
+        }
+
+        /** Whether its latest request failed. Commands do not wait for it then. */
+        boolean isSilent() {
+            return isSilent;
+        }
+
+        void answered(@Nullable Release said) {
+            if (isSilent || !Objects.equals(release, said)) {
+                release = said;
+                isSilent = false;
+                hasNews = true;
+            }
+        }
+
+        void failed() {
+            isSilent = true;
+            hasNews = true;
+        }
+    }
+
+    private final NodeContext node;
+    private final MemberDirectory members;
+    private final Supplier<AppliedView> applied;
+    private final Release own;
+    private final Map<String, Contact> contacts = new ConcurrentHashMap<>();
+    private volatile boolean hasNews;
+    private Roster surveyed = Roster.EMPTY;
+    private Set<String> doubtfulParts = Set.of();
+    private List<Contact> silent = List.of();
+
+    PeerPrograms(NodeContext node, MemberDirectory members, Program program, Supplier<AppliedView> applied) {
+        this.node = node;
+        this.members = members;
+        this.applied = applied;
+        this.own = Release.of(KnownRules.describe(program).build());
+    }
+
+    /** A handshake with the peer has succeeded. */
+    void met(Member peer) {
+        if (own.shapes().isEmpty()) {
+            return;
+        }
+        Set<String> ids = members.roster().members().keySet();
+        if (contacts.size() >= ids.size() + MAX_STRANGERS) {
+            contacts.keySet().retainAll(ids);
+        }
+        contacts.put(peer.getId(), new Contact(peer.getId(), releaseOf(peer)));
+        hasNews = true;
+    }
+
+    /**
+     * The peer is in a handshake. A restarted member may get entries from the leader for a while before this node accepts it, so another
+     * release counts from here on. If that is wrong, the first answer corrects it.
+     */
+    void meets(Member peer) {
+        Contact known = contacts.get(peer.getId());
+        Release said = known == null ? null : releaseOf(peer);
+        if (known != null && said != null && !said.equals(own) && !said.equals(known.release)) {
+            met(peer);
+        }
+    }
+
+    private @Nullable Release releaseOf(Member peer) {
+        String groupId = node.groupId();
+        for (Standing said : peer.getStandingsList()) {
+            // Each of a thousand groups searches the same list, whose names differ only at their ends.
+            if (said.getGroupId().hashCode() == groupId.hashCode()
+                    && said.getGroupId().equals(groupId)) {
+                return said.getRole().isEmpty() ? null : Release.of(said); // without a role it still starts
+            }
+        }
+        return null;
+    }
+
+    /** All other members. */
+    List<Contact> others() {
+        return members.roster().members().keySet().stream()
+                .filter(id -> !id.equals(node.settings().id()))
+                .sorted()
+                .map(id -> contacts.computeIfAbsent(id, unheard -> new Contact(id, null)))
+                .toList();
+    }
+
+    /** Whether a member of this release has to read the commands of this part first. */
+    boolean differs(Release other, String part) {
+        Long shape = own.shapes().get(part);
+        Integer version = other.versions().get(part);
+        return shape != null
+                && version != null // else FirstCommands or EarlyCommands protect it
+                && version >= KnownRules.inForce(applied.get(), part) // else it applies nothing in any case
+                && !(shape.equals(other.shapes().get(part))
+                        && version.equals(own.versions().get(part)));
+    }
+
+    /** Whether somebody may have to read the commands of this part first. Asked for each proposal, so it only looks the answer up. Loop only. */
+    boolean isInDoubt(String part) {
+        survey();
+        return !doubtfulParts.isEmpty() && doubtfulParts.contains(part);
+    }
+
+    /** The members that are passed over. Loop only. */
+    List<Contact> silent() {
+        survey();
+        return silent;
+    }
+
+    @SuppressWarnings(
+            "ReferenceEquality") // a roster is replaced when it changes, and comparing its members would cost each
+    // proposal
+    private void survey() {
+        if (own.shapes().isEmpty() || (!hasNews && members.roster() == surveyed)) {
+            return;
+        }
+        hasNews = false; // first, so that no later news is lost
+        surveyed = members.roster();
+        List<Contact> others = others();
+        Set<String> doubtful = new HashSet<>();
+        for (Contact other : others) {
+            Release release = other.release;
+            for (String part : own.shapes().keySet()) {
+                if (!other.isSilent && (release == null || differs(release, part))) {
+                    doubtful.add(part);
+                }
+            }
+        }
+        doubtfulParts = doubtful;
+        silent = others.stream().filter(Contact::isSilent).toList();
+    }
+}

@@ -1,0 +1,131 @@
+package io.reactorraft.internal.proposal;
+
+import io.reactorraft.Codec;
+import io.reactorraft.Committed;
+import io.reactorraft.EvolvingCodec;
+import io.reactorraft.StateMachine;
+import io.reactorraft.VersionedCommands;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+
+/**
+ * An application in several releases, which keeps every command. A command is a verb and its properties, such as {@code buy seat=1}.
+ * Release 2 adds the verb {@code refund} and the property {@code note}, and release 3 the verb {@code swap}. None reads {@code sum}.
+ */
+class Seats implements StateMachine<String, Long> {
+    private static final List<String> VERBS = List.of("buy", "refund", "swap");
+
+    final List<String> commands = new ArrayList<>();
+    final int release;
+    int version = 1;
+    boolean isStrict = true;
+    boolean tellsShape = true;
+
+    Seats(int release) {
+        this.release = release;
+    }
+
+    Seats lenient() {
+        isStrict = false;
+        return this;
+    }
+
+    Seats withPlainCodec() {
+        tellsShape = false;
+        return this;
+    }
+
+    Seats inVersion(int number) {
+        version = number;
+        return this;
+    }
+
+    /** Declares the versions of its commands. Its codec tells no shape, so nothing else protects its members. */
+    static class Versioned extends Seats implements VersionedCommands<String> {
+        Versioned(int release) {
+            super(release);
+            version = release;
+            tellsShape = false;
+        }
+
+        @Override
+        public int versionOf(String command) {
+            if (command.equals("buy unknown")) {
+                throw new UnsupportedOperationException("no such case");
+            }
+            return Math.max(VERBS.indexOf(command.split(" ", -1)[0]) + 1, command.contains("note=") ? 2 : 1);
+        }
+    }
+
+    private final class Words implements EvolvingCodec<String> {
+        @Override
+        public ByteBuffer encode(String command) {
+            return Codec.utf8().encode(command);
+        }
+
+        @Override
+        public String decode(ByteBuffer bytes) {
+            String command = Codec.utf8().decode(bytes);
+            if (!VERBS.subList(0, release).contains(command.split(" ", -1)[0])) {
+                throw new IllegalArgumentException("no such verb in " + command);
+            }
+            return command;
+        }
+
+        @Override
+        public long shape() {
+            return release;
+        }
+
+        @Override
+        public List<String> unknownProperties(ByteBuffer command) {
+            return Stream.of(Codec.utf8().decode(command).split(" "))
+                    .filter(word -> word.contains("="))
+                    .map(word -> word.substring(0, word.indexOf('=')))
+                    .filter(name -> !name.equals("seat") && !(release > 1 && name.startsWith("note")))
+                    .toList();
+        }
+
+        @Override
+        public boolean isStrict() {
+            return isStrict;
+        }
+    }
+
+    @Override
+    public Codec<String> commandCodec() {
+        Words words = new Words();
+        return tellsShape ? words : Codec.of(words::encode, words::decode);
+    }
+
+    @Override
+    public Codec<Long> resultCodec() {
+        return Codec.int64();
+    }
+
+    @Override
+    public Long apply(Committed<String> entry) {
+        commands.add(entry.command());
+        return (long) entry.version();
+    }
+
+    @Override
+    public int version() {
+        return version;
+    }
+
+    @Override
+    public Flux<ByteBuffer> snapshot() {
+        return Flux.fromIterable(List.copyOf(commands)).map(Codec.utf8()::encode);
+    }
+
+    @Override
+    public Mono<Void> restore(Flux<ByteBuffer> snapshot) {
+        commands.clear();
+        return snapshot.map(new Words()::decode).doOnNext(commands::add).then();
+    }
+}
