@@ -247,6 +247,7 @@ public final class Documents {
         ArrayNode members = body.putArray("members");
         boolean leads = status.leadership().role() == Role.LEADER;
         status.peers().forEach(peer -> member(members.addObject(), peer, leads));
+        rules(body.putObject("rules"), status.rules());
         ArrayNode parts = body.putArray("parts");
         status.parts().forEach(part -> part(parts.addObject(), part));
         return body;
@@ -257,6 +258,12 @@ public final class Documents {
             body.put("electionInMillis", timers.election().toMillis());
             body.put("heartbeatInMillis", millis(timers.heartbeat()));
         }
+    }
+
+    private static void rules(ObjectNode body, RaftStatus.Rules rules) {
+        body.put("version", rules.version()).put("latestVersion", rules.latestVersion());
+        ArrayNode missing = body.putArray("heldUpBy");
+        rules.heldUpBy().forEach(missing::add);
     }
 
     /** Version 0: the group does not have the part yet. */

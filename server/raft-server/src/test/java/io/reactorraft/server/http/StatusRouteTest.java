@@ -31,6 +31,7 @@ class StatusRouteTest {
                             + "\"rsocket\":null,\"voter\":true,\"match\":9,\"state\":\"replicate\",\"active\":true,\"silentMillis\":null},"
                             + "{\"id\":\"n2\",\"address\":\"127.0.0.1:7002\",\"http\":null,"
                             + "\"rsocket\":null,\"voter\":false,\"match\":4,\"state\":\"probe\",\"active\":false,\"silentMillis\":null}],"
+                            + "\"rules\":{\"version\":1,\"latestVersion\":2,\"heldUpBy\":[\"n2\"]},"
                             + "\"parts\":[{\"name\":\"coordination\",\"version\":2,\"heldUpBy\":[]}]}");
         }
     }

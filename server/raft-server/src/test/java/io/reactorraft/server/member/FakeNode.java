@@ -195,6 +195,7 @@ public final class FakeNode implements RaftNode<Command, Result> {
                 alarms,
                 new RaftStatus.Timers(Duration.ofMillis(1_500), leads ? Duration.ofMillis(100) : null),
                 List.of(part),
+                new RaftStatus.Rules(1, 2, List.of("n2")),
                 System.nanoTime() - silence.toNanos());
     }
 

@@ -72,10 +72,28 @@ public final class RaftEndpoint {
         document.put("lastIndex", status.lastIndex());
         document.put("commitIndex", status.commitIndex());
         document.put("appliedIndex", status.appliedIndex());
+        document.put("rules", rules(status.rules()));
+        document.put("parts", status.parts().stream().map(RaftEndpoint::part).toList());
         document.put("alarms", status.alarms().stream().map(RaftEndpoint::alarm).toList());
         document.put(
                 "members", status.peers().stream().map(RaftEndpoint::member).toList());
         node.selfManaged().ifPresent(group -> document.put("discovery", DiscoveryReport.document(group)));
+        return document;
+    }
+
+    private static Map<String, Object> rules(RaftStatus.Rules rules) {
+        Map<String, Object> document = new LinkedHashMap<>();
+        document.put("version", rules.version());
+        document.put("latestVersion", rules.latestVersion());
+        document.put("heldUpBy", rules.heldUpBy());
+        return document;
+    }
+
+    private static Map<String, Object> part(RaftStatus.Part part) {
+        Map<String, Object> document = new LinkedHashMap<>();
+        document.put("name", part.name());
+        document.put("version", part.version());
+        document.put("heldUpBy", part.heldUpBy());
         return document;
     }
 

@@ -17,6 +17,7 @@ import io.reactorraft.testkit.FreePorts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -84,7 +85,8 @@ class ActuatorTest {
                             "it leads", () -> "LEADER".equals(endpoint.status().get("role")));
                     assertThat(endpoint.status())
                             .containsEntry("role", "LEADER")
-                            .containsKey("members");
+                            .containsKeys("members", "parts")
+                            .containsEntry("rules", Map.of("version", 1, "latestVersion", 0, "heldUpBy", List.of()));
                     assertThat(endpoint.act("snapshot", null).getStatus()).isEqualTo(200);
                     assertThat(endpoint.act("leader", "n1", null).getBody()).containsEntry("leader", "n1");
                     WebEndpointResponse<Map<String, Object>> refused = endpoint.act("leader", "n9", null);
