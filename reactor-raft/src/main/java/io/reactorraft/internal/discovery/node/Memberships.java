@@ -393,6 +393,7 @@ final class Memberships<C, R> implements SelfManagedGroup, MembershipRun.Owner<C
                 Stream.concat(status.alarms().stream(), alarms.stream()).toList(),
                 status.timers(),
                 status.parts(),
+                status.rules(),
                 status.takenNanos());
     }
 
