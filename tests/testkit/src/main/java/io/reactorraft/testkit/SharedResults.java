@@ -5,6 +5,8 @@ import io.reactorraft.Committed;
 import io.reactorraft.DiskStateMachine;
 import io.reactorraft.RaftException;
 import io.reactorraft.StateMachine;
+import io.reactorraft.VersionedCommands;
+import io.reactorraft.internal.state.Wrapper;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -56,7 +58,7 @@ final class SharedResults<C, R> {
         return isUsed;
     }
 
-    /** Mirrors wait no longer. */
+    /** Mirrors wait no longer, and reject what is left. The original might accept that, so its node must have stopped. */
     synchronized void close() {
         closed = true;
         notifyAll();
@@ -89,7 +91,8 @@ final class SharedResults<C, R> {
         return result;
     }
 
-    private class Original implements StateMachine<C, R> {
+    /** What the members tell each other of their program, which is the same for all three. */
+    private abstract class SameProgram implements StateMachine<C, R>, Wrapper {
         @Override
         public Codec<C> commandCodec() {
             return machine.commandCodec();
@@ -100,6 +103,29 @@ final class SharedResults<C, R> {
             return machine.resultCodec();
         }
 
+        /** Only one member has a state, so there are no hashes to compare. */
+        @Override
+        public <T> @Nullable T wrapped(Class<T> optional) {
+            return optional == VersionedCommands.class ? Wrapper.find(machine, optional) : null;
+        }
+
+        @Override
+        public int wantedVersion() {
+            return machine.wantedVersion();
+        }
+
+        @Override
+        public int version() {
+            return machine.version();
+        }
+
+        @Override
+        public boolean needsOneThread() {
+            return machine.needsOneThread();
+        }
+    }
+
+    private class Original extends SameProgram {
         @Override
         public R apply(Committed<C> entry) {
             try {
@@ -136,16 +162,6 @@ final class SharedResults<C, R> {
         public Mono<Void> restore(Flux<ByteBuffer> snapshot) {
             return machine.restore(snapshot);
         }
-
-        @Override
-        public int version() {
-            return machine.version();
-        }
-
-        @Override
-        public boolean needsOneThread() {
-            return machine.needsOneThread();
-        }
     }
 
     /** The node sees that the original keeps its state on disk. */
@@ -173,17 +189,7 @@ final class SharedResults<C, R> {
     }
 
     /** Has no state of its own, and so nothing to put into a snapshot. */
-    private final class Mirror implements StateMachine<C, R> {
-        @Override
-        public Codec<C> commandCodec() {
-            return machine.commandCodec();
-        }
-
-        @Override
-        public Codec<R> resultCodec() {
-            return machine.resultCodec();
-        }
-
+    private final class Mirror extends SameProgram {
         @Override
         @SuppressWarnings("NullAway") // a state machine may answer null
         public R apply(Committed<C> entry) {
@@ -205,16 +211,6 @@ final class SharedResults<C, R> {
         @Override
         public Mono<Void> restore(Flux<ByteBuffer> snapshot) {
             return snapshot.then();
-        }
-
-        @Override
-        public int version() {
-            return machine.version();
-        }
-
-        @Override
-        public boolean needsOneThread() {
-            return machine.needsOneThread();
         }
     }
 }

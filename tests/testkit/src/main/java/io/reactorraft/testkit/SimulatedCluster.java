@@ -4,16 +4,20 @@ import io.reactorraft.DiskStateMachine;
 import io.reactorraft.RaftConfig;
 import io.reactorraft.RaftNodeBuilder;
 import io.reactorraft.StateMachine;
+import io.reactorraft.VersionedCommands;
+import io.reactorraft.testkit.internal.cluster.JvmCheck;
 import io.reactorraft.testkit.internal.cluster.Plan;
 import io.reactorraft.testkit.internal.cluster.Rehearsal;
 import io.reactorraft.testkit.internal.cluster.SimulatedGroup;
 import io.reactorraft.testkit.internal.cluster.Trial;
+import io.reactorraft.testkit.internal.cluster.UpgradeCheck;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs <em>your</em> state machine on whole clusters under every fault we know, from a seed: lost, late, doubled and
@@ -30,7 +34,8 @@ import java.util.random.RandomGenerator;
  * applied and nothing is applied twice; that reads and writes are linearizable; that replicas agree on every result, and
  * in the end on their snapshots; that leadership is shown at most once a term, and only when caught up; and that the
  * group gets to work again once the faults are over. In the end the commands are repeated on new state machines, which finds
- * usual mistakes in {@code apply}, {@code snapshot} and {@code restore}, and names them.
+ * usual mistakes in {@code apply}, {@code snapshot} and {@code restore}, and names them. {@link #inOtherJvms} and
+ * {@link #upgradingFrom} add checks for what one JVM and one release cannot show.
  *
  * <p>A {@link DiskStateMachine} gets a temporary directory for each simulated disk. A crash closes its store, which drops what was not
  * committed. Its snapshots and restores must stay on the thread that calls them, or a seed is not the same run twice.
@@ -49,19 +54,28 @@ public final class SimulatedCluster<C, R> {
     public static final long LEAST_EVENTS = 5_000;
 
     private final Plan<C, R> plan;
+    private final @Nullable JvmCheck<C, R> otherJvms;
+    private final UpgradeCheck.@Nullable Release<?, ?> oldRelease;
 
-    private SimulatedCluster(Plan<C, R> plan) {
+    private SimulatedCluster(
+            Plan<C, R> plan, @Nullable JvmCheck<C, R> otherJvms, UpgradeCheck.@Nullable Release<?, ?> oldRelease) {
         this.plan = plan;
+        this.otherJvms = otherJvms;
+        this.oldRelease = oldRelease;
+    }
+
+    private SimulatedCluster<C, R> with(Plan<C, R> changed) {
+        return new SimulatedCluster<>(changed, otherJvms, oldRelease);
     }
 
     /** A cluster of three. {@code replica} makes an empty state machine, for each start of each node a new one. */
     public static <C, R> SimulatedCluster<C, R> of(Supplier<? extends StateMachine<C, R>> replica) {
-        return new SimulatedCluster<>(Plan.of(replica));
+        return new SimulatedCluster<>(Plan.of(replica), null, null);
     }
 
     /** Where commands come from. Use nothing but the generator that is given, or a seed is not the same run twice. */
     public SimulatedCluster<C, R> commands(Function<? super RandomGenerator, ? extends C> next) {
-        return new SimulatedCluster<>(plan.withCommands(next));
+        return with(plan.withCommands(next));
     }
 
     /**
@@ -73,7 +87,7 @@ public final class SimulatedCluster<C, R> {
     public SimulatedCluster<C, R> queries(
             Function<? super RandomGenerator, ? extends C> next,
             BiFunction<? super StateMachine<C, R>, ? super C, ? extends R> answer) {
-        return new SimulatedCluster<>(plan.withQueries(new Plan.Queries<>(next, answer)));
+        return with(plan.withQueries(new Plan.Queries<>(next, answer)));
     }
 
     /**
@@ -81,7 +95,7 @@ public final class SimulatedCluster<C, R> {
      * of the log explains it is checked without any model; this checks the answers themselves, and trusts no index.
      */
     public SimulatedCluster<C, R> model(SequentialModel<?, C, R> single) {
-        return new SimulatedCluster<>(plan.withModel(single));
+        return with(plan.withModel(single));
     }
 
     /** How many nodes; 1 to 9. */
@@ -89,7 +103,7 @@ public final class SimulatedCluster<C, R> {
         if (count < 1 || count > 9) {
             throw new IllegalArgumentException("a simulated cluster has 1 to 9 nodes, got " + count);
         }
-        return new SimulatedCluster<>(plan.withNodes(count));
+        return with(plan.withNodes(count));
     }
 
     /**
@@ -97,7 +111,7 @@ public final class SimulatedCluster<C, R> {
      * and the application's own state machine is another one.
      */
     public SimulatedCluster<C, R> asPart() {
-        return new SimulatedCluster<>(plan.withPart());
+        return with(plan.withPart());
     }
 
     /**
@@ -106,30 +120,67 @@ public final class SimulatedCluster<C, R> {
      * who is a member stays one, and that in the end the group is what it was told to be.
      */
     public SimulatedCluster<C, R> changingMembers() {
-        return new SimulatedCluster<>(plan.withChangingMembers());
+        return with(plan.withChangingMembers());
     }
 
     /** Times and limits of each node. Unless set, nodes take a snapshot after 15 entries, so that others have to load them. */
     public SimulatedCluster<C, R> config(RaftConfig changed) {
-        return new SimulatedCluster<>(plan.withConfig(changed));
+        return with(plan.withConfig(changed));
     }
 
     /** Which faults; unless set, even seeds meet the one kind and odd seeds the other. */
     public SimulatedCluster<C, R> faults(FaultMode kind) {
-        return new SimulatedCluster<>(plan.withMode(kind));
+        return with(plan.withMode(kind));
     }
 
     /** Is told, line by line, what happens. */
     public SimulatedCluster<C, R> tellingTo(Consumer<String> lines) {
-        return new SimulatedCluster<>(plan.withListener(lines));
+        return with(plan.withListener(lines));
+    }
+
+    /**
+     * Also finds a state machine that reads the wall clock, or that depends on the order of {@code Set.of}, {@code Map.of} or a hash table
+     * of enums. The replicas of a simulation share one JVM, so they all make such a mistake alike. This check applies the same commands in
+     * three child JVMs, under other clocks and in other orders, and compares the outcome and the state after each command.
+     *
+     * <p>It takes the first 20 seeds, or 2 of a {@link DiskStateMachine}. Each child has two minutes, and its clock stands still. A
+     * snapshot may list its content in any order, unless it is compressed or has a checksum.
+     *
+     * @param replica makes the same state machine as the supplier of {@link #of}, such as {@code Seats::new}
+     */
+    public SimulatedCluster<C, R> inOtherJvms(StateMachineFactory<C, R> replica) {
+        return new SimulatedCluster<>(plan, new JvmCheck<>(replica), oldRelease);
+    }
+
+    /**
+     * Also checks that this state machine can run beside the release before it, replace it, and be rolled back. Both apply the same encoded
+     * commands under the old {@link StateMachine#version}. Their outcomes and states must agree after each command, and each must restore
+     * the other's snapshot. The reason of a rejection may change.
+     *
+     * <p>Some of the new {@link #commands} are mixed in. With {@link VersionedCommands} they are those that claim the old version, and
+     * otherwise those that the old codec accepts.
+     *
+     * @param oldReplica makes an empty state machine of the old release, whose classes may all be others
+     * @param oldCommands what the old release proposes, as for {@link #commands}
+     */
+    public <O, P> SimulatedCluster<C, R> upgradingFrom(
+            Supplier<? extends StateMachine<O, P>> oldReplica,
+            Function<? super RandomGenerator, ? extends O> oldCommands) {
+        return new SimulatedCluster<>(plan, otherJvms, new UpgradeCheck.Release<>(oldReplica, oldCommands));
     }
 
     /**
      * Runs these seeds, both ends included.
      *
      * @throws AssertionError at the first violation, with its seed
+     * @throws IllegalStateException if a child JVM of {@link #inOtherJvms} fails, with the end of its output
      */
     public void check(long fromSeed, long toSeed) {
+        JvmCheck.Finding found =
+                findInOtherJvms(fromSeed, toSeed); // first, since it names the cause of what a cluster sees
+        if (found != null) {
+            throw failure(found.seed(), found.message());
+        }
         Rehearsal<C, R> first = null;
         Rehearsal.Outcome before = null;
         for (long seed = fromSeed; seed <= toSeed; seed++) {
@@ -141,6 +192,10 @@ public final class SimulatedCluster<C, R> {
                         + report.violation() + "\n  replay: check(" + seed + ", " + seed
                         + "), with tellingTo(System.out::println) for the whole story");
             }
+            String mistake = findInUpgrade(seed);
+            if (mistake != null) {
+                throw failure(seed, mistake);
+            }
             if (first == null) {
                 first = rehearsal;
                 before = rehearsal.outcome();
@@ -151,6 +206,21 @@ public final class SimulatedCluster<C, R> {
         }
     }
 
+    private static AssertionError failure(long seed, String mistake) {
+        return new AssertionError("seed " + seed + ": " + mistake + "\n  replay: check(" + seed + ", " + seed + ")");
+    }
+
+    private JvmCheck.@Nullable Finding findInOtherJvms(long fromSeed, long toSeed) {
+        return otherJvms == null ? null : otherJvms.find(fromSeed, toSeed, plan.requireCommands());
+    }
+
+    private @Nullable String findInUpgrade(long seed) {
+        return oldRelease == null
+                ? null
+                : new UpgradeCheck(oldRelease, new UpgradeCheck.Release<>(plan.machines(), plan.requireCommands()))
+                        .mistake(seed);
+    }
+
     /**
      * Runs one seed to its end, or to its first violation.
      *
@@ -158,7 +228,15 @@ public final class SimulatedCluster<C, R> {
      */
     public SimulationReport run(long seed) {
         SimulatedGroup<C, R> group = tried(seed);
-        return report(seed, group, rehearsal(group));
+        SimulationReport report = report(seed, group, rehearsal(group));
+        JvmCheck.Finding found = findInOtherJvms(seed, seed);
+        String violation = found == null ? report.violation() : found.message();
+        return new SimulationReport(
+                seed,
+                report.events(),
+                report.digest(),
+                report.counts(),
+                violation == null ? findInUpgrade(seed) : violation);
     }
 
     private SimulatedGroup<C, R> tried(long seed) {

@@ -48,6 +48,7 @@ final class TestGroup {
     private final List<TestMember> members = new ArrayList<>();
     private final DataDirectory files = new DataDirectory();
     private final int looksPerRepeat;
+    private final TestTime time;
     private boolean keepsFiles;
 
     private record TestMember(RaftNode<?, ?> node, InMemoryTransport transport) {
@@ -60,11 +61,16 @@ final class TestGroup {
         }
     }
 
-    TestGroup() {
-        this(LOOKS_PER_REPEAT);
+    TestGroup(TestTime time) {
+        this(LOOKS_PER_REPEAT, time);
     }
 
     TestGroup(int looksPerRepeat) {
+        this(looksPerRepeat, new TestTime());
+    }
+
+    private TestGroup(int looksPerRepeat, TestTime time) {
+        this.time = time;
         this.looksPerRepeat = looksPerRepeat;
     }
 
@@ -87,7 +93,8 @@ final class TestGroup {
     <C, R> RaftNode<C, R> add(RaftNodeBuilder<C, R> builder) {
         RaftConfig config = RaftConfig.defaults().withElectionTimeout(NO_ELECTION);
         InMemoryTransport transport = network.transport();
-        RaftNode<C, R> node = builder.members("n1=memory:1", "n2=memory:2", "n3=memory:3")
+        RaftNode<C, R> node = time.join(builder, IDS.get(members.size()), transport)
+                .members("n1=memory:1", "n2=memory:2", "n3=memory:3")
                 .dataDir(keepsFiles && members.isEmpty() ? files.path() : Path.of("memory"))
                 .config(members.isEmpty() ? config : config.withStopGrace(QUICK_STOP))
                 .transport(transport)
@@ -102,6 +109,7 @@ final class TestGroup {
     Mono<Void> start() {
         return Mono.when(members.stream().map(each -> each.node.start()).toList())
                 .then(Mono.defer(() -> lead(IDS.get(0))))
+                .doOnNext(first -> time.started(first.term()))
                 .then();
     }
 
@@ -227,10 +235,16 @@ final class TestGroup {
         return members.get(IDS.indexOf(id));
     }
 
-    /** The application's member first, so that it ends as in production. */
     Mono<Void> stop() {
-        return Flux.fromIterable(members)
-                .concatMap(each -> each.node.stop())
+        return stop(() -> {});
+    }
+
+    /** The application's member first, so that it ends as in production. {@code beforeOthers} runs when that member has stopped. */
+    Mono<Void> stop(Runnable beforeOthers) {
+        Flux<Mono<Void>> stops = Flux.fromIterable(members).map(each -> Mono.defer(each.node::stop));
+        return Flux.concat(stops.take(1))
+                .doOnTerminate(beforeOthers)
+                .thenMany(Flux.concat(stops.skip(1)))
                 .then(Mono.fromRunnable(scheduler::dispose));
     }
 }

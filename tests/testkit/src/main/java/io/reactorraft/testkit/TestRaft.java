@@ -1,5 +1,6 @@
 package io.reactorraft.testkit;
 
+import io.reactorraft.Committed;
 import io.reactorraft.DiskStateMachine;
 import io.reactorraft.Leadership;
 import io.reactorraft.RaftException;
@@ -8,6 +9,7 @@ import io.reactorraft.RaftNodeBuilder;
 import io.reactorraft.StateMachine;
 import io.reactorraft.StateMachineTrial;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -38,6 +40,7 @@ public final class TestRaft implements AutoCloseable {
 
     private final Map<String, Supplier<? extends StateMachine<?, ?>>> parts = new LinkedHashMap<>();
     private final NextFailures failures = new NextFailures();
+    private final TestTime time = new TestTime();
     private @Nullable TestGroup group;
     private Runnable closing = () -> {};
 
@@ -93,7 +96,7 @@ public final class TestRaft implements AutoCloseable {
         if (group != null) {
             throw new IllegalStateException("this TestRaft has made its node already: make another TestRaft");
         }
-        TestGroup made = new TestGroup();
+        TestGroup made = new TestGroup(time);
         group = made;
         return made;
     }
@@ -148,7 +151,25 @@ public final class TestRaft implements AutoCloseable {
                 new RaftException.OutcomeUnknown("the answer was lost; the test knows that it was applied"));
     }
 
-    /** For the next test on the same node: it leads, and no failure is left over. The replicated state stays as it is. */
+    /**
+     * Moves the group's clocks forward, and with them {@link Committed#time} of all later commands. A session that has been idle for too long
+     * by then expires with the next command. Timers, request timeouts and the JVM's own clock are not affected.
+     *
+     * @throws IllegalArgumentException if the duration is negative, or if the clocks would be more than 100 years ahead
+     */
+    public void advanceTime(Duration duration) {
+        time.advance(duration, PATIENCE);
+    }
+
+    /** The time on the group's clocks, which is the machine's until {@link #advanceTime} is called. */
+    public Instant now() {
+        return time.instant();
+    }
+
+    /**
+     * For the next test on the same node: it leads, and no failure is left over. The replicated state stays as it is. So does the time,
+     * since the state may hold times, and the log's time never falls.
+     */
     public Leadership reset() {
         failures.clear();
         return gainLeadership();
@@ -158,7 +179,7 @@ public final class TestRaft implements AutoCloseable {
     @Override
     public synchronized void close() {
         if (group != null) {
-            group.stop().doFirst(closing).block(PATIENCE);
+            group.stop(closing).block(PATIENCE);
             group.deleteFiles();
         }
     }

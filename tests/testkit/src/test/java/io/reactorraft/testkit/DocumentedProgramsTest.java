@@ -54,6 +54,19 @@ class DocumentedProgramsTest {
     }
 
     @Test
+    void timeAdvances() throws Exception {
+        run("LaterTest");
+    }
+
+    /** The page's classes are in a class loader of their own, as with some build tools. */
+    @Tag("slow")
+    @Test
+    void theCounterIsReadyForItsSecondRelease() throws Exception {
+        compile("CounterV1", programNamed("Counter", STATE_MACHINE).replace("class Counter", "class CounterV1"));
+        run("ReleaseTest");
+    }
+
+    @Test
     void aPartIsUsedFromAnyNode() throws Exception {
         compile("Visitors", programNamed("Visitors", PARTS));
         try (URLClassLoader loader = new URLClassLoader(

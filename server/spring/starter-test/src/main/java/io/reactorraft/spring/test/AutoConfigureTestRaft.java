@@ -32,7 +32,8 @@ import org.springframework.test.context.TestPropertySource;
  * }</pre>
  *
  * <p>No property is needed, no port is opened and no file written. The node belongs to the application context, so the tests that
- * share the context share the replicated state. Before each test method the node leads again, and failures that the test before
+ * share the context share the replicated state, and the time that {@link TestRaft#advanceTime} has added.
+ * Before each test method the node leads again, and failures that the test before
  * has ordered and not used are forgotten. Leaderships with a name, as {@code @LeaderOnly("invoices")} needs them, are there all the time.
  */
 @Documented

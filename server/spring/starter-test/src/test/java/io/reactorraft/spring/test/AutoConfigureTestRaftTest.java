@@ -6,11 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import io.reactorraft.Applied;
 import io.reactorraft.RaftException;
 import io.reactorraft.RaftNode;
+import io.reactorraft.Session;
 import io.reactorraft.coordination.Coordination;
 import io.reactorraft.spring.LeaderOnly;
 import io.reactorraft.spring.RaftLeadership;
 import io.reactorraft.testkit.TestRaft;
 import java.time.Duration;
+import java.time.Instant;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
@@ -89,6 +91,25 @@ class AutoConfigureTestRaftTest {
         raft.failNext(new RaftException.Overloaded("ordered", Duration.ZERO));
         assertThatExceptionOfType(RaftException.Overloaded.class)
                 .isThrownBy(() -> node.propose(1L).block(SOON));
+    }
+
+    @Test
+    @Order(3)
+    void timeAdvancesForSessionsAndLocksStillWork() {
+        Session<Long, Long> session = node.session().block(SOON);
+        locksWorkOnTheTestNode();
+        raft.advanceTime(Duration.ofDays(30));
+        assertThatExceptionOfType(RaftException.Rejected.class)
+                .isThrownBy(() -> session.propose(1L).block(SOON));
+        assertThat(leadership.isLeader()).isTrue();
+        locksWorkOnTheTestNode();
+    }
+
+    @Test
+    @Order(4)
+    void theNextTestKeepsTheAdvancedTime() {
+        assertThat(raft.now()).isAfter(Instant.now().plus(Duration.ofDays(29)));
+        assertThat(node.status().alarms()).isEmpty();
     }
 
     @Test

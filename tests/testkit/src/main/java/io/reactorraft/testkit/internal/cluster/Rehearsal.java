@@ -3,9 +3,11 @@ package io.reactorraft.testkit.internal.cluster;
 import com.google.protobuf.ByteString;
 import io.reactorraft.Committed;
 import io.reactorraft.DiskStateMachine;
+import io.reactorraft.HashedState;
 import io.reactorraft.RaftException;
 import io.reactorraft.StateMachine;
 import io.reactorraft.StateMachineTrial;
+import io.reactorraft.internal.state.Wrapper;
 import io.reactorraft.testkit.internal.world.ByteCounts;
 import io.reactorraft.testkit.internal.world.Recording;
 import io.reactorraft.testkit.internal.world.Story;
@@ -174,6 +176,12 @@ public final class Rehearsal<C, R> {
                 loaded.counts().equals(untouched)
                         ? "restore() does nothing: a new state machine is the same after it as before"
                         : "restore() does not bring back what snapshot() wrote: the next snapshot differs");
+        HashedState hashed = Wrapper.find(used, HashedState.class);
+        HashedState restored = Wrapper.find(empty, HashedState.class);
+        if (hashed != null && restored != null && hashed.stateHash(version) != restored.stateHash(version)) {
+            throw new MistakeException("stateHash() differs after restore(), though the snapshots agree. It has to"
+                    + " depend on the state alone, and restore() has to bring back a hash that apply() updates");
+        }
         load(used, then);
         requireEqual(
                 then,

@@ -5,18 +5,21 @@ import io.reactorraft.Codec;
 import io.reactorraft.Committed;
 import io.reactorraft.RaftException;
 import io.reactorraft.StateMachine;
+import io.reactorraft.VersionedCommands;
+import io.reactorraft.internal.state.Wrapper;
 import io.reactorraft.testkit.internal.world.Outcomes;
 import io.reactorraft.testkit.internal.world.Safety;
 import io.reactorraft.testkit.internal.world.Story;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Subscription;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /** A user's state machine on one simulated node: numbers its commands, and reports what it applies. */
-public final class Replica<C, R> implements StateMachine<C, R> {
+public final class Replica<C, R> implements StateMachine<C, R>, Wrapper {
     static final int PROGRESS_BYTES = 2 * Long.BYTES;
 
     private final String nodeId;
@@ -166,6 +169,17 @@ public final class Replica<C, R> implements StateMachine<C, R> {
     @Override
     public int version() {
         return machine.version();
+    }
+
+    /** A simulated part goes to its latest version at once, since no simulated client asks for it. */
+    @Override
+    public int wantedVersion() {
+        return wrapped(VersionedCommands.class) == null ? version() : machine.wantedVersion();
+    }
+
+    @Override
+    public <T> @Nullable T wrapped(Class<T> optional) {
+        return Wrapper.find(machine, optional);
     }
 
     @Override

@@ -45,6 +45,10 @@ public final class SimulatedMember<C, R> {
 
     private static final int MAX_SKEW_MILLIS = 5_000;
 
+    /** No fault excuses these. */
+    private static final Set<Alarm.Kind> FAILING_ALARMS =
+            Set.of(Alarm.Kind.APPLIER_HALTED, Alarm.Kind.OUTCOME_DIFFERS, Alarm.Kind.STATE_DIFFERS);
+
     private final String id;
     private final Member self;
     private final Directory directory;
@@ -468,7 +472,7 @@ public final class SimulatedMember<C, R> {
         }
         if (!status.alarms().equals(before.alarms())) {
             status.alarms().stream()
-                    .filter(alarm -> alarm.kind() == Alarm.Kind.APPLIER_HALTED)
+                    .filter(alarm -> FAILING_ALARMS.contains(alarm.kind()))
                     .forEach(alarm -> around.story.violation(alarm.message()));
         }
         if (status.appliedIndex() > status.commitIndex() || status.commitIndex() > status.lastIndex()) {

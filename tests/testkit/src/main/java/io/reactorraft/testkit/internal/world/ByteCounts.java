@@ -17,6 +17,16 @@ public final class ByteCounts {
         }
     }
 
+    /** A hash of the counts, for comparing them between JVMs. */
+    public long fingerprint() {
+        long hash = 0;
+        for (long count : counts) {
+            hash = (hash + count) * 0x9E3779B97F4A7C15L;
+            hash ^= hash >>> 29;
+        }
+        return hash;
+    }
+
     @Override
     public boolean equals(Object other) {
         return other instanceof ByteCounts that && Arrays.equals(counts, that.counts);

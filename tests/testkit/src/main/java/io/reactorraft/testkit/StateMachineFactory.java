@@ -1,0 +1,14 @@
+package io.reactorraft.testkit;
+
+import io.reactorraft.StateMachine;
+import java.io.Serializable;
+
+/**
+ * Makes an empty state machine in another JVM. Write it as {@code Seats::new}, or as a lambda that uses only static members and
+ * serializable local variables.
+ */
+@FunctionalInterface
+public interface StateMachineFactory<C, R> extends Serializable {
+    /** A new state machine, to which nothing has been applied. */
+    StateMachine<C, R> create();
+}

@@ -1,0 +1,111 @@
+package io.reactorraft.testkit.internal.cluster;
+
+import io.reactorraft.Codec;
+import io.reactorraft.Committed;
+import io.reactorraft.DiskStateMachine;
+import io.reactorraft.HashedState;
+import io.reactorraft.RaftException;
+import io.reactorraft.StateMachine;
+import io.reactorraft.StateMachineTrial;
+import io.reactorraft.internal.state.Wrapper;
+import io.reactorraft.testkit.internal.world.ByteCounts;
+import java.io.ByteArrayOutputStream;
+import java.io.Serializable;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** A new state machine that is given a log without a node, and whose state can be compared with another's. One thread. */
+final class Replay<C, R> implements AutoCloseable {
+    private static final Duration PATIENCE = Duration.ofSeconds(30);
+
+    private final StateMachine<C, R> machine;
+    private final Codec<C> commands;
+    private final Codec<R> results;
+
+    /**
+     * A state, as far as it can be seen from outside.
+     *
+     * @param hash null unless the state machine is a {@link HashedState}
+     */
+    record State(List<byte[]> snapshot, @Nullable Long hash) implements Serializable {
+        /** Equal for snapshots that list the same things in another order. */
+        ByteCounts counts() {
+            ByteCounts counts = new ByteCounts();
+            snapshot.forEach(buffer -> counts.add(ByteBuffer.wrap(buffer)));
+            return counts;
+        }
+
+        boolean isSame(State other) {
+            return counts().equals(other.counts()) && Objects.equals(hash, other.hash);
+        }
+
+        byte[] bytes() {
+            ByteArrayOutputStream all = new ByteArrayOutputStream();
+            snapshot.forEach(all::writeBytes);
+            return all.toByteArray();
+        }
+
+        String against(State other) {
+            return "snapshot " + Shown.excerpt(bytes(), other.bytes()) + (hash == null ? "" : ", stateHash " + hash);
+        }
+    }
+
+    Replay(StateMachine<C, R> made) {
+        this.commands = made.commandCodec();
+        this.results = made.resultCodec();
+        if (made instanceof DiskStateMachine<C, R> onDisk) {
+            RehearsedStore<C, R> store = new RehearsedStore<>(onDisk);
+            store.open();
+            this.machine = store;
+        } else {
+            this.machine = made;
+        }
+    }
+
+    Decision apply(MadeUpLog.Entry entry) {
+        Committed<C> decoded;
+        try {
+            decoded = entry.decoded(commands);
+        } catch (RuntimeException unreadable) {
+            return Decision.without(Decision.Kind.UNREADABLE, unreadable);
+        }
+        try {
+            R result = machine.apply(decoded);
+            byte[] encoded = result == null
+                    ? new byte[0]
+                    : Codec.bytes().decode(results.encode(result).duplicate());
+            return new Decision(Decision.Kind.ACCEPTED, encoded, String.valueOf(result));
+        } catch (RaftException.Rejected rejected) {
+            return Decision.without(Decision.Kind.REJECTED, String.valueOf(rejected.getMessage()));
+        } catch (RuntimeException thrown) {
+            return Decision.without(Decision.Kind.THROWN, thrown);
+        }
+    }
+
+    State state(int version) {
+        List<byte[]> snapshot = new ArrayList<>();
+        machine.snapshot(version)
+                .doOnNext(buffer -> snapshot.add(Codec.bytes().decode(buffer.duplicate())))
+                .blockLast(PATIENCE);
+        HashedState hashed = Wrapper.find(machine, HashedState.class);
+        return new State(snapshot, hashed == null ? null : hashed.stateHash(version));
+    }
+
+    /** Why a node would end at this snapshot; null: it is restored. */
+    @Nullable
+    Throwable restore(State state) {
+        return StateMachineTrial.restore(
+                machine, state.snapshot().stream().map(ByteBuffer::wrap).toList());
+    }
+
+    @Override
+    public void close() {
+        if (machine instanceof RehearsedStore<C, R> store) {
+            store.end();
+        }
+    }
+}
