@@ -133,7 +133,7 @@ public final class DialAgent implements ClassFileTransformer {
     /** A class and a member both begin with the number of their name. */
     private static String nameAt(ByteBuffer file, int[] places, int reference) {
         int name = places[file.getChar(places[file.getChar(reference)] + 1)];
-        return new String(file.array(), name + 3, file.getChar(name + 1), StandardCharsets.UTF_8);
+        return new String(file.array(), file.arrayOffset() + name + 3, file.getChar(name + 1), StandardCharsets.UTF_8);
     }
 
     private static boolean isReplaced(String owner, String member) {

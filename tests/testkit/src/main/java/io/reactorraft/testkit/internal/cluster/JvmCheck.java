@@ -60,7 +60,7 @@ public final class JvmCheck<C, R> {
      *
      * @param enums those that it has loaded
      */
-    record Traces(
+    private record Traces(
             List<Trace> traces,
             List<String> enums,
             @Nullable Finding finding) implements Serializable {}
@@ -79,6 +79,7 @@ public final class JvmCheck<C, R> {
     }
 
     /** The first mistake in the first of these seeds; null: nothing that is found here. */
+    @SuppressWarnings("serial") // the tasks go to this JVM's own children only
     public @Nullable Finding find(long fromSeed, long toSeed, Function<? super RandomGenerator, ? extends C> commands) {
         StateMachine<C, R> sample = machines.create();
         Codec<C> codec = sample.commandCodec();
@@ -133,12 +134,12 @@ public final class JvmCheck<C, R> {
         }
     }
 
-    static List<Trace> traces(StateMachineFactory<?, ?> machines, List<MadeUpLog> logs) {
+    private static List<Trace> traces(StateMachineFactory<?, ?> machines, List<MadeUpLog> logs) {
         return logs.stream().map(log -> Trace.of(machines, log)).toList();
     }
 
     /** In the first child. A plain repetition comes first, or random numbers would be taken for the clock. */
-    static Traces vary(StateMachineFactory<?, ?> machines, List<MadeUpLog> logs) {
+    private static Traces vary(StateMachineFactory<?, ?> machines, List<MadeUpLog> logs) {
         List<Trace> usual = traces(machines, logs);
         Codec<?> results = machines.create().resultCodec();
         record Change(Conditions from, Conditions to, String cause) {}

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("slow")
+@SuppressWarnings("serial") // the tasks go to this JVM's own children only
 class ChildJvmTest {
     private static final Duration AMPLE = Duration.ofMinutes(1);
 
@@ -64,12 +65,12 @@ class ChildJvmTest {
     }
 
     @SuppressWarnings("SystemExitOutsideMain") // in the child
-    static String exit() {
+    private static String exit() {
         System.exit(0);
         return "";
     }
 
-    static String hang() {
+    private static String hang() {
         while (!Thread.interrupted()) {
             LockSupport.park();
         }
