@@ -3,6 +3,7 @@ package io.reactorraft;
 import io.reactorraft.internal.context.NodeServices;
 import io.reactorraft.internal.context.NodeSettings;
 import io.reactorraft.internal.node.LocalNode;
+import io.reactorraft.internal.node.NodeFactory;
 import io.reactorraft.internal.state.ElectionOnly;
 import io.reactorraft.internal.state.Machines;
 import io.reactorraft.internal.threads.NodeThreads;
@@ -185,5 +186,36 @@ public final class VirtualNode {
                         clockwork.wallClock(),
                         clockwork.nanoTime(),
                         clockwork.seed()));
+    }
+
+    /** The same builder, whose node runs on real threads and reads this wall clock. */
+    public static <C, R> RaftNodeBuilder<C, R> withWallClock(RaftNodeBuilder<C, R> builder, InstantSource wallClock) {
+        return builder.hostedBy(new RealThreads(wallClock));
+    }
+
+    private record RealThreads(InstantSource wallClock) implements NodeFactory.Maker {
+        @Override
+        public <C, R> RaftNode<C, R> create(
+                NodeSettings settings,
+                NodeServices services,
+                StateMachine<C, R> stateMachine,
+                Map<String, StateMachine<?, ?>> parts,
+                @Nullable Scheduler signals) {
+            Machines<C, R> machines = new Machines<>(stateMachine, parts);
+            NodeThreads real = NodeThreads.real(settings.id(), signals, services.transport(), machines.needOneThread());
+            return new LocalNode<>(
+                    settings,
+                    services,
+                    machines,
+                    new NodeThreads(
+                            real.loop(),
+                            real.apply(),
+                            real.signals(),
+                            real.timers(),
+                            real.owned(),
+                            wallClock,
+                            real.nanoTime(),
+                            real.seed()));
+        }
     }
 }

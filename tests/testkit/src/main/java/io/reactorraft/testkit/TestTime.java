@@ -1,7 +1,7 @@
 package io.reactorraft.testkit;
 
 import io.reactorraft.RaftNodeBuilder;
-import io.reactorraft.TestClock;
+import io.reactorraft.VirtualNode;
 import io.reactorraft.spi.Metric;
 import io.reactorraft.spi.RaftMetrics;
 import java.time.Duration;
@@ -44,7 +44,7 @@ final class TestTime implements InstantSource {
                 comparedIn.put(id, value);
             }
         };
-        return TestClock.set(builder, this).metrics(metrics);
+        return VirtualNode.withWallClock(builder, this).metrics(metrics);
     }
 
     /** All members have met before this term. */
