@@ -9,12 +9,12 @@ import org.junit.jupiter.api.Test;
 
 /** The rules for the tests themselves. */
 class TestRulesTest {
-    /** {@code StarterCost} is run from its source file, without a class path. */
+    /** {@code StarterCost} is run from its source file, and {@code ChildJvm} is published. Neither has the harness. */
     @Test
     void onlyTheLauncherLocatesJava() {
         assertThat(filesWith(".java", "\"java\\.home\""))
                 .map(file -> file.getFileName().toString())
-                .containsExactlyInAnyOrder("Java.java", "StarterCost.java");
+                .containsExactlyInAnyOrder("Java.java", "StarterCost.java", "ChildJvm.java");
     }
 
     /** A second run would hide the product's races too. */
