@@ -1,5 +1,7 @@
 package io.reactorraft;
 
+import io.reactorraft.evolution.HashedState;
+
 /**
  * A problem of a node that an operator should know of. It lasts as long as the problem does.
  *
@@ -68,7 +70,7 @@ public record Alarm(Kind kind, String message) {
         OUTCOME_DIFFERS,
         /** The {@linkplain HashedState hash} of this member's state differs from the leader's. Either of the two may be wrong. */
         STATE_DIFFERS,
-        /** This node has proposed a command with a property that a member of another release drops. See {@link EvolvingCodec#isStrict}. */
+        /** This node has proposed a command with a property that a member of another release drops. See {@link io.reactorraft.codec.EvolvingCodec#isStrict}. */
         PROPERTY_DROPPED
     }
 }

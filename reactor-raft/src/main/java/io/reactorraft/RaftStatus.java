@@ -1,5 +1,6 @@
 package io.reactorraft;
 
+import io.reactorraft.evolution.VersionedCommands;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

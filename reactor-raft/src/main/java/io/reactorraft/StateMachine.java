@@ -1,5 +1,6 @@
 package io.reactorraft;
 
+import io.reactorraft.evolution.VersionedCommands;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import reactor.core.publisher.Flux;

@@ -1,7 +1,7 @@
 package io.reactorraft.internal.check;
 
 import io.reactorraft.Alarm;
-import io.reactorraft.HashedState;
+import io.reactorraft.evolution.HashedState;
 import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.state.AppliedView;
 import io.reactorraft.internal.state.PartState;

@@ -1,8 +1,8 @@
 package io.reactorraft.internal.proposal;
 
 import io.reactorraft.Alarm;
-import io.reactorraft.EvolvingCodec;
 import io.reactorraft.RaftException;
+import io.reactorraft.codec.EvolvingCodec;
 import io.reactorraft.internal.apply.Applier;
 import io.reactorraft.internal.apply.PendingProposal;
 import io.reactorraft.internal.context.NodeContext;

@@ -1,7 +1,7 @@
 package io.reactorraft.internal.proposal;
 
-import io.reactorraft.EvolvingCodec;
 import io.reactorraft.RaftException;
+import io.reactorraft.codec.EvolvingCodec;
 import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.state.Machine;
 import io.reactorraft.internal.state.Machines;

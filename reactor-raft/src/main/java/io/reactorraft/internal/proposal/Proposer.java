@@ -3,7 +3,7 @@ package io.reactorraft.internal.proposal;
 import com.google.protobuf.ByteString;
 import io.reactorraft.Applied;
 import io.reactorraft.RaftException;
-import io.reactorraft.VersionedCommands;
+import io.reactorraft.evolution.VersionedCommands;
 import io.reactorraft.internal.apply.Applier;
 import io.reactorraft.internal.apply.PendingProposal;
 import io.reactorraft.internal.context.Lifecycle;

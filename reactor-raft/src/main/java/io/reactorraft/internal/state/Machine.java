@@ -2,9 +2,9 @@ package io.reactorraft.internal.state;
 
 import com.google.protobuf.ByteString;
 import io.reactorraft.Codec;
-import io.reactorraft.EvolvingCodec;
 import io.reactorraft.StateMachine;
-import io.reactorraft.VersionedCommands;
+import io.reactorraft.codec.EvolvingCodec;
+import io.reactorraft.evolution.VersionedCommands;
 import io.reactorraft.proto.Payload;
 import org.jspecify.annotations.Nullable;
 

@@ -1,7 +1,7 @@
 package io.reactorraft.internal.state;
 
-import io.reactorraft.EvolvingCodec;
 import io.reactorraft.StateMachine;
+import io.reactorraft.codec.EvolvingCodec;
 import io.reactorraft.proto.Part;
 import io.reactorraft.proto.Payload;
 import io.reactorraft.replicated.NewerRulesException;

@@ -5,7 +5,7 @@ import io.reactorraft.Committed;
 import io.reactorraft.DiskStateMachine;
 import io.reactorraft.RaftException;
 import io.reactorraft.StateMachine;
-import io.reactorraft.VersionedCommands;
+import io.reactorraft.evolution.VersionedCommands;
 import io.reactorraft.internal.state.Wrapper;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

@@ -4,7 +4,7 @@ import io.reactorraft.DiskStateMachine;
 import io.reactorraft.RaftConfig;
 import io.reactorraft.RaftNodeBuilder;
 import io.reactorraft.StateMachine;
-import io.reactorraft.VersionedCommands;
+import io.reactorraft.evolution.VersionedCommands;
 import io.reactorraft.testkit.internal.cluster.JvmCheck;
 import io.reactorraft.testkit.internal.cluster.Plan;
 import io.reactorraft.testkit.internal.cluster.Rehearsal;

@@ -2,8 +2,8 @@ package io.reactorraft.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.reactorraft.HashedState;
-import io.reactorraft.VersionedCommands;
+import io.reactorraft.evolution.HashedState;
+import io.reactorraft.evolution.VersionedCommands;
 import io.reactorraft.internal.state.Wrapper;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.reactorraft.Codec;
 import io.reactorraft.Committed;
-import io.reactorraft.HashedState;
 import io.reactorraft.RaftException;
 import io.reactorraft.StateMachine;
-import io.reactorraft.VersionedCommands;
+import io.reactorraft.evolution.HashedState;
+import io.reactorraft.evolution.VersionedCommands;
 import java.nio.ByteBuffer;
 import java.util.Collections;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package io.reactorraft.spring;
 
-import io.reactorraft.EvolvingCodec;
+import io.reactorraft.codec.EvolvingCodec;
 import java.lang.reflect.Type;
 import java.nio.ByteBuffer;
 import java.util.Arrays;

@@ -13,7 +13,7 @@ import org.springframework.core.ParameterizedTypeReference;
  * <p>For another format, define a bean of type {@code Jackson3Codecs} or {@code Jackson2Codecs} with a mapper of yours.
  *
  * <p>The log keeps old commands, so a changed class has to read what an earlier one wrote: add fields, and do not rename or
- * remove them. The codecs are {@link io.reactorraft.EvolvingCodec}s, so members of another release read a command before it is proposed.
+ * remove them. The codecs are {@link io.reactorraft.codec.EvolvingCodec}s, so members of another release read a command before it is proposed.
  */
 public interface JsonCodecs {
 

@@ -10,7 +10,7 @@ import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.jsontype.NamedType;
 import io.reactorraft.Codec;
-import io.reactorraft.EvolvingCodec;
+import io.reactorraft.codec.EvolvingCodec;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;

@@ -2,9 +2,9 @@ package io.reactorraft.internal.check;
 
 import io.reactorraft.Codec;
 import io.reactorraft.Committed;
-import io.reactorraft.HashedState;
 import io.reactorraft.RaftException;
 import io.reactorraft.StateMachine;
+import io.reactorraft.evolution.HashedState;
 import java.nio.ByteBuffer;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;

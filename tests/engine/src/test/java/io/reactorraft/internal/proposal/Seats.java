@@ -2,9 +2,9 @@ package io.reactorraft.internal.proposal;
 
 import io.reactorraft.Codec;
 import io.reactorraft.Committed;
-import io.reactorraft.EvolvingCodec;
 import io.reactorraft.StateMachine;
-import io.reactorraft.VersionedCommands;
+import io.reactorraft.codec.EvolvingCodec;
+import io.reactorraft.evolution.VersionedCommands;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

@@ -5,7 +5,7 @@ import io.reactorraft.Codec;
 import io.reactorraft.Committed;
 import io.reactorraft.RaftException;
 import io.reactorraft.StateMachine;
-import io.reactorraft.VersionedCommands;
+import io.reactorraft.evolution.VersionedCommands;
 import io.reactorraft.internal.state.Wrapper;
 import io.reactorraft.testkit.internal.world.Outcomes;
 import io.reactorraft.testkit.internal.world.Safety;

@@ -1,9 +1,9 @@
 package io.reactorraft.testkit.internal.cluster;
 
 import io.reactorraft.Codec;
-import io.reactorraft.EvolvingCodec;
 import io.reactorraft.StateMachine;
-import io.reactorraft.VersionedCommands;
+import io.reactorraft.codec.EvolvingCodec;
+import io.reactorraft.evolution.VersionedCommands;
 import io.reactorraft.internal.state.Wrapper;
 import io.reactorraft.testkit.internal.cluster.MadeUpLog.Command;
 import io.reactorraft.testkit.internal.cluster.MadeUpLog.Entry;

@@ -1,4 +1,8 @@
-package io.reactorraft;
+package io.reactorraft.evolution;
+
+import io.reactorraft.Alarm;
+import io.reactorraft.Committed;
+import io.reactorraft.StateMachine;
 
 /**
  * A {@link StateMachine} whose replicas compare their states. Every node compares which commands were accepted and which were rejected.

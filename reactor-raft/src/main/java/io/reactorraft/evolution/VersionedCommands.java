@@ -1,4 +1,10 @@
-package io.reactorraft;
+package io.reactorraft.evolution;
+
+import io.reactorraft.RaftException;
+import io.reactorraft.RaftNodeBuilder;
+import io.reactorraft.RaftStatus;
+import io.reactorraft.StateMachine;
+import io.reactorraft.codec.EvolvingCodec;
 
 /**
  * A {@link StateMachine} that says which version of its rules each command needs. A command enters the log only once its version is in

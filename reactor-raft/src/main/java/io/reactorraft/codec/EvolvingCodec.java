@@ -1,5 +1,9 @@
-package io.reactorraft;
+package io.reactorraft.codec;
 
+import io.reactorraft.Alarm;
+import io.reactorraft.Codec;
+import io.reactorraft.RaftException;
+import io.reactorraft.StateMachine;
 import java.nio.ByteBuffer;
 import java.util.List;
 
