@@ -1,5 +1,6 @@
 package io.reactorraft.internal.proposal;
 
+import io.reactorraft.internal.state.AppliedView;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.function.LongSupplier;
@@ -60,5 +61,10 @@ final class LogPace {
             reachedNanos = nanoTime.getAsLong();
         }
         return nanoTime.getAsLong() - reachedNanos > patienceNanos;
+    }
+
+    /** As {@link #room(long, long, long)}, after what this view has applied. */
+    long room(long term, AppliedView applied) {
+        return room(term, applied.index(), applied.logBytes());
     }
 }

@@ -1,5 +1,6 @@
 package io.reactorraft.internal.proposal;
 
+import com.google.protobuf.ByteString;
 import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.directory.MemberDirectory;
 import io.reactorraft.internal.state.AppliedView;
@@ -49,11 +50,13 @@ final class PeerPrograms {
     /** What is known of a member since its latest handshake. A late answer of the process before changes only an object that is gone. */
     final class Contact {
         final String id;
+        private final ByteString runId;
         private volatile @Nullable Release release;
         private volatile boolean isSilent;
 
-        private Contact(String id, @Nullable Release release) {
+        private Contact(String id, ByteString runId, @Nullable Release release) {
             this.id = id;
+            this.runId = runId;
             this.release = release;
         }
 
@@ -108,7 +111,8 @@ final class PeerPrograms {
         if (contacts.size() >= ids.size() + MAX_STRANGERS) {
             contacts.keySet().retainAll(ids);
         }
-        contacts.put(peer.getId(), new Contact(peer.getId(), releaseOf(peer)));
+        Standing said = standingOf(peer);
+        contacts.put(peer.getId(), new Contact(peer.getId(), said.getRunId(), releaseOf(said)));
         hasNews = true;
     }
 
@@ -118,22 +122,34 @@ final class PeerPrograms {
      */
     void meets(Member peer) {
         Contact known = contacts.get(peer.getId());
-        Release said = known == null ? null : releaseOf(peer);
-        if (known != null && said != null && !said.equals(own) && !said.equals(known.release)) {
+        if (known == null) {
+            return;
+        }
+        Standing standing = standingOf(peer);
+        if (standing.getRunId().equals(known.runId)) {
+            return; // a transport may have each message judged
+        }
+        Release said = releaseOf(standing);
+        if (said != null && !said.equals(own) && !said.equals(known.release)) {
             met(peer);
         }
     }
 
-    private @Nullable Release releaseOf(Member peer) {
+    private Standing standingOf(Member peer) {
         String groupId = node.groupId();
-        for (Standing said : peer.getStandingsList()) {
+        for (int i = 0; i < peer.getStandingsCount(); i++) {
+            String other = peer.getStandings(i).getGroupId();
             // Each of a thousand groups searches the same list, whose names differ only at their ends.
-            if (said.getGroupId().hashCode() == groupId.hashCode()
-                    && said.getGroupId().equals(groupId)) {
-                return said.getRole().isEmpty() ? null : Release.of(said); // without a role it still starts
+            if (other.hashCode() == groupId.hashCode() && other.equals(groupId)) {
+                return peer.getStandings(i);
             }
         }
-        return null;
+        return Standing.getDefaultInstance();
+    }
+
+    /** Without a role the member still starts. */
+    private static @Nullable Release releaseOf(Standing said) {
+        return said.getRole().isEmpty() ? null : Release.of(said);
     }
 
     /** All other members. */
@@ -141,7 +157,7 @@ final class PeerPrograms {
         return members.roster().members().keySet().stream()
                 .filter(id -> !id.equals(node.settings().id()))
                 .sorted()
-                .map(id -> contacts.computeIfAbsent(id, unheard -> new Contact(id, null)))
+                .map(id -> contacts.computeIfAbsent(id, unheard -> new Contact(id, ByteString.EMPTY, null)))
                 .toList();
     }
 

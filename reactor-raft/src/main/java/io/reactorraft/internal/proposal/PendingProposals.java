@@ -15,7 +15,6 @@ import io.reactorraft.internal.context.HostShare;
 import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.directory.MemberDirectory;
 import io.reactorraft.internal.loop.RunLoop;
-import io.reactorraft.internal.state.AppliedView;
 import io.reactorraft.proto.Payload;
 import io.reactorraft.spi.Metric;
 import java.util.ArrayDeque;
@@ -220,8 +219,7 @@ public final class PendingProposals<R> implements RunLoop.Turn {
         if (pace == null || halt != null) {
             return MAX_BATCH_BYTES;
         }
-        AppliedView view = applier.view();
-        long room = pace.room(core.term(), view.index(), view.logBytes());
+        long room = pace.room(core.term(), applier.view());
         return room <= 0 && node.services().log().isFull() ? 1 : room;
     }
 
