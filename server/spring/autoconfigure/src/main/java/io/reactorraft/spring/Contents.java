@@ -3,6 +3,7 @@ package io.reactorraft.spring;
 import java.lang.reflect.Array;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
+import java.net.URL;
 import java.time.OffsetDateTime;
 import java.time.ZonedDateTime;
 import java.util.ArrayList;
@@ -69,6 +70,15 @@ final class Contents {
         return value instanceof Object[] array ? Arrays.asList(array) : null;
     }
 
+    /** Whether it is null, zero, false, or without elements. */
+    static boolean isEmpty(@Nullable Object value) {
+        if (value == null || value instanceof Number) {
+            return value == null || ((Number) value).doubleValue() == 0;
+        }
+        Collection<?> elements = elements(value);
+        return elements == null ? Set.of(false, '\0', "").contains(value) : elements.isEmpty();
+    }
+
     /** Equal for objects with the same contents. It ignores what JSON does not keep: the class of a number, and the offset of a time. */
     static long hash(@Nullable Object value) {
         return new Contents().hash(value, 0);
@@ -107,7 +117,11 @@ final class Contents {
     }
 
     private static Object plain(Object value) {
-        if (value instanceof Number || value instanceof CharSequence || value instanceof AtomicBoolean) {
+        // The hash of a URL asks the name service, which blocks.
+        if (value instanceof Number
+                || value instanceof CharSequence
+                || value instanceof AtomicBoolean
+                || value instanceof URL) {
             return value.toString();
         }
         if (value instanceof OffsetDateTime time) {

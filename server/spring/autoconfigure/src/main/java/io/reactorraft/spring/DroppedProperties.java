@@ -28,8 +28,11 @@ final class DroppedProperties<T> {
     /** Each probe reads the whole command. A part that is still in doubt after these counts as dropped. */
     static final int MAX_PROBES = 200;
 
-    /** How many elements of a reordered set are searched for the counterpart of one. */
-    private static final int MAX_CANDIDATES = 1_000;
+    /** How often in one command a part is compared with a candidate, in the search for its counterpart. */
+    private static final int MAX_COMPARISONS = 1_000_000;
+
+    /** An object with more properties is taken for a map, whose entries share their probes. */
+    private static final int MAX_PROPERTIES = 32;
 
     /** A site at which this many different values were kept holds free text or numbers, and is probed no more. */
     private static final int ENOUGH_VALUES = 16;
@@ -47,6 +50,7 @@ final class DroppedProperties<T> {
     private final Map<String, Effect> effects = new HashMap<>();
     private final Map<String, Set<Object>> keptValues = new HashMap<>();
     private int probes;
+    private int comparisons;
 
     private DroppedProperties(JsonBinding<T> binding, Function<byte[], T> reader, Set<String> typeIds, byte[] command) {
         this.binding = binding;
@@ -84,13 +88,20 @@ final class DroppedProperties<T> {
             return inObject(place, object, again instanceof Map<?, ?> other ? other : Map.of());
         }
         if (written instanceof List<?> list) {
-            return inList(place, list, again instanceof List<?> other ? other : List.of());
+            List<?> back = again instanceof List<?> other ? other : List.of();
+            Set<String> names = inList(place, list, back);
+            // A set has dropped duplicates, or an array its end.
+            boolean isCut = names.isEmpty()
+                    && !back.isEmpty()
+                    && list.stream().filter(Objects::nonNull).count() > back.size()
+                    && effect("size " + place.site(), () -> place.with(back)) == Effect.NONE;
+            return isCut ? Set.of(place.path()) : names;
         }
         if (written == null || written instanceof Boolean || StoredJson.isAlike(written, again)) {
             return Set.of();
         }
         // An enum constant or a type id that is read like nonsense has become null or a default.
-        Supplier<Object> probe = () -> place.with(written instanceof Number ? Integer.MAX_VALUE : NO_NAME);
+        Supplier<Object> probe = () -> place.with(written instanceof Number number ? other(number, again) : NO_NAME);
         Set<Object> kept = keptValues.computeIfAbsent(place.site(), first -> new HashSet<>());
         if (kept.size() >= ENOUGH_VALUES) {
             return Set.of();
@@ -102,9 +113,24 @@ final class DroppedProperties<T> {
         return Set.of();
     }
 
+    /** A number that is read like the one that came back has been rounded. */
+    private static Number other(Number written, @Nullable Object again) {
+        return again instanceof Number back
+                        && (Math.abs(written.doubleValue() - back.doubleValue()) < 1
+                                || written.floatValue() == back.floatValue())
+                ? back
+                : Integer.MAX_VALUE;
+    }
+
     private Set<String> inList(Place place, List<?> written, List<?> again) {
         Set<String> names = new LinkedHashSet<>();
         Set<?> unchanged = new HashSet<>(again);
+        Set<Object> shared = propertyNames(written);
+        shared.retainAll(propertyNames(again));
+        Map<Integer, List<Object>> lookalikes = new HashMap<>();
+        again.forEach(each -> lookalikes
+                .computeIfAbsent(sketch(each, shared), first -> new ArrayList<>())
+                .add(each));
         for (int index = 0; index < written.size() && names.size() < MAX_NAMES; index++) {
             int at = index;
             Object element = written.get(index);
@@ -116,10 +142,35 @@ final class DroppedProperties<T> {
                 changed.set(at, other);
                 return place.with(changed);
             });
+            List<?> candidates = lookalikes.get(sketch(element, shared));
+            Object likely = candidates != null && candidates.size() == 1
+                    ? candidates.get(0)
+                    : at < again.size() ? again.get(at) : null;
             names.addAll(
-                    dropped(below, element, counterpart(element, at < again.size() ? again.get(at) : null, again)));
+                    dropped(below, element, counterpart(element, likely, candidates == null ? again : candidates)));
         }
         return names;
+    }
+
+    private static Set<Object> propertyNames(List<?> elements) {
+        Set<Object> names = new HashSet<>();
+        for (Object element : elements) {
+            if (element instanceof Map<?, ?> object) {
+                names.addAll(object.keySet());
+            }
+        }
+        return names;
+    }
+
+    /** A hash of the plain values that both releases write, by which an element of a reordered set is found again. */
+    private static int sketch(@Nullable Object element, Set<Object> shared) {
+        return element instanceof Map<?, ?> object
+                ? object.entrySet().stream()
+                        .filter(each -> shared.contains(each.getKey())
+                                && (each.getValue() instanceof String || each.getValue() instanceof Number))
+                        .mapToInt(Object::hashCode)
+                        .sum()
+                : Objects.hashCode(element);
     }
 
     private Set<String> inObject(Place place, Map<?, ?> written, Map<?, ?> again) {
@@ -143,7 +194,10 @@ final class DroppedProperties<T> {
                     place.site() + kind + name,
                     other -> place.with(replaced(written, name, name, other)));
             if (again.containsKey(name)) {
-                Set<String> within = dropped(below, value, again.get(name));
+                Place entry = written.size() > MAX_PROPERTIES
+                        ? new Place(below.path(), place.site() + "*", below.command())
+                        : below;
+                Set<String> within = dropped(entry, value, again.get(name));
                 // This release writes the property, so it is a derived one if it is not read.
                 if (!within.isEmpty() && (typeIdProperties.contains(name) || !isIgnored(below))) {
                     names.addAll(within);
@@ -188,17 +242,17 @@ final class DroppedProperties<T> {
     }
 
     /** What was written for this value the second time. A set may have changed its order, and an alias its name. */
-    private static @Nullable Object counterpart(@Nullable Object value, @Nullable Object likely, Iterable<?> others) {
+    private @Nullable Object counterpart(@Nullable Object value, @Nullable Object likely, Iterable<?> others) {
         if (value == null || fits(value, likely)) {
             return likely;
         }
-        int tried = 0;
         for (Object other : others) {
+            if (comparisons == MAX_COMPARISONS) {
+                break;
+            }
+            comparisons++;
             if (fits(value, other)) {
                 return other;
-            }
-            if (++tried == MAX_CANDIDATES) {
-                break;
             }
         }
         return likely;

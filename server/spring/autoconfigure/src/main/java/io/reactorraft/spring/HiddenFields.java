@@ -7,6 +7,7 @@ import com.fasterxml.jackson.annotation.JsonIncludeProperties;
 import io.reactorraft.spring.JsonTypes.Writing;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
+import java.net.URL;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -19,7 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -50,11 +51,15 @@ final class HiddenFields {
     /**
      * Refuses the command, or warns once for each field, if the copy lacks something that the command has.
      *
-     * @param hasEmptyObject whether the JSON shows the loss. A class without properties may still be written as a key, or by a getter.
+     * @param emptyObjects counts those of the JSON. A class without properties may still be written as a key, or by a serializer, so
+     *     the JSON shows a loss only if it has more of them than the command has empty maps.
      */
-    void check(@Nullable Object command, @Nullable Object copy, boolean isStrict, BooleanSupplier hasEmptyObject) {
+    void check(@Nullable Object command, @Nullable Object copy, boolean isStrict, LongSupplier emptyObjects) {
         for (Loss loss : losses(command, copy, isStrict)) {
-            if (isStrict || (loss.isTotal() && hasEmptyObject.getAsBoolean())) {
+            if (isStrict
+                    || (loss.isTotal()
+                            && emptyObjects.getAsLong()
+                                    > survey(command).emptyMaps().size())) {
                 throw new IllegalArgumentException("cannot be read back from JSON: " + loss.text());
             }
             if (warnedOf.add(loss.field())) {
@@ -121,24 +126,21 @@ final class HiddenFields {
     private static List<Object> withCaches(List<Object> owners) {
         for (Object owner : owners) {
             try {
-                var unused = owner.hashCode() + owner.toString();
-            } catch (RuntimeException incomplete) {
-                LOG.trace("A decoded command lacks what its hashCode or toString needs", incomplete);
+                // The hash of a URL asks the name service, which blocks.
+                boolean hasUrl =
+                        Contents.fields(owner.getClass()).stream().anyMatch(each -> each.getType() == URL.class);
+                var unused = (hasUrl ? 0 : owner.hashCode()) + owner.toString();
+            } catch (RuntimeException | StackOverflowError incompleteOrCyclic) {
+                // It would fail for the others too, and an overflow is slow.
+                LOG.trace("The hashCode or toString of a command failed", incompleteOrCyclic);
+                break;
             }
         }
         return owners;
     }
 
     private static boolean isEmptyInAll(Field field, List<Object> owners) {
-        return values(field, owners).allMatch(HiddenFields::isEmpty);
-    }
-
-    private static boolean isEmpty(@Nullable Object value) {
-        if (value == null || value instanceof Number) {
-            return value == null || ((Number) value).doubleValue() == 0;
-        }
-        Collection<?> elements = Contents.elements(value);
-        return elements == null ? Set.of(false, '\0', "").contains(value) : elements.isEmpty();
+        return values(field, owners).allMatch(Contents::isEmpty);
     }
 
     private static Stream<@Nullable Object> values(Field field, List<Object> owners) {
@@ -147,14 +149,16 @@ final class HiddenFields {
 
     /** Follows the fields that are written. */
     private Survey survey(@Nullable Object root) {
-        Survey survey = new Survey(new LinkedHashMap<>(), new HashSet<>());
+        Survey survey = new Survey(new LinkedHashMap<>(), new HashSet<>(), new ArrayList<>());
         Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>(8));
         Deque<Object> open = new ArrayDeque<>();
         offer(root, open);
         for (Object next = open.poll(); next != null; next = open.poll()) {
             Collection<?> elements = Contents.elements(next);
             if (elements != null) {
-                if (seen.add(next)) {
+                if (next instanceof Map<?, ?> map && map.isEmpty()) {
+                    survey.emptyMaps().add(map);
+                } else if (seen.add(next)) {
                     elements.forEach(each -> offer(each, open));
                 }
             } else if (!Contents.fields(next.getClass()).isEmpty() && seen.add(next)) {
@@ -234,7 +238,7 @@ final class HiddenFields {
 
     private record Layout(List<Field> nested, List<Suspect> suspects) {}
 
-    private record Survey(Map<Suspect, List<Object>> owners, Set<Class<?>> classes) {}
+    private record Survey(Map<Suspect, List<Object>> owners, Set<Class<?>> classes, List<Object> emptyMaps) {}
 
     private record Loss(Field field, boolean isTotal, String text) {}
 }

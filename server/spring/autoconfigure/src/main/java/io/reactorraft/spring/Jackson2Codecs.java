@@ -38,7 +38,6 @@ public final class Jackson2Codecs implements JsonCodecs {
     /** Read what exceeds Jackson's default limits, or was written with other names for the same properties. */
     private final Supplier<List<ObjectMapper>> others;
 
-    private final Supplier<ObjectMapper> withoutZeros;
     private final Supplier<ObjectMapper> trees;
 
     /** Codecs as the starter has them. No setting of the application changes what they write and read. */
@@ -54,7 +53,6 @@ public final class Jackson2Codecs implements JsonCodecs {
     private Jackson2Codecs(ObjectMapper mapper, Supplier<List<ObjectMapper>> others) {
         this.mapper = mapper;
         this.others = others;
-        this.withoutZeros = SingletonSupplier.of(() -> Jackson2Format.withoutZeros(mapper));
         this.trees = SingletonSupplier.of(() -> Jackson2Format.forTrees(mapper));
     }
 
@@ -87,14 +85,11 @@ public final class Jackson2Codecs implements JsonCodecs {
         private final JavaType type;
         private final ObjectWriter writer;
         private final ObjectReader reader;
-        private final Supplier<ObjectWriter> writerWithoutZeros;
 
         Binding(JavaType type) {
             this.type = type;
             this.writer = mapper.writerFor(type);
             this.reader = mapper.readerFor(type);
-            this.writerWithoutZeros =
-                    SingletonSupplier.of(() -> withoutZeros.get().writerFor(type));
         }
 
         @Override
@@ -105,11 +100,6 @@ public final class Jackson2Codecs implements JsonCodecs {
         @Override
         public byte[] write(T value) {
             return writeWith(writer, value);
-        }
-
-        @Override
-        public byte[] writeWithoutZeros(T value) {
-            return writeWith(writerWithoutZeros.get(), value);
         }
 
         @Override
@@ -132,6 +122,11 @@ public final class Jackson2Codecs implements JsonCodecs {
         @Override
         public @Nullable Object readTree(byte[] json) {
             return readWith(trees.get().readerFor(Object.class), json);
+        }
+
+        @Override
+        public @Nullable Object readTreeWithSettings(byte[] json) {
+            return readWith(mapper.readerFor(Object.class), json);
         }
 
         @Override

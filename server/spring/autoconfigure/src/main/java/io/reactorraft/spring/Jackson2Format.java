@@ -1,7 +1,6 @@
 package io.reactorraft.spring;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
-import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.StreamReadConstraints;
@@ -55,18 +54,6 @@ final class Jackson2Format {
     /** Names are null for those that the class has. */
     static ObjectMapper mapper(@Nullable PropertyNamingStrategy names) {
         return mapper(JsonMapper.builder(), names);
-    }
-
-    /** A mapper like this one that leaves out primitive properties if they are zero or false. */
-    static ObjectMapper withoutZeros(ObjectMapper mapper) {
-        JsonInclude.Value noZeros = JsonInclude.Value.construct(JsonInclude.Include.NON_DEFAULT, null);
-        try {
-            ObjectMapper copy = mapper.copy();
-            JsonBinding.PRIMITIVES.forEach(type -> copy.configOverride(type).setIncludeAsProperty(noZeros));
-            return copy;
-        } catch (IllegalStateException subclassWithoutCopy) {
-            return mapper;
-        }
     }
 
     /** A mapper with the syntax and the limits of this one, but without its settings, which could change a tree. */

@@ -1,5 +1,6 @@
 package io.reactorraft.spring;
 
+import com.fasterxml.jackson.annotation.JsonAnyGetter;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.databind.BeanDescription;
 import com.fasterxml.jackson.databind.DeserializationConfig;
@@ -113,6 +114,9 @@ record Jackson2Types(ObjectMapper mapper) implements JsonTypes {
         List<AnnotatedMember> members = new ArrayList<>();
         self.fields().forEach(members::add);
         self.memberMethods().forEach(members::add);
+        members.stream()
+                .filter(each -> each.hasAnnotation(JsonAnyGetter.class))
+                .forEach(each -> written.add(each.getName()));
         List<String> ignored = new ArrayList<>();
         members.stream()
                 .filter(each -> each.hasAnnotation(JsonIgnore.class))
@@ -122,11 +126,6 @@ record Jackson2Types(ObjectMapper mapper) implements JsonTypes {
             ignored.addAll(byName.getIgnored());
         }
         return new Writing(written, ignored);
-    }
-
-    @Override
-    public byte[] json(Object constant) {
-        return orFail(() -> mapper.writeValueAsBytes(constant));
     }
 
     @Override

@@ -37,7 +37,6 @@ public final class Jackson3Codecs implements JsonCodecs {
     /** Read what exceeds Jackson's default limits, or was written with other names for the same properties. */
     private final Supplier<List<JsonMapper>> others;
 
-    private final Supplier<JsonMapper> withoutZeros;
     private final Supplier<JsonMapper> trees;
 
     /** Codecs as the starter has them. No setting of the application changes what they write and read. */
@@ -53,7 +52,6 @@ public final class Jackson3Codecs implements JsonCodecs {
     private Jackson3Codecs(JsonMapper mapper, Supplier<List<JsonMapper>> others) {
         this.mapper = mapper;
         this.others = others;
-        this.withoutZeros = SingletonSupplier.of(() -> Jackson3Format.withoutZeros(mapper));
         this.trees = SingletonSupplier.of(() -> Jackson3Format.forTrees(mapper));
     }
 
@@ -86,14 +84,11 @@ public final class Jackson3Codecs implements JsonCodecs {
         private final JavaType type;
         private final ObjectWriter writer;
         private final ObjectReader reader;
-        private final Supplier<ObjectWriter> writerWithoutZeros;
 
         Binding(JavaType type) {
             this.type = type;
             this.writer = mapper.writerFor(type);
             this.reader = mapper.readerFor(type);
-            this.writerWithoutZeros =
-                    SingletonSupplier.of(() -> withoutZeros.get().writerFor(type));
         }
 
         @Override
@@ -104,11 +99,6 @@ public final class Jackson3Codecs implements JsonCodecs {
         @Override
         public byte[] write(T value) {
             return writeWith(writer, value);
-        }
-
-        @Override
-        public byte[] writeWithoutZeros(T value) {
-            return writeWith(writerWithoutZeros.get(), value);
         }
 
         @Override
@@ -131,6 +121,11 @@ public final class Jackson3Codecs implements JsonCodecs {
         @Override
         public @Nullable Object readTree(byte[] json) {
             return readWith(trees.get().readerFor(Object.class), json);
+        }
+
+        @Override
+        public @Nullable Object readTreeWithSettings(byte[] json) {
+            return readWith(mapper.readerFor(Object.class), json);
         }
 
         @Override

@@ -2,7 +2,6 @@ package io.reactorraft.spring;
 
 import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
-import com.fasterxml.jackson.annotation.JsonInclude;
 import java.time.Month;
 import java.time.Year;
 import java.util.List;
@@ -63,15 +62,6 @@ final class Jackson3Format {
     /** Names are null for those that the class has. */
     static JsonMapper mapper(@Nullable PropertyNamingStrategy names) {
         return mapper(JsonMapper.builderWithJackson2Defaults(), names);
-    }
-
-    /** A mapper like this one that leaves out primitive properties if they are zero or false. */
-    static JsonMapper withoutZeros(JsonMapper mapper) {
-        JsonInclude.Value noZeros = JsonInclude.Value.construct(JsonInclude.Include.NON_DEFAULT, null);
-        JsonMapper.Builder copy = mapper.rebuild();
-        JsonBinding.PRIMITIVES.forEach(
-                type -> copy.withConfigOverride(type, each -> each.setIncludeAsProperty(noZeros)));
-        return copy.build();
     }
 
     /** A mapper with the syntax and the limits of this one, but without its settings, which could change a tree. */

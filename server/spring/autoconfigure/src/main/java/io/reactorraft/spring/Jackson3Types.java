@@ -1,5 +1,6 @@
 package io.reactorraft.spring;
 
+import com.fasterxml.jackson.annotation.JsonAnyGetter;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Type;
@@ -109,6 +110,9 @@ record Jackson3Types(JsonMapper mapper) implements JsonTypes {
         List<AnnotatedMember> members = new ArrayList<>();
         self.fields().forEach(members::add);
         self.memberMethods().forEach(members::add);
+        members.stream()
+                .filter(each -> each.hasAnnotation(JsonAnyGetter.class))
+                .forEach(each -> written.add(each.getName()));
         List<String> ignored = new ArrayList<>();
         members.stream()
                 .filter(each -> each.hasAnnotation(JsonIgnore.class))
@@ -118,11 +122,6 @@ record Jackson3Types(JsonMapper mapper) implements JsonTypes {
             ignored.addAll(byName.getIgnored());
         }
         return new Writing(written, ignored);
-    }
-
-    @Override
-    public byte[] json(Object constant) {
-        return mapper.writeValueAsBytes(constant);
     }
 
     @Override

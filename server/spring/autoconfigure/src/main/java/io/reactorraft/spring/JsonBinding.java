@@ -10,16 +10,9 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Threads.</b> Any.
  */
 interface JsonBinding<T> {
-    /** The types that have a value even if their property is absent. */
-    List<Class<?>> PRIMITIVES = List.of(
-            boolean.class, byte.class, char.class, short.class, int.class, long.class, float.class, double.class);
-
     String typeName();
 
     byte[] write(T value);
-
-    /** Leaves out each primitive property that is zero or false. */
-    byte[] writeWithoutZeros(T value);
 
     T read(byte[] json);
 
@@ -29,6 +22,10 @@ interface JsonBinding<T> {
     /** Reads maps, lists and plain values, whatever the mapper's settings are. */
     @Nullable
     Object readTree(byte[] json);
+
+    /** Reads them as the mapper does, which by default rounds each fraction to a double. */
+    @Nullable
+    Object readTreeWithSettings(byte[] json);
 
     byte[] writeTree(@Nullable Object tree);
 

@@ -20,6 +20,7 @@ import org.springframework.util.function.SingletonSupplier;
 final class JsonCodec<T> implements EvolvingCodec<T> {
     private final JsonBinding<T> binding;
     private final Supplier<JsonShape> shape;
+    private final Supplier<Long> fingerprint;
     private final HiddenFields hiddenFields;
     private final DefaultReadLimits limits;
     private final boolean isStrict;
@@ -31,6 +32,7 @@ final class JsonCodec<T> implements EvolvingCodec<T> {
     private JsonCodec(JsonBinding<T> binding, Supplier<JsonShape> shape, HiddenFields hiddenFields, boolean isStrict) {
         this.binding = binding;
         this.shape = shape;
+        this.fingerprint = SingletonSupplier.of(() -> shape.get().fingerprint());
         this.hiddenFields = hiddenFields;
         this.limits = new DefaultReadLimits(binding.typeName());
         this.isStrict = isStrict;
@@ -47,7 +49,7 @@ final class JsonCodec<T> implements EvolvingCodec<T> {
 
     @Override
     public long shape() {
-        return shape.get().fingerprint();
+        return fingerprint.get();
     }
 
     @Override
@@ -73,10 +75,20 @@ final class JsonCodec<T> implements EvolvingCodec<T> {
         T copy = readCommand(json);
         byte[] again = binding.write(copy);
         if (!Arrays.equals(json, again)) {
-            StoredJson.requireAll(binding.typeName(), binding.readTree(json), binding.readTree(again));
+            requireAll(json, again);
         }
-        hiddenFields.check(command, copy, isStrict, () -> hasEmptyObject(binding.readTree(json)));
-        return ByteBuffer.wrap(isStrict ? withoutZeros(command, json, again) : json);
+        hiddenFields.check(command, copy, isStrict, () -> emptyObjects(binding.readTree(json)));
+        return ByteBuffer.wrap(json);
+    }
+
+    /** A lenient codec accepts what earlier releases accepted, such as a decimal that an {@code Object} property reads as a double. */
+    private void requireAll(byte[] json, byte[] again) {
+        if (isStrict) {
+            StoredJson.requireSame(binding.typeName(), binding.readTree(json), binding.readTree(again));
+        } else {
+            StoredJson.requireAll(
+                    binding.typeName(), binding.readTreeWithSettings(json), binding.readTreeWithSettings(again));
+        }
     }
 
     @Override
@@ -85,38 +97,21 @@ final class JsonCodec<T> implements EvolvingCodec<T> {
     }
 
     /** A type id is no data. */
-    private boolean hasEmptyObject(@Nullable Object tree) {
+    private long emptyObjects(@Nullable Object tree) {
         if (tree instanceof Map<?, ?> object) {
-            return object.isEmpty()
-                    || shape.get().typeIdProperties().containsAll(object.keySet())
-                    || object.values().stream().anyMatch(this::hasEmptyObject);
+            return object.isEmpty() || shape.get().typeIdProperties().containsAll(object.keySet())
+                    ? 1
+                    : object.values().stream().mapToLong(this::emptyObjects).sum();
         }
-        return tree instanceof List<?> list && list.stream().anyMatch(this::hasEmptyObject);
+        return tree instanceof List<?> list
+                ? list.stream().mapToLong(this::emptyObjects).sum()
+                : 0;
     }
 
     private static byte[] bytes(ByteBuffer buffer) {
         byte[] json = new byte[buffer.remaining()];
         buffer.get(json);
         return json;
-    }
-
-    /**
-     * A new primitive property cannot be null, so it would have every command refused during a rollout. The old release cannot tell
-     * whether its zero means anything. This release can: the zero is left out if the command is read alike without it.
-     */
-    private byte[] withoutZeros(T command, byte[] json, byte[] again) {
-        try {
-            byte[] shorter = binding.writeWithoutZeros(command);
-            if (shorter.length == json.length) {
-                return json;
-            }
-            byte[] restored = binding.write(binding.read(shorter));
-            boolean isAlike = Arrays.equals(again, restored)
-                    || StoredJson.isAlike(binding.readTree(again), binding.readTree(restored));
-            return isAlike ? shorter : json;
-        } catch (IllegalArgumentException required) {
-            return json;
-        }
     }
 
     private T read(byte[] json) {

@@ -25,10 +25,10 @@ public interface JsonCodecs {
 
     /**
      * The codec of a class of commands, which refuses a command rather than lose a part of it: a field that Jackson does not write, or a
-     * property that a member of another release would drop. It decodes whatever {@link #of(Class)} decodes.
+     * property that a member of another release would drop. It writes and reads the same JSON as {@link #of(Class)}.
      *
-     * <p>It leaves primitive properties that are zero or false out of a command, if the command is read alike without them. So a new
-     * property has only those commands refused that use it. Do not change the value that a property gets when it is absent.
+     * <p>A new property has only those commands refused in which it is written and is not null. So give a new primitive or collection
+     * {@code @JsonInclude(NON_DEFAULT)}.
      *
      * @throws UnsupportedOperationException if {@link #of(Class)} returns no codec of {@link Jackson2Codecs} or {@link Jackson3Codecs}
      */

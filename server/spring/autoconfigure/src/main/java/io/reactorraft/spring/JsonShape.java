@@ -19,9 +19,7 @@ import io.reactorraft.spring.JsonTypes.Subtype;
 import java.io.IOException;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Executable;
-import java.lang.reflect.Field;
 import java.lang.reflect.Method;
-import java.lang.reflect.Modifier;
 import java.lang.reflect.Type;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -45,13 +43,14 @@ import org.springframework.util.DigestUtils;
 import org.springframework.util.ReflectionUtils;
 
 /**
- * A fingerprint of the JSON that a mapper reads for a type. Types are numbered in the order in which they are met, so their names count only
- * where they are type ids. Where code decides what is read, as in a custom deserializer, the class files of its package count: a
- * needless difference costs a round trip, but a missed one switches the guard off.
+ * What a mapper reads for a type. Code decides that too, as when a constructor checks its arguments, so the class files count: those in the
+ * package of each class that is read. A needless difference costs a round trip, but a missed one switches the guard off.
  *
+ * @param description what the mapper knows about the types, which its modules and mix-ins can change
+ * @param code one class of each package that counts
  * @param typeIdProperties the names of the properties that hold type ids
  */
-record JsonShape(long fingerprint, Set<String> typeIdProperties) {
+record JsonShape(String description, List<Class<?>> code, Set<String> typeIdProperties) {
     /** A generic type can expand without end. */
     static final int MAX_TYPES = 1_000;
 
@@ -75,8 +74,29 @@ record JsonShape(long fingerprint, Set<String> typeIdProperties) {
             description.describeOrHash(description.met.get(next), next < MAX_TYPES);
         }
         return new JsonShape(
-                hash(description.text.toString().getBytes(StandardCharsets.UTF_8)),
+                description.text.toString(),
+                List.copyOf(description.packages.values()),
                 Set.copyOf(description.typeIdProperties));
+    }
+
+    /** Reads files, so it blocks. */
+    long fingerprint() {
+        // A sum does not depend on the order of the files.
+        long sum = hash(description.getBytes(StandardCharsets.UTF_8));
+        try {
+            for (Class<?> type : code) {
+                String folder = ClassUtils.classPackageAsResourcePath(type);
+                String files = "classpath*:" + (folder.isEmpty() ? "" : folder + "/") + "*.class";
+                for (Resource file :
+                        new PathMatchingResourcePatternResolver(type.getClassLoader()).getResources(files)) {
+                    sum += hash(file.getContentAsByteArray());
+                }
+            }
+            return sum;
+        } catch (IOException | RuntimeException unreadable) {
+            // Nothing is known about this code, so no other process may seem to have the same.
+            return System.nanoTime();
+        }
     }
 
     private static long hash(byte[] bytes) {
@@ -88,7 +108,7 @@ record JsonShape(long fingerprint, Set<String> typeIdProperties) {
         private final StringBuilder text = new StringBuilder();
         private final List<Type> met = new ArrayList<>();
         private final Map<Type, Integer> numbers = new HashMap<>();
-        private final Map<String, Long> packages = new HashMap<>();
+        private final Map<String, Class<?>> packages = new HashMap<>();
         private final Set<String> typeIdProperties = new HashSet<>();
 
         Description(JsonTypes types) {
@@ -107,55 +127,40 @@ record JsonShape(long fingerprint, Set<String> typeIdProperties) {
         }
 
         private void describeOrHash(Type type, boolean isWithinLimit) {
-            add("type");
+            Class<?> raw = types.classOf(type);
+            addCode(raw);
             try {
                 if (isWithinLimit) {
-                    describe(type, types.classOf(type));
-                    return;
+                    describe(type, raw);
                 }
             } catch (RuntimeException | LinkageError | StackOverflowError unknowable) {
                 // The codec may work all the same: a type that Jackson cannot handle need never occur in a command.
                 add("unknowable");
             }
-            addCode(types.classOf(type));
         }
 
         private void describe(Type type, Class<?> raw) {
             types.parameters(type).forEach(this::refer);
             if (raw.isArray() || JsonTypes.isOfPlatform(raw)) {
-                add(raw.isArray() ? "array" : raw.getName());
                 return;
             }
             Reading reading = types.reading(type);
             if (!JsonTypes.isOfPlatform(reading.reader())) {
                 addCode(reading.reader());
-                addCode(raw);
             }
             addAnnotations(reading.self().annotations());
-            addSubtypes(reading.self(), raw, !raw.isEnum() && isAbstract(raw));
+            addSubtypes(reading.self());
             if (raw.isEnum()) {
-                addConstants(raw);
+                Stream.of(raw.getEnumConstants()).forEach(each -> add(((Enum<?>) each).name()));
                 return;
             }
             for (Part property : sorted(reading.properties().stream(), Part::name)) {
                 add(property.name());
                 refer(property.type());
                 addAnnotations(property.annotations());
-                addSubtypes(property, raw, false);
+                addSubtypes(property);
             }
             addUnnamedInputs(raw);
-        }
-
-        private void addConstants(Class<?> type) {
-            for (Object constant : type.getEnumConstants()) {
-                String name = ((Enum<?>) constant).name();
-                add(name);
-                add(hash(types.json(constant)));
-                Field field = ReflectionUtils.findField(type, name);
-                if (field != null) {
-                    addAnnotations(field::getAnnotation);
-                }
-            }
         }
 
         /** Delegating creators and any-setters read values that belong to no property. */
@@ -176,52 +181,21 @@ record JsonShape(long fingerprint, Set<String> typeIdProperties) {
             return input.isAnnotationPresent(JsonCreator.class) || input.isAnnotationPresent(JsonAnySetter.class);
         }
 
-        private void addSubtypes(Part part, Class<?> owner, boolean isAbstract) {
-            JsonTypeInfo info = (JsonTypeInfo) part.annotations().apply(JsonTypeInfo.class);
-            if (info == null || info.use() == JsonTypeInfo.Id.NONE) {
-                if (isAbstract) {
-                    addAnySubclass(part.base(), owner);
+        private void addSubtypes(Part part) {
+            if (part.annotations().apply(JsonTypeInfo.class) instanceof JsonTypeInfo info) {
+                String property = info.property().isEmpty() ? info.use().getDefaultPropertyName() : info.property();
+                if (property != null) {
+                    typeIdProperties.add(property);
                 }
-                return;
-            }
-            String property = info.property().isEmpty() ? info.use().getDefaultPropertyName() : info.property();
-            if (property != null) {
-                typeIdProperties.add(property);
-            }
-            List<Subtype> concrete = part.subtypes().stream()
-                    .filter(each -> each.id() != null || !isAbstract(each.type()))
-                    .toList();
-            for (Subtype subtype : sorted(concrete.stream(), each -> id(info, each) + " " + each.type())) {
-                add(id(info, subtype));
-                refer(subtype.type());
-            }
-            if (!Set.of("NAME", "SIMPLE_NAME", "DEDUCTION").contains(info.use().name())) {
-                addAnySubclass(part.base(), owner);
-            }
-        }
-
-        /** The constants are named as text, since Jackson 2.15 lacks one of them. */
-        private static String id(JsonTypeInfo info, Subtype subtype) {
-            Class<?> type = subtype.type();
-            return switch (info.use().name()) {
-                case "DEDUCTION" -> "";
-                case "SIMPLE_NAME" -> Objects.requireNonNullElse(subtype.id(), type.getSimpleName());
-                case "NAME" ->
-                    Objects.requireNonNullElse(subtype.id(), type.getName().replaceFirst(".*\\.", ""));
-                default -> type.getName();
-            };
-        }
-
-        /** Jackson finds these subtypes by their class names, so it has no list of them. */
-        private void addAnySubclass(Class<?> base, Class<?> owner) {
-            if (base.isSealed()) {
-                for (Class<?> permitted : sorted(Stream.of(base.getPermittedSubclasses()), Class::getName)) {
-                    add(permitted.getName());
-                    refer(permitted);
-                    addAnySubclass(permitted, owner);
+                for (Subtype subtype : sorted(part.subtypes().stream(), each -> each.type() + " " + each.id())) {
+                    add(String.valueOf(subtype.id()));
+                    refer(subtype.type());
                 }
-            } else if (!Modifier.isFinal(base.getModifiers())) {
-                addCode(JsonTypes.isOfPlatform(base) ? owner : base);
+            }
+            // Jackson has no list of the subtypes that it finds by their class names.
+            if (part.base().isSealed() && !part.base().isEnum() && !JsonTypes.isOfPlatform(part.base())) {
+                sorted(Stream.of(part.base().getPermittedSubclasses()), Class::getName)
+                        .forEach(this::refer);
             }
         }
 
@@ -256,30 +230,11 @@ record JsonShape(long fingerprint, Set<String> typeIdProperties) {
 
         private void addCode(Class<?> type) {
             add(type.getName());
-            if (!JsonTypes.isOfPlatform(type)) {
-                add(packages.computeIfAbsent(type.getPackageName(), unread -> hashPackageOf(type)));
+            for (Class<?> each = type;
+                    each != null && !each.isArray() && !JsonTypes.isOfPlatform(each);
+                    each = each.getSuperclass()) {
+                packages.putIfAbsent(each.getPackageName(), each);
             }
-        }
-
-        private static long hashPackageOf(Class<?> type) {
-            String folder = ClassUtils.classPackageAsResourcePath(type);
-            String files = "classpath*:" + (folder.isEmpty() ? "" : folder + "/") + "*.class";
-            try {
-                // A sum does not depend on the order of the files.
-                long sum = 0;
-                for (Resource file :
-                        new PathMatchingResourcePatternResolver(type.getClassLoader()).getResources(files)) {
-                    sum += hash(file.getContentAsByteArray());
-                }
-                return sum;
-            } catch (IOException | RuntimeException unreadable) {
-                // Nothing is known about this code, so no other process may seem to have the same.
-                return System.nanoTime();
-            }
-        }
-
-        private static boolean isAbstract(Class<?> type) {
-            return Modifier.isAbstract(type.getModifiers());
         }
 
         private static <E> List<E> sorted(Stream<E> elements, Function<E, String> key) {

@@ -34,9 +34,6 @@ interface JsonTypes {
     @Nullable
     Writing writing(Class<?> type);
 
-    /** The JSON of an enum constant. */
-    byte[] json(Object constant);
-
     /** The annotations that Jackson 2 and 3 do not share, and that change what is read. */
     List<Class<? extends Annotation>> ownAnnotations();
 

@@ -39,9 +39,29 @@ final class StoredJson {
     static void requireAll(String type, @Nullable Object written, @Nullable Object again) {
         String lost = lost("", written, again);
         if (lost != null) {
-            throw new IllegalArgumentException("cannot be read back from JSON: " + type + " loses its "
-                    + (lost.isEmpty() ? "value" : "property " + lost)
-                    + ". Make it a record, or give the class a constructor or a setter for it.");
+            throw new IllegalArgumentException(
+                    "cannot be read back from JSON: " + type + " loses its "
+                            + (lost.isEmpty() ? "value" : "property " + lost)
+                            + ". Make it a record, or give the class a constructor or a setter for it. Its type must keep the whole value.");
+        }
+    }
+
+    /** Also refuses a value in which a property was left out, and then got something else than nothing, zero or false. */
+    static void requireSame(String type, @Nullable Object written, @Nullable Object again) {
+        requireAll(type, written, again);
+        requireNoDefaults(type, "", written, again);
+    }
+
+    private static void requireNoDefaults(String type, String path, @Nullable Object written, @Nullable Object again) {
+        if (written instanceof Map<?, ?> before && again instanceof Map<?, ?> after) {
+            after.forEach((name, value) -> {
+                if (!before.containsKey(name) && !Contents.isEmpty(value)) {
+                    throw new IllegalArgumentException(
+                            "cannot be read back from JSON: " + type + " leaves out its property " + below(path, name)
+                                    + ", which then gets another value. Annotate it with @JsonInclude(ALWAYS).");
+                }
+                requireNoDefaults(type, below(path, name), before.get(name), value);
+            });
         }
     }
 
@@ -81,7 +101,7 @@ final class StoredJson {
         if (value instanceof Number number) {
             return new BigDecimal(number.toString()).stripTrailingZeros();
         }
-        return value instanceof String text ? moment(text) : value;
+        return value instanceof String text && text.indexOf(':') > 0 ? moment(text) : value;
     }
 
     private static Object moment(String text) {

@@ -92,7 +92,35 @@ class DroppedPropertiesTest {
     record Before(String id) {}
 
     record After(
-            String id, boolean gift, int extra, @Nullable Integer limit) {}
+            String id,
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean gift,
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT) int extra,
+            @Nullable Integer limit) {}
+
+    record Flag(boolean gift) {}
+
+    record BoxedFlag(Boolean gift) {}
+
+    record Narrow(int cents, float weight, Set<String> seats) {}
+
+    record Wide(
+            String a,
+            String b,
+            String c,
+            String d,
+            String e,
+            String f,
+            String g,
+            String h,
+            String i,
+            String j,
+            String k,
+            String l,
+            String m,
+            String n,
+            int added) {}
+
+    record Wides(Set<Wide> all) {}
 
     public static class OnByDefault {
         public String id = "a";
@@ -215,7 +243,7 @@ class DroppedPropertiesTest {
         Codec<Order> orders = json.of(Order.class);
         assertThat(unknown(orders, "{" + many(100, n -> "'p" + n + "':1") + "}"))
                 .hasSize(DroppedProperties.MAX_NAMES);
-        String aliases = many(DroppedProperties.MAX_PROBES, n -> "'k" + n + "':{'amount':1}");
+        String aliases = many(DroppedProperties.MAX_PROBES, n -> "'k" + n + "':{'amount':1,'p" + n + "':null}");
         assertThat(unknown(orders, "{'byName':{" + aliases + "}}"))
                 .as("in doubt after the last probe")
                 .isNotEmpty();
@@ -223,7 +251,7 @@ class DroppedPropertiesTest {
 
     @ParameterizedTest
     @MethodSource("all")
-    void aNewPrimitiveOfAStrictCodecCountsOnlyWhereItIsUsed(JsonCodecs json) {
+    void aNewPrimitiveThatIsLeftOutByDefaultCountsOnlyWhereItIsUsed(JsonCodecs json) {
         Codec<Before> old = json.strict(Before.class);
         Codec<After> strict = json.strict(After.class);
         After unused = new After("a", false, 0, null);
@@ -231,12 +259,57 @@ class DroppedPropertiesTest {
         assertThat(json.of(After.class).decode(strict.encodeCommand(unused))).isEqualTo(unused);
         assertThat(unknown(old, strict.encodeCommand(new After("a", true, 0, 0))))
                 .containsExactly("gift", "limit");
-        assertThat(unknown(old, json.of(After.class).encodeCommand(unused))).containsExactlyInAnyOrder("gift", "extra");
+        assertThat(unknown(old, json.strict(Flag.class).encodeCommand(new Flag(false))))
+                .containsExactly("gift");
 
         OnByDefault off = new OnByDefault();
         off.gift = false;
         assertThat(unknown(old, json.strict(OnByDefault.class).encodeCommand(off)))
                 .containsExactly("gift");
+    }
+
+    @ParameterizedTest
+    @MethodSource("all")
+    void falseIsFalseInAReleaseWithAnotherDefault(JsonCodecs json) {
+        ByteBuffer command = json.strict(Flag.class).encodeCommand(new Flag(false));
+        assertThat(json.strict(OnByDefault.class).decode(command.duplicate()).gift)
+                .isFalse();
+        assertThat(json.strict(BoxedFlag.class).decode(command.duplicate())).isEqualTo(new BoxedFlag(false));
+    }
+
+    @ParameterizedTest
+    @MethodSource("all")
+    void aValueThatANarrowerTypeCutsIsNamed(JsonCodecs json) {
+        Codec<Narrow> old = json.strict(Narrow.class);
+        assertThat(unknown(old, "{'cents':1.5,'weight':0.123456789012,'seats':['a','a']}"))
+                .containsExactly("cents", "weight", "seats");
+        assertThat(unknown(old, "{'cents':2.0,'weight':0.1,'seats':['b','a']}")).isEmpty();
+    }
+
+    @ParameterizedTest
+    @MethodSource("all")
+    void aLargeMapNeedsNoMoreProbesThanASmallOne(JsonCodecs json) {
+        String aliases = many(DroppedProperties.MAX_PROBES, n -> "'k" + n + "':{'amount':1}");
+        assertThat(unknown(json.of(Order.class), "{'byName':{" + aliases + "}}"))
+                .isEmpty();
+        assertThat(unknown(json.of(Order.class), "{'byName':{" + aliases + ",'z':{'amount':1,'gift':1}}}"))
+                .containsExactly("byName.z.gift");
+    }
+
+    @Tag("slow")
+    @ParameterizedTest
+    @MethodSource("all")
+    void aLargeSetOfWideElementsMayGainAProperty(JsonCodecs json) {
+        String all = many(3_000, n -> "{" + many(14, p -> "'" + (char) ('a' + p) + "':'v" + n + "'") + "}");
+        assertThat(unknown(json.of(Wides.class), "{'all':[" + all + "]}")).isEmpty();
+    }
+
+    @Tag("slow")
+    @ParameterizedTest
+    @MethodSource("withDefaultConstants")
+    void aConstantIsNamedAfterTheLastComparison(JsonCodecs json) {
+        assertThat(unknown(json.of(Sizes.class), "{'list':[" + many(1_100, n -> "'HUGE'") + "]}"))
+                .containsExactly("list[]");
     }
 
     @ParameterizedTest

@@ -3,16 +3,28 @@ package io.reactorraft.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import com.fasterxml.jackson.annotation.JsonAnyGetter;
+import com.fasterxml.jackson.annotation.JsonAnySetter;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.reactorraft.Codec;
+import java.math.BigDecimal;
+import java.math.MathContext;
+import java.net.InetAddress;
+import java.net.MalformedURLException;
+import java.net.URL;
+import java.net.URLConnection;
+import java.net.URLStreamHandler;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.OffsetDateTime;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -76,6 +88,59 @@ class HiddenFieldsTest {
     }
 
     static class Empty {}
+
+    record Loose(Map<String, Object> values) {}
+
+    /** Has no properties, and is written as a key. */
+    static class Code {
+        private final String text;
+        private @Nullable String origin;
+
+        public Code(String text) {
+            this.text = text;
+        }
+
+        @Override
+        public String toString() {
+            return text;
+        }
+    }
+
+    record Coded(Map<Code, Integer> counts, Map<String, String> tags) {}
+
+    static class Extensible {
+        private final Map<String, Object> rest = new HashMap<>();
+
+        @JsonAnyGetter
+        public Map<String, Object> getRest() {
+            return rest;
+        }
+
+        @JsonAnySetter
+        public void put(String name, Object value) {
+            rest.put(name, value);
+        }
+    }
+
+    static class Cyclic {
+        public int units = 1;
+        private @Nullable Cyclic parent;
+
+        @Override
+        public String toString() {
+            return "child of " + parent;
+        }
+    }
+
+    static class Linked {
+        public int units = 1;
+        private @Nullable URL link;
+    }
+
+    static class Defaulted {
+        @JsonInclude(JsonInclude.Include.NON_DEFAULT)
+        public int units = 5;
+    }
 
     static class Timed {
         private final long made = System.nanoTime();
@@ -142,6 +207,72 @@ class HiddenFieldsTest {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> json.of(Typed.class).encodeCommand(typed))
                 .withMessageContaining("loses its field seat");
+    }
+
+    @ParameterizedTest
+    @MethodSource(BOTH)
+    void aLenientCodecAcceptsWhatEarlierReleasesApplied(JsonCodecs json) {
+        Loose loose = new Loose(Map.of("third", BigDecimal.ONE.divide(new BigDecimal(3), MathContext.DECIMAL128)));
+        assertThat(json.of(Loose.class).encodeCommand(loose))
+                .isEqualTo(json.of(Loose.class).encode(loose));
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> json.strict(Loose.class).encodeCommand(loose))
+                .withMessageContaining("values.third");
+    }
+
+    @ParameterizedTest
+    @MethodSource(BOTH)
+    void anEmptyMapProvesNoLoss(JsonCodecs json, CapturedOutput output) {
+        Code code = new Code("a");
+        code.origin = "web";
+        assertUncertain(json, Coded.class, new Coded(Map.of(code, 1), Map.of()), "Code loses its field origin", output);
+    }
+
+    @ParameterizedTest
+    @MethodSource(BOTH)
+    void whatAnAnyGetterWritesIsNoLoss(JsonCodecs json) {
+        Extensible command = new Extensible();
+        command.put("id", new UUID(1, 2));
+        Codec<Extensible> strict = json.strict(Extensible.class);
+        assertThat(strict.decode(strict.encodeCommand(command)).rest).containsEntry("id", new UUID(1, 2).toString());
+    }
+
+    @ParameterizedTest
+    @MethodSource(BOTH)
+    void aCycleHidesNoLoss(JsonCodecs json, CapturedOutput output) {
+        Cyclic command = new Cyclic();
+        command.parent = command;
+        assertUncertain(json, Cyclic.class, command, "Cyclic loses its field parent", output);
+    }
+
+    @ParameterizedTest
+    @MethodSource(BOTH)
+    @SuppressWarnings("deprecation") // Java 17 has no other way to give a URL a handler
+    void theHostOfAUrlIsNotResolved(JsonCodecs json, CapturedOutput output) throws MalformedURLException {
+        Linked command = new Linked();
+        command.link = new URL(null, "test:a", new URLStreamHandler() {
+            @Override
+            protected URLConnection openConnection(URL url) {
+                throw new AssertionError("opened");
+            }
+
+            @Override
+            protected InetAddress getHostAddress(URL url) {
+                throw new AssertionError("resolved");
+            }
+        });
+        assertUncertain(json, Linked.class, command, "Linked loses its field link", output);
+    }
+
+    @ParameterizedTest
+    @MethodSource(BOTH)
+    void aStrictCodecRefusesAZeroThatWouldBeReadAsTheInitialValue(JsonCodecs json) {
+        Defaulted command = new Defaulted();
+        command.units = 0;
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> json.strict(Defaulted.class).encodeCommand(command))
+                .withMessageContaining("leaves out its property units");
+        assertThat(json.of(Defaulted.class).encodeCommand(command)).isEqualTo(StandardCharsets.UTF_8.encode("{}"));
     }
 
     @ParameterizedTest

@@ -1,6 +1,7 @@
 package io.reactorraft.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import com.fasterxml.jackson.annotation.JsonAlias;
 import com.fasterxml.jackson.annotation.JsonCreator;
@@ -11,27 +12,31 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.jsontype.NamedType;
 import io.reactorraft.Codec;
 import io.reactorraft.EvolvingCodec;
+import java.io.IOException;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Instant;
+import java.util.Enumeration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.springframework.core.ParameterizedTypeReference;
 import tools.jackson.databind.json.JsonMapper;
 
-/** The shape changes with what a codec can read, and with nothing else. */
+/** The shape changes with what a codec can read, and is the same in each process of a release. */
 class JsonShapeTest {
     private static final String ALL = "io.reactorraft.spring.DroppedPropertiesTest#all";
 
     enum Size {
-        SMALL,
-        LARGE
-    }
-
-    enum SameSize {
         SMALL,
         LARGE
     }
@@ -53,12 +58,6 @@ class JsonShapeTest {
     interface Command {}
 
     record Sell(Map<String, List<Size>> sizes, Instant at, int units, List<Command> then) implements Command {}
-
-    @JsonTypeInfo(use = JsonTypeInfo.Id.NAME)
-    @JsonSubTypes(@JsonSubTypes.Type(value = Sale.class, name = "sell"))
-    interface Renamed {}
-
-    record Sale(List<Renamed> then, int units, Instant at, Map<String, List<SameSize>> sizes) implements Renamed {}
 
     @JsonTypeInfo(use = JsonTypeInfo.Id.NAME)
     @JsonSubTypes(@JsonSubTypes.Type(value = Vend.class, name = "vend"))
@@ -116,13 +115,61 @@ class JsonShapeTest {
         return ((EvolvingCodec<?>) codec).shape();
     }
 
-    /** The literal is the same in every JVM, and for all versions of Jackson. */
+    /** Compiles and loads one release of a command, whose constructor has this limit. */
+    private static URLClassLoader release(Path folder, int limit) throws IOException {
+        Path source = Files.writeString(
+                Files.createDirectories(folder).resolve("Sell.java"),
+                "package shop; @com.fasterxml.jackson.annotation.JsonTypeInfo(use = com.fasterxml.jackson.annotation.JsonTypeInfo.Id.NAME)"
+                        + " public record Sell(int units, Object note) { public Sell { if (units > " + limit
+                        + ") throw new IllegalArgumentException(); } }");
+        assertThat(ToolProvider.getSystemJavaCompiler()
+                        .run(null, null, null, "-proc:none", "-d", folder.toString(), source.toString()))
+                .isZero();
+        return new URLClassLoader(new URL[] {folder.toUri().toURL()}, JsonShapeTest.class.getClassLoader());
+    }
+
+    @Tag("slow")
+    @Test
+    void theShapeChangesWithTheChecksOfAConstructorButNotWithTheProcess(@TempDir Path folder) throws Exception {
+        try (URLClassLoader one = release(folder.resolve("one"), 4);
+                URLClassLoader same = release(folder.resolve("same"), 4);
+                URLClassLoader next = release(folder.resolve("next"), 8)) {
+            for (JsonCodecs json : DroppedPropertiesTest.all()) {
+                assertThat(shape(json.of(one.loadClass("shop.Sell"))))
+                        .isEqualTo(shape(json.strict(same.loadClass("shop.Sell"))))
+                        .isNotEqualTo(shape(json.of(next.loadClass("shop.Sell"))));
+            }
+        }
+    }
+
+    @Tag("slow")
+    @Test
+    void encodingSearchesForNoClassFiles(@TempDir Path folder) throws Exception {
+        try (URLClassLoader compiled = release(folder, 4);
+                URLClassLoader watched = new URLClassLoader(compiled.getURLs(), compiled.getParent()) {
+                    @Override
+                    public Enumeration<URL> getResources(String name) {
+                        throw new AssertionError("searched for " + name);
+                    }
+                }) {
+            Class<?> type = watched.loadClass("shop.Sell");
+            Object command = type.getConstructors()[0].newInstance(1, HiddenFieldsTest.Private.of("A1"));
+            assertThatIllegalArgumentException()
+                    .isThrownBy(() -> encode(type, command))
+                    .withMessageContaining("loses its field seat");
+        }
+    }
+
+    private static <T> void encode(Class<T> type, Object command) {
+        new Jackson3Codecs().of(type).encodeCommand(type.cast(command));
+    }
+
     @ParameterizedTest
     @MethodSource(ALL)
-    void theShapeDependsNeitherOnTheProcessNorOnTheNamesOfClasses(JsonCodecs json) {
-        assertThat(List.of(json.of(Command.class), json.strict(Command.class), json.of(Renamed.class)))
+    void theShapeIsTheSameForAllVersionsOfJackson(JsonCodecs json) {
+        assertThat(List.of(json.of(Command.class), json.strict(Command.class)))
                 .extracting(JsonShapeTest::shape)
-                .containsOnly(-8583328321826543097L);
+                .containsOnly(shape(new Jackson2Codecs().of(Command.class)));
     }
 
     @ParameterizedTest
