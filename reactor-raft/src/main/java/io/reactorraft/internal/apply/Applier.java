@@ -4,7 +4,6 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.reactorraft.Alarm;
 import io.reactorraft.RaftException;
 import io.reactorraft.core.ApplyBatch;
-import io.reactorraft.internal.check.Checks;
 import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.state.AppliedView;
 import io.reactorraft.internal.state.Machines;
@@ -83,7 +82,7 @@ public final class Applier<C, R> {
     public void begin(ApplyListener toLoop) {
         listener = toLoop;
         skipping.begin();
-        checks().begin(restoration.firstStates().areKnown());
+        application.checks().begin(restoration.firstStates().areKnown());
     }
 
     /** Applies committed entries, and reads them from the log if they are not in memory. */
@@ -126,8 +125,8 @@ public final class Applier<C, R> {
         return skipping.wayBack();
     }
 
-    public Checks checks() {
-        return application.checks();
+    public EntryApplication<R> application() {
+        return application;
     }
 
     public HaltedState haltedState() {

@@ -53,7 +53,8 @@ public final class EntryApplication<R> {
                         + ",");
     }
 
-    Checks checks() {
+    /** Any thread. */
+    public Checks checks() {
         return checks;
     }
 

@@ -30,6 +30,7 @@ public final class CheckWriter {
 
     private final NodeContext node;
     private final Applier<?, ?> applier;
+    private final Checks checks;
     private final EntryLimit limit;
     private final Supplier<Leadership> shown;
     private @Nullable Written latest;
@@ -42,6 +43,7 @@ public final class CheckWriter {
     public CheckWriter(NodeContext node, Applier<?, ?> applier, EntryLimit limit, Supplier<Leadership> shown) {
         this.node = node;
         this.applier = applier;
+        this.checks = applier.application().checks();
         this.limit = limit;
         this.shown = shown;
     }
@@ -55,7 +57,7 @@ public final class CheckWriter {
         if (last != null && last.term == core.term() && applier.view().index() < last.index) {
             return;
         }
-        if (!applier.checks().hasNext(applier.view())) {
+        if (!checks.hasNext(applier.view())) {
             waitingNanos = null;
         } else if (waitingNanos == null && (last == null || !last.isCutShort)) {
             waitingNanos = node.nanoTime();
@@ -72,10 +74,10 @@ public final class CheckWriter {
             return false;
         }
         AppliedView view = applier.view();
-        if (!applier.checks().hasNext(view) || node.services().log().isFull()) {
+        if (!checks.hasNext(view) || node.services().log().isFull()) {
             return false;
         }
-        Check check = applier.checks().next(view);
+        Check check = checks.next(view);
         Payload entry = Payload.newBuilder()
                 .setKind(Payload.Kind.SETTING)
                 .setCheck(check)

@@ -3,7 +3,9 @@ package io.reactorraft.benchmarks.compare;
 import io.reactorraft.Codec;
 import io.reactorraft.Committed;
 import io.reactorraft.StateMachine;
+import io.reactorraft.codec.EvolvingCodec;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.function.LongConsumer;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -39,7 +41,7 @@ public final class CountingMachine implements StateMachine<byte[], Long> {
 
     @Override
     public Codec<byte[]> commandCodec() {
-        return Codec.bytes();
+        return new ShapedBytes();
     }
 
     @Override
@@ -73,5 +75,37 @@ public final class CountingMachine implements StateMachine<byte[], Long> {
                     sum = buffer.getLong();
                 })
                 .then();
+    }
+
+    /** Has a shape as the starter's codecs do, so that the cost of comparing the members' releases is measured. */
+    private record ShapedBytes(Codec<byte[]> bytes) implements EvolvingCodec<byte[]> {
+        ShapedBytes() {
+            this(Codec.bytes());
+        }
+
+        @Override
+        public ByteBuffer encode(byte[] value) {
+            return bytes.encode(value);
+        }
+
+        @Override
+        public byte[] decode(ByteBuffer buffer) {
+            return bytes.decode(buffer);
+        }
+
+        @Override
+        public long shape() {
+            return 1;
+        }
+
+        @Override
+        public List<String> unknownProperties(ByteBuffer command) {
+            return List.of();
+        }
+
+        @Override
+        public boolean isStrict() {
+            return true;
+        }
     }
 }

@@ -14,6 +14,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -329,6 +330,7 @@ class OtherOutcomeTest {
     }
 
     @Test
+    @Tag("slow")
     void moreCommandsThanOneCheckCoversAreAllChecked() {
         group.startAll(() -> new Box(4));
         String changed = group.followers().get(0);

@@ -150,7 +150,8 @@ public final class ServeOptions {
     @Option(
             names = "--halt-on-other-outcome",
             paramLabel = "BOOLEAN",
-            arity = "1",
+            arity = "0..1",
+            fallbackValue = "true",
             defaultValue = "true",
             description = "Whether this member halts when it decides a write otherwise than the cluster. If false, it"
                     + " only raises an alarm, and serves from its differing state. Default: ${DEFAULT-VALUE}.")

@@ -2,6 +2,7 @@ package io.reactorraft.spring.boot.internal.node;
 
 import io.reactorraft.Alarm;
 import io.reactorraft.RaftNode;
+import io.reactorraft.spi.RaftSchedulers;
 import io.reactorraft.spring.boot.internal.host.ReadinessEvents;
 import io.reactorraft.spring.boot.internal.lifecycle.Shutdown;
 import java.time.Duration;
@@ -14,7 +15,6 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationListener;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
-import reactor.core.scheduler.Schedulers;
 
 /**
  * Withdraws the application's readiness when its node halts because it decides commands otherwise than its group. The load balancer
@@ -95,7 +95,7 @@ public final class DifferingInstance implements ApplicationListener<Availability
                                 differs ? ReadinessState.REFUSING_TRAFFIC : ReadinessState.ACCEPTING_TRAFFIC);
                     }
                 })
-                .subscribeOn(Schedulers.boundedElastic())
+                .subscribeOn(RaftSchedulers.blocking())
                 .doOnError(failed -> LOG.error("A listener failed on the change of the readiness", failed))
                 .onErrorComplete();
     }
