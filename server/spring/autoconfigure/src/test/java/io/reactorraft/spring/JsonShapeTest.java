@@ -11,16 +11,12 @@ import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.jsontype.NamedType;
 import io.reactorraft.Codec;
-<<<<<<< HEAD
-import io.reactorraft.codec.EvolvingCodec;
-=======
 import io.reactorraft.codec.EvolvingCodec;
 import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
->>>>>>> w92-json
 import java.time.Instant;
 import java.util.Enumeration;
 import java.util.List;
