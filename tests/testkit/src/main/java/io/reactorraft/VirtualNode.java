@@ -2,6 +2,7 @@ package io.reactorraft;
 
 import io.reactorraft.internal.context.NodeServices;
 import io.reactorraft.internal.context.NodeSettings;
+import io.reactorraft.internal.directory.Advice;
 import io.reactorraft.internal.node.LocalNode;
 import io.reactorraft.internal.node.NodeFactory;
 import io.reactorraft.internal.state.ElectionOnly;
@@ -13,11 +14,13 @@ import io.reactorraft.spi.SnapshotStore;
 import io.reactorraft.spi.Tracing;
 import io.reactorraft.spi.Transport;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import reactor.core.Disposables;
 import reactor.core.scheduler.Scheduler;
@@ -188,12 +191,13 @@ public final class VirtualNode {
                         clockwork.seed()));
     }
 
-    /** The same builder, whose node runs on real threads and reads this wall clock. */
-    public static <C, R> RaftNodeBuilder<C, R> withWallClock(RaftNodeBuilder<C, R> builder, InstantSource wallClock) {
-        return builder.hostedBy(new RealThreads(wallClock));
+    /** The same builder, whose node runs on real threads, and for which so much more time has passed than for the machine. */
+    public static <C, R> RaftNodeBuilder<C, R> advancedBy(RaftNodeBuilder<C, R> builder, Supplier<Duration> advance) {
+        return builder.hostedBy(new AdvancedNodes(advance));
     }
 
-    private record RealThreads(InstantSource wallClock) implements NodeFactory.Maker {
+    /** Does what {@link NodeFactory#create} does, with other clocks. */
+    private record AdvancedNodes(Supplier<Duration> advance) implements NodeFactory.Maker {
         @Override
         public <C, R> RaftNode<C, R> create(
                 NodeSettings settings,
@@ -201,21 +205,10 @@ public final class VirtualNode {
                 StateMachine<C, R> stateMachine,
                 Map<String, StateMachine<?, ?>> parts,
                 @Nullable Scheduler signals) {
+            Advice.load();
             Machines<C, R> machines = new Machines<>(stateMachine, parts);
             NodeThreads real = NodeThreads.real(settings.id(), signals, services.transport(), machines.needOneThread());
-            return new LocalNode<>(
-                    settings,
-                    services,
-                    machines,
-                    new NodeThreads(
-                            real.loop(),
-                            real.apply(),
-                            real.signals(),
-                            real.timers(),
-                            real.owned(),
-                            wallClock,
-                            real.nanoTime(),
-                            real.seed()));
+            return new LocalNode<>(settings, services, machines, real.advancedBy(advance));
         }
     }
 }

@@ -56,7 +56,7 @@ record NodeComponents<C, R>(
         Applier<C, R> applier = new Applier<>(node, machines);
         GroupClock clock = new GroupClock(
                 node.threads().wallClock(),
-                node.threads().nanoTime(),
+                node.threads().elapsedNanos(),
                 () -> applier.view().timeMillis());
         PendingReads reads = new PendingReads(node, directory, applier);
         Reader reader = new Reader(node, applier, reads);

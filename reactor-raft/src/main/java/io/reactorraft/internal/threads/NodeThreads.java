@@ -4,8 +4,10 @@ import io.reactorraft.Committed;
 import io.reactorraft.StateMachine;
 import io.reactorraft.spi.RaftSchedulers;
 import io.reactorraft.spi.Transport;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import reactor.core.Disposable;
@@ -23,6 +25,8 @@ import reactor.core.scheduler.Scheduler;
  * @param owned ends those of them that end with the node
  * @param wallClock the leader's clock for {@link Committed#time}
  * @param nanoTime the monotonic clock for time limits
+ * @param elapsedNanos the monotonic clock by which a leader tells whether its wall clock was set. It is {@code nanoTime}, unless a test
+ *     lets time pass that time limits are not to notice
  * @param seed of randomised election timeouts
  */
 public record NodeThreads(
@@ -33,7 +37,21 @@ public record NodeThreads(
         Disposable owned,
         InstantSource wallClock,
         LongSupplier nanoTime,
+        LongSupplier elapsedNanos,
         long seed) {
+
+    /** With one monotonic clock. */
+    public NodeThreads(
+            Scheduler loop,
+            Scheduler apply,
+            Scheduler signals,
+            Scheduler timers,
+            Disposable owned,
+            InstantSource wallClock,
+            LongSupplier nanoTime,
+            long seed) {
+        this(loop, apply, signals, timers, owned, wallClock, nanoTime, nanoTime, seed);
+    }
 
     /** {@code needsOneThread}: see {@link StateMachine#needsOneThread}. */
     public static NodeThreads real(
@@ -70,18 +88,33 @@ public record NodeThreads(
                 owned,
                 wallClock,
                 nanoTime,
+                elapsedNanos,
+                seed);
+    }
+
+    /** The same, for a test in which so much more time has passed. Timers and time limits do not notice it. */
+    public NodeThreads advancedBy(Supplier<Duration> advance) {
+        return new NodeThreads(
+                loop,
+                apply,
+                signals,
+                timers,
+                owned,
+                () -> wallClock.instant().plus(advance.get()),
+                nanoTime,
+                () -> elapsedNanos.getAsLong() + advance.get().toNanos(),
                 seed);
     }
 
     /** The threads that several nodes use one after another. None of those nodes ends them. */
     public NodeThreads shared(Scheduler sharedApply, Scheduler sharedSignals) {
         return new NodeThreads(
-                loop, sharedApply, sharedSignals, timers, Disposables.never(), wallClock, nanoTime, seed);
+                loop, sharedApply, sharedSignals, timers, Disposables.never(), wallClock, nanoTime, elapsedNanos, seed);
     }
 
     /** The same threads for the next of those nodes, whose loop may run on the thread of its own transport. */
     public NodeThreads ofMember(Transport transport, long ownSeed) {
         Scheduler ownLoop = loop instanceof LoopThread thread ? thread.borrowing(transport::loopThread) : loop;
-        return new NodeThreads(ownLoop, apply, signals, timers, owned, wallClock, nanoTime, ownSeed);
+        return new NodeThreads(ownLoop, apply, signals, timers, owned, wallClock, nanoTime, elapsedNanos, ownSeed);
     }
 }

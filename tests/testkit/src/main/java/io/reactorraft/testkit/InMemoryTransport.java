@@ -50,7 +50,6 @@ public final class InMemoryTransport implements Transport {
     private final Map<Way, Loss> lost = new ConcurrentHashMap<>();
     private final Map<Way, Instant> reachedSince = new ConcurrentHashMap<>();
     private final Map<Way, ByteString> met = new ConcurrentHashMap<>(); // which start of the group there
-    private final Map<String, Duration> skews = new ConcurrentHashMap<>();
     private final Sinks.Empty<Void> gone = Sinks.empty();
     private @Nullable String listenAddress;
     private volatile @Nullable String address;
@@ -60,11 +59,6 @@ public final class InMemoryTransport implements Transport {
     InMemoryTransport(InMemoryNetwork network, Scheduler.Worker worker) {
         this.network = network;
         this.worker = worker;
-    }
-
-    /** From now on this transport reports that the peer's clock is ahead by so much. */
-    void reportSkew(String peerId, Duration skew) {
-        skews.put(peerId, skew);
     }
 
     @Nullable
@@ -248,7 +242,7 @@ public final class InMemoryTransport implements Transport {
                 loss == null ? null : loss.reason(),
                 loss == null ? null : loss.at(),
                 other == null ? null : Duration.ZERO,
-                other == null ? null : skews.getOrDefault(member.getId(), Duration.ZERO),
+                other == null ? null : Duration.ZERO,
                 receiver == null ? null : receiver.standing());
     }
 

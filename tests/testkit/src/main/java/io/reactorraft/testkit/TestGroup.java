@@ -6,6 +6,7 @@ import io.reactorraft.RaftNode;
 import io.reactorraft.RaftNodeBuilder;
 import io.reactorraft.RaftStatus;
 import io.reactorraft.Role;
+import io.reactorraft.VirtualNode;
 import io.reactorraft.proto.Message;
 import io.reactorraft.proto.MessageType;
 import io.reactorraft.spi.PeerStatus;
@@ -16,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -48,7 +50,7 @@ final class TestGroup {
     private final List<TestMember> members = new ArrayList<>();
     private final DataDirectory files = new DataDirectory();
     private final int looksPerRepeat;
-    private final TestTime time;
+    private final Supplier<Duration> advance;
     private boolean keepsFiles;
 
     private record TestMember(RaftNode<?, ?> node, InMemoryTransport transport) {
@@ -61,16 +63,17 @@ final class TestGroup {
         }
     }
 
-    TestGroup(TestTime time) {
-        this(LOOKS_PER_REPEAT, time);
+    /** {@code advance} tells how far the members' clocks are ahead of the machine's. */
+    TestGroup(Supplier<Duration> advance) {
+        this(LOOKS_PER_REPEAT, advance);
     }
 
     TestGroup(int looksPerRepeat) {
-        this(looksPerRepeat, new TestTime());
+        this(looksPerRepeat, () -> Duration.ZERO);
     }
 
-    private TestGroup(int looksPerRepeat, TestTime time) {
-        this.time = time;
+    private TestGroup(int looksPerRepeat, Supplier<Duration> advance) {
+        this.advance = advance;
         this.looksPerRepeat = looksPerRepeat;
     }
 
@@ -93,7 +96,7 @@ final class TestGroup {
     <C, R> RaftNode<C, R> add(RaftNodeBuilder<C, R> builder) {
         RaftConfig config = RaftConfig.defaults().withElectionTimeout(NO_ELECTION);
         InMemoryTransport transport = network.transport();
-        RaftNode<C, R> node = time.join(builder, IDS.get(members.size()), transport)
+        RaftNode<C, R> node = VirtualNode.advancedBy(builder, advance)
                 .members("n1=memory:1", "n2=memory:2", "n3=memory:3")
                 .dataDir(keepsFiles && members.isEmpty() ? files.path() : Path.of("memory"))
                 .config(members.isEmpty() ? config : config.withStopGrace(QUICK_STOP))
@@ -109,7 +112,6 @@ final class TestGroup {
     Mono<Void> start() {
         return Mono.when(members.stream().map(each -> each.node.start()).toList())
                 .then(Mono.defer(() -> lead(IDS.get(0))))
-                .doOnNext(first -> time.started(first.term()))
                 .then();
     }
 

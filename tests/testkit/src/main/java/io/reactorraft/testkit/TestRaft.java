@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -38,9 +39,12 @@ public final class TestRaft implements AutoCloseable {
     /** More than a busy machine ever needs. */
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
+    /** A monotonic clock counts nanoseconds in a {@code long}, which lasts for 292 years. */
+    static final Duration MAX_ADVANCE = Duration.ofDays(36_525);
+
     private final Map<String, Supplier<? extends StateMachine<?, ?>>> parts = new LinkedHashMap<>();
     private final NextFailures failures = new NextFailures();
-    private final TestTime time = new TestTime();
+    private final AtomicReference<Duration> advance = new AtomicReference<>(Duration.ZERO);
     private @Nullable TestGroup group;
     private Runnable closing = () -> {};
 
@@ -96,7 +100,7 @@ public final class TestRaft implements AutoCloseable {
         if (group != null) {
             throw new IllegalStateException("this TestRaft has made its node already: make another TestRaft");
         }
-        TestGroup made = new TestGroup(time);
+        TestGroup made = new TestGroup(advance::get);
         group = made;
         return made;
     }
@@ -158,12 +162,18 @@ public final class TestRaft implements AutoCloseable {
      * @throws IllegalArgumentException if the duration is negative, or if the clocks would be more than 100 years ahead
      */
     public void advanceTime(Duration duration) {
-        time.advance(duration, PATIENCE);
+        advance.updateAndGet(before -> {
+            if (duration.isNegative() || duration.compareTo(MAX_ADVANCE.minus(before)) > 0) {
+                throw new IllegalArgumentException("time can only advance, and by 100 years in all. It has advanced by "
+                        + before + ", got " + duration);
+            }
+            return before.plus(duration);
+        });
     }
 
     /** The time on the group's clocks, which is the machine's until {@link #advanceTime} is called. */
     public Instant now() {
-        return time.instant();
+        return Instant.now().plus(advance.get());
     }
 
     /**

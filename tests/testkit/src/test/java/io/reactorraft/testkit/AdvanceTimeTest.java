@@ -36,6 +36,10 @@ class AdvanceTimeTest {
         assertThat(logged).isBetween(before, raft.now());
         assertThat(raft.now()).isBeforeOrEqualTo(Instant.now().plus(ahead));
         assertThat(node.status().alarms()).isEmpty();
+        assertThat(node.status().peers())
+                .filteredOn(peer -> peer.contact() != null)
+                .isNotEmpty()
+                .allSatisfy(peer -> assertThat(peer.contact().clockSkew()).isZero());
     }
 
     @Test
@@ -92,8 +96,8 @@ class AdvanceTimeTest {
     void timeAdvancesOnlyForwardAndUpToItsLimit() {
         RaftNode<String, String> node = start();
         assertThatIllegalArgumentException().isThrownBy(() -> raft.advanceTime(Duration.ofMillis(-1)));
-        raft.advanceTime(TestTime.MAX_ADVANCE.minusDays(1));
+        raft.advanceTime(TestRaft.MAX_ADVANCE.minusDays(1));
         assertThatIllegalArgumentException().isThrownBy(() -> raft.advanceTime(Duration.ofDays(2)));
-        assertAhead(node, TestTime.MAX_ADVANCE.minusDays(1));
+        assertAhead(node, TestRaft.MAX_ADVANCE.minusDays(1));
     }
 }
