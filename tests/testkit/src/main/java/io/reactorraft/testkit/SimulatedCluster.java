@@ -4,13 +4,14 @@ import io.reactorraft.DiskStateMachine;
 import io.reactorraft.RaftConfig;
 import io.reactorraft.RaftNodeBuilder;
 import io.reactorraft.StateMachine;
+import io.reactorraft.codec.EvolvingCodec;
 import io.reactorraft.evolution.VersionedCommands;
-import io.reactorraft.testkit.internal.cluster.JvmCheck;
 import io.reactorraft.testkit.internal.cluster.Plan;
-import io.reactorraft.testkit.internal.cluster.Rehearsal;
 import io.reactorraft.testkit.internal.cluster.SimulatedGroup;
 import io.reactorraft.testkit.internal.cluster.Trial;
-import io.reactorraft.testkit.internal.cluster.UpgradeCheck;
+import io.reactorraft.testkit.internal.replay.JvmCheck;
+import io.reactorraft.testkit.internal.replay.Rehearsal;
+import io.reactorraft.testkit.internal.replay.UpgradeCheck;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
@@ -157,8 +158,8 @@ public final class SimulatedCluster<C, R> {
      * commands under the old {@link StateMachine#version}. Their outcomes and states must agree after each command, and each must restore
      * the other's snapshot. The reason of a rejection may change.
      *
-     * <p>Some of the new {@link #commands} are mixed in. With {@link VersionedCommands} they are those that claim the old version, and
-     * otherwise those that the old codec accepts.
+     * <p>Some of the new {@link #commands} are mixed in. Those that a node would hold back are left out: with {@link VersionedCommands} the
+     * commands of a later version, and otherwise those that an {@link EvolvingCodec} refuses. The old release must read all others.
      *
      * @param oldReplica makes an empty state machine of the old release, whose classes may all be others
      * @param oldCommands what the old release proposes, as for {@link #commands}

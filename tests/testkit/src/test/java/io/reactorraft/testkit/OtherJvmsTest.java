@@ -6,6 +6,7 @@ import io.reactorraft.Codec;
 import io.reactorraft.Committed;
 import io.reactorraft.RaftException;
 import io.reactorraft.StateMachine;
+import io.reactorraft.evolution.VersionedCommands;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -62,6 +63,16 @@ class OtherJvmsTest {
         MILLISECONDS((held, entry) -> System.currentTimeMillis() > 1L << 42 ? "late" : "in time", CLOCK),
         LOCAL_DATE((held, entry) -> store(held, entry, LocalDate.now(ZoneOffset.UTC)), CLOCK),
         OLD_DATE((held, entry) -> store(held, entry, new Date().getTime()), CLOCK),
+        TIME_LATE_IN_A_LARGE_STATE(
+                (held, entry) -> store(held, entry, "x".repeat(5_000) + Instant.now()),
+                CLOCK,
+                "differs after its first 4096 bytes"),
+        THROWS_IN_EVERY_CHILD(
+                (held, entry) -> {
+                    throw new IllegalStateException("no price list");
+                },
+                "in a child JVM, a node would halt",
+                "no price list"),
         RANDOM((held, entry) -> UUID.randomUUID().toString(), "Look for random numbers"),
         FIRST_OF_TWO((held, entry) -> Set.of("A", "B").iterator().next(), ORDER, "result A", "result B"),
         FIRST_OF_THREE(
@@ -128,6 +139,31 @@ class OtherJvmsTest {
                 .isInstanceOf(AssertionError.class)
                 .hasMessageFindingMatch("seed \\d: .* command \\d+ \\(A\\d 2023")
                 .hasMessageContainingAll(mistake.message);
+    }
+
+    private static final class ClockInOldRules extends Seats<String> implements VersionedCommands<String> {
+        ClockInOldRules() {
+            super(Codec.utf8(), (held, entry) -> hold(held, entry, entry.version() < 2 ? Instant.now() : entry.time()));
+        }
+
+        @Override
+        public int version() {
+            return 2;
+        }
+
+        @Override
+        public int versionOf(String command) {
+            return 1;
+        }
+    }
+
+    @Test
+    void rulesThatAreStillInForceAreCheckedToo() {
+        assertThatThrownBy(() -> SimulatedCluster.of(ClockInOldRules::new)
+                        .commands(OtherJvmsTest::command)
+                        .inOtherJvms(ClockInOldRules::new)
+                        .check(1, 2))
+                .hasMessageContainingAll("seed 2:", CLOCK);
     }
 
     /** Uses the log's time, an absolute time and three kinds of map. Its snapshot has the order of {@code Map.of}. */

@@ -11,6 +11,7 @@ import io.reactorraft.evolution.HashedState;
 import io.reactorraft.evolution.VersionedCommands;
 import java.nio.ByteBuffer;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -18,6 +19,7 @@ import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
 
 /** Two releases of a state machine, each with its own command classes. */
 @Tag("slow")
@@ -32,7 +34,7 @@ class UpgradeTest {
 
     private static final Codec<OldBuy> OLD =
             text(buy -> "buy " + buy.seat() + " " + buy.user(), words -> new OldBuy(words[1], words[2]));
-    private static final Codec<Order> NEW = orders("buy");
+    private static final Codec<Order> NEW = new Evolving<>(orders("buy"), true, command -> List.of());
 
     private static Codec<Order> orders(String verb) {
         return text(
@@ -200,7 +202,78 @@ class UpgradeTest {
 
     @Test
     void anOldCommandThatIsNotRead() {
-        assertFound(() -> new Second(orders("purchase")), "new release cannot read command", "unknown type buy");
+        assertFound(
+                () -> new Second(new Evolving<>(orders("purchase"), true, command -> List.of())),
+                "new release cannot read command",
+                "unknown type buy");
+    }
+
+    /** The new release rejects a refund under the old version, but old members halt before they could. */
+    @Test
+    void aNewCommandThatNothingHoldsBack() {
+        assertFound(
+                () -> new Second(orders("buy")),
+                "old release cannot read command",
+                "Refund[",
+                "Old members would halt");
+    }
+
+    /** Returns its command. The old release drops what follows a plus sign. */
+    private static StateMachine<String, String> echo(boolean isOld, boolean isStrict) {
+        Codec<String> codec = isOld ? text(word -> word, words -> words[0].replace("+note", "")) : Codec.utf8();
+        Function<String, List<String>> unknown =
+                command -> isOld && command.contains("+") ? List.of("note") : List.of();
+        return new Seats<>(new Evolving<>(codec, isStrict, unknown), (owners, entry) -> entry.command());
+    }
+
+    private static void addProperty(boolean isStrict) {
+        SimulatedCluster.of(() -> echo(false, isStrict))
+                .commands(random -> random.nextBoolean() ? "buy" : "buy+note")
+                .upgradingFrom(() -> echo(true, isStrict), random -> "buy")
+                .check(1, 1);
+    }
+
+    @Test
+    void onlyAStrictCodecHoldsBackANewProperty() {
+        addProperty(true);
+        assertThatThrownBy(() -> addProperty(false)).hasMessageContainingAll("(buy+note) differently", "result buy\n");
+    }
+
+    @Test
+    void anOldReleaseThatHoldsItsVersionBackIsComparedUnderEachVersion() {
+        Supplier<StateMachine<Order, String>> withoutOldRules = () -> new Declaring() {
+            @Override
+            String buy(Buy buy, int version) {
+                return super.buy(buy, 2);
+            }
+        };
+        assertThatThrownBy(() -> SimulatedCluster.of(withoutOldRules)
+                        .commands(UpgradeTest::newCommand)
+                        .upgradingFrom(Declaring::new, UpgradeTest::newCommand)
+                        .check(1, 2))
+                .hasMessageContainingAll("seed 2:", "differently under version 1");
+    }
+
+    /** Both snapshots have the same bytes, in another order. */
+    @Test
+    void aSnapshotWhoseBytesHaveChangedPlaces() {
+        Supplier<Counter> littleEndian = () -> new Counter() {
+            @Override
+            public Flux<ByteBuffer> snapshot() {
+                return Flux.just(Codec.int64().encode(Long.reverseBytes(value)));
+            }
+
+            @Override
+            public Mono<Void> restore(Flux<ByteBuffer> snapshot) {
+                return snapshot.doOnNext(buffer -> value = Long.reverseBytes(buffer.getLong()))
+                        .then();
+            }
+        };
+        assertThatThrownBy(() -> SimulatedCluster.of(littleEndian)
+                        .commands(random -> 1L)
+                        .upgradingFrom(Counter::new, random -> 1L)
+                        .check(1, 1))
+                .hasMessageContainingAll("after restoring", "does not bring back the same state");
     }
 
     @Test

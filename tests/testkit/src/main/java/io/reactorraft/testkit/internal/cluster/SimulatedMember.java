@@ -473,10 +473,18 @@ public final class SimulatedMember<C, R> {
         if (!status.alarms().equals(before.alarms())) {
             status.alarms().stream()
                     .filter(alarm -> FAILING_ALARMS.contains(alarm.kind()))
-                    .forEach(alarm -> around.story.violation(alarm.message()));
+                    .forEach(alarm -> around.story.violation(describe(alarm)));
         }
         if (status.appliedIndex() > status.commitIndex() || status.commitIndex() > status.lastIndex()) {
             around.story.violation(id() + ": applied <= commit <= last does not hold: " + status);
         }
+    }
+
+    /** An alarm of a difference speaks of "this member", and to an operator. */
+    private String describe(Alarm alarm) {
+        return alarm.kind() == Alarm.Kind.APPLIER_HALTED
+                ? alarm.message()
+                : "replicas differ, so look at apply(), restore() and stateHash(). " + id() + " raises " + alarm.kind()
+                        + ": " + alarm.message();
     }
 }

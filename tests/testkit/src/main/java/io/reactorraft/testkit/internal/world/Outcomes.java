@@ -256,8 +256,19 @@ public final class Outcomes {
                     known.equals(command),
                     () -> "the state machine is not deterministic: at index " + index + " " + nodeId
                             + " has another result than others. apply() may depend on the command and the state alone, and"
-                            + " restore() has to bring back the whole state");
+                            + " restore() has to bring back the whole state" + decisions(nodeId, command, known));
         }
+    }
+
+    /** This comparison comes before that of the nodes, so it says what their alarm would. */
+    private static String decisions(String nodeId, AppliedCommand here, AppliedCommand others) {
+        if (here.rejected == others.rejected) {
+            return "";
+        }
+        return "\n  " + nodeId + (here.rejected ? " rejected" : " accepted") + " the command, and others "
+                + (here.rejected ? "accepted" : "rejected") + " it. The reason of the rejection: "
+                + (here.rejected ? here : others).outcome.toStringUtf8()
+                + "\n  In production, a member that decides otherwise than its leader halts with OUTCOME_DIFFERS";
     }
 
     /** One command, applied on one replica. */

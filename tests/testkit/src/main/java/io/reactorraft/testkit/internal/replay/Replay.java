@@ -1,4 +1,4 @@
-package io.reactorraft.testkit.internal.cluster;
+package io.reactorraft.testkit.internal.replay;
 
 import io.reactorraft.Codec;
 import io.reactorraft.Committed;
@@ -14,6 +14,7 @@ import java.io.Serializable;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -29,18 +30,21 @@ final class Replay<C, R> implements AutoCloseable {
     /**
      * A state, as far as it can be seen from outside.
      *
+     * @param fingerprint equal for snapshots that list the same things in another order
      * @param hash null unless the state machine is a {@link HashedState}
      */
-    record State(List<byte[]> snapshot, @Nullable Long hash) implements Serializable {
-        /** Equal for snapshots that list the same things in another order. */
-        ByteCounts counts() {
-            ByteCounts counts = new ByteCounts();
-            snapshot.forEach(buffer -> counts.add(ByteBuffer.wrap(buffer)));
-            return counts;
+    record State(
+            List<byte[]> snapshot,
+            long fingerprint,
+            @Nullable Long hash) implements Serializable {
+        boolean isSame(State other) {
+            return fingerprint == other.fingerprint && Objects.equals(hash, other.hash);
         }
 
-        boolean isSame(State other) {
-            return counts().equals(other.counts()) && Objects.equals(hash, other.hash);
+        /** Can still be compared and shown, but not restored. */
+        State cutAfter(int maxBytes) {
+            byte[] all = bytes();
+            return new State(List.of(Arrays.copyOf(all, Math.min(all.length, maxBytes))), fingerprint, hash);
         }
 
         byte[] bytes() {
@@ -50,7 +54,8 @@ final class Replay<C, R> implements AutoCloseable {
         }
 
         String against(State other) {
-            return "snapshot " + Shown.excerpt(bytes(), other.bytes()) + (hash == null ? "" : ", stateHash " + hash);
+            return "snapshot " + Excerpts.aroundDifference(bytes(), other.bytes())
+                    + (hash == null ? "" : ", stateHash " + hash);
         }
     }
 
@@ -66,7 +71,7 @@ final class Replay<C, R> implements AutoCloseable {
         }
     }
 
-    Decision apply(MadeUpLog.Entry entry) {
+    Decision apply(GeneratedLog.Entry entry) {
         Committed<C> decoded;
         try {
             decoded = entry.decoded(commands);
@@ -88,11 +93,13 @@ final class Replay<C, R> implements AutoCloseable {
 
     State state(int version) {
         List<byte[]> snapshot = new ArrayList<>();
+        ByteCounts counts = new ByteCounts();
         machine.snapshot(version)
+                .doOnNext(counts::add)
                 .doOnNext(buffer -> snapshot.add(Codec.bytes().decode(buffer.duplicate())))
                 .blockLast(PATIENCE);
         HashedState hashed = Wrapper.find(machine, HashedState.class);
-        return new State(snapshot, hashed == null ? null : hashed.stateHash(version));
+        return new State(snapshot, counts.fingerprint(), hashed == null ? null : hashed.stateHash(version));
     }
 
     /** Why a node would end at this snapshot; null: it is restored. */

@@ -1,4 +1,4 @@
-package io.reactorraft.testkit.internal.cluster;
+package io.reactorraft.testkit.internal.replay;
 
 import java.lang.instrument.ClassFileTransformer;
 import java.lang.instrument.Instrumentation;
@@ -12,13 +12,13 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The agent of a child JVM, which makes classes use {@link Dials}. It changes no instruction: in the constant pool (JVMS §4.4), it only
+ * The agent of a child JVM, which makes classes use {@link ClockAndOrder}. It changes no instruction: in the constant pool (JVMS §4.4), it only
  * replaces the class that a reference names. So it needs no library, and the version of a class file does not matter.
  *
  * <p>It runs while classes are being loaded, so it avoids lambdas and string concatenation, which load classes themselves.
  */
-public final class DialAgent implements ClassFileTransformer {
-    static final String DIALS = "io/reactorraft/testkit/internal/cluster/Dials";
+public final class RedirectingAgent implements ClassFileTransformer {
+    static final String REPLACEMENT = "io/reactorraft/testkit/internal/replay/ClockAndOrder";
 
     /** Pairs of a class and its member. */
     private static final String[][] REPLACED = {
@@ -50,13 +50,13 @@ public final class DialAgent implements ClassFileTransformer {
 
     private static volatile @Nullable Instrumentation jvm;
 
-    private DialAgent() {}
+    private RedirectingAgent() {}
 
     public static void premain(@Nullable String options, Instrumentation instrumentation)
             throws UnmodifiableClassException {
         jvm = instrumentation;
-        Dials.REVERSE = false; // it must be loaded before the first iteration needs it
-        instrumentation.addTransformer(new DialAgent(), true);
+        ClockAndOrder.REVERSE = false; // it must be loaded before the first iteration needs it
+        instrumentation.addTransformer(new RedirectingAgent(), true);
         for (Class<?> loaded : instrumentation.getAllLoadedClasses()) {
             if (isChangedInJdk(loaded.getName().replace('.', '/')) && instrumentation.isModifiableClass(loaded)) {
                 instrumentation.retransformClasses(loaded);
@@ -117,13 +117,13 @@ public final class DialAgent implements ClassFileTransformer {
         if (!isChanged) {
             return null;
         }
-        byte[] dials = DIALS.getBytes(StandardCharsets.UTF_8);
-        return ByteBuffer.allocate(classFile.length + 3 + dials.length + 3)
+        byte[] replacement = REPLACEMENT.getBytes(StandardCharsets.UTF_8);
+        return ByteBuffer.allocate(classFile.length + 3 + replacement.length + 3)
                 .put(file.array(), 0, end)
                 .putChar(COUNT_AT, (char) (count + 2))
                 .put((byte) UTF8)
-                .putChar((char) dials.length)
-                .put(dials)
+                .putChar((char) replacement.length)
+                .put(replacement)
                 .put((byte) CLASS)
                 .putChar((char) count)
                 .put(file.array(), end, classFile.length - end)

@@ -1,4 +1,4 @@
-package io.reactorraft.testkit.internal.cluster;
+package io.reactorraft.testkit.internal.replay;
 
 import com.google.protobuf.ByteString;
 import io.reactorraft.Committed;
@@ -97,6 +97,7 @@ public final class Rehearsal<C, R> {
         }
         int half = commands.size() / 2;
         int version = commands.get(half).version();
+        int last = lastVersion(commands);
         try {
             StateMachine<C, R> first = opened(made);
             List<ByteString> results = apply(first, commands.subList(0, half));
@@ -108,14 +109,15 @@ public final class Rehearsal<C, R> {
                     "snapshot() is not deterministic: two snapshots of the same"
                             + " state differ. It has to depend on the state alone");
             results.addAll(apply(first, commands.subList(half, commands.size())));
-            Content now = Content.of(first.snapshot(version));
+            Content now = Content.of(first.snapshot(last));
             then.requireUnchanged();
             requireEqual(
                     then,
                     Content.of(captured),
                     "snapshot() reads the state too late: its Flux shows commands that were"
                             + " applied after snapshot() had returned. Copy the state first, and return a Flux of the copy");
-            requireRestored(first, then, now, version);
+            requireRestored(first, now, last);
+            requireReplaced(first, then, version);
             if (first instanceof RehearsedStore<C, R> store) {
                 requireDropped(store, then, commands.subList(half, commands.size()), version);
             }
@@ -164,8 +166,8 @@ public final class Rehearsal<C, R> {
         }
     }
 
-    /** A new state machine and a used one load snapshots. */
-    private void requireRestored(StateMachine<C, R> used, Content then, Content now, int version) {
+    /** A new state machine loads the snapshot of a used one. */
+    private void requireRestored(StateMachine<C, R> used, Content now, int version) {
         StateMachine<C, R> empty = opened(machines.get());
         ByteCounts untouched = Content.of(empty.snapshot(version)).counts();
         load(empty, now);
@@ -182,6 +184,10 @@ public final class Rehearsal<C, R> {
             throw new MistakeException("stateHash() differs after restore(), though the snapshots agree. It has to"
                     + " depend on the state alone, and restore() has to bring back a hash that apply() updates");
         }
+    }
+
+    /** A used state machine loads an earlier snapshot. */
+    private static void requireReplaced(StateMachine<?, ?> used, Content then, int version) {
         load(used, then);
         requireEqual(
                 then,
@@ -201,13 +207,17 @@ public final class Rehearsal<C, R> {
         try {
             StateMachine<C, R> machine = opened(machines.get());
             List<Committed<C>> commands = recording.decoded(machine.commandCodec());
-            int version =
-                    commands.isEmpty() ? 1 : commands.get(commands.size() / 2).version();
             List<ByteString> results = apply(machine, commands);
-            return new Outcome(results, Content.of(machine.snapshot(version)).counts());
+            return new Outcome(
+                    results, Content.of(machine.snapshot(lastVersion(commands))).counts());
         } finally {
             endStores();
         }
+    }
+
+    /** A late command may have raised the version, and a node never asks for a snapshot of an earlier one. */
+    private static int lastVersion(List<? extends Committed<?>> commands) {
+        return commands.isEmpty() ? 1 : commands.get(commands.size() - 1).version();
     }
 
     public static String unequal() {

@@ -1,7 +1,10 @@
-package io.reactorraft.testkit.internal.cluster;
+package io.reactorraft.testkit.internal.replay;
 
 import io.reactorraft.Codec;
 import io.reactorraft.Committed;
+import io.reactorraft.StateMachine;
+import io.reactorraft.evolution.VersionedCommands;
+import io.reactorraft.internal.state.Wrapper;
 import java.io.Serializable;
 import java.nio.ByteBuffer;
 import java.time.Instant;
@@ -18,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param version the rules in force for all commands
  */
-record MadeUpLog(long seed, int version, List<Entry> entries) implements Serializable {
+record GeneratedLog(long seed, int version, List<Entry> entries) implements Serializable {
     static final int COMMANDS = 200;
 
     /** The time at which simulated clusters begin. */
@@ -29,12 +32,6 @@ record MadeUpLog(long seed, int version, List<Entry> entries) implements Seriali
     /** A command as the log holds it, and as a message shows it. */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     record Command(byte[] bytes, String text) implements Serializable {
-        static <C> Command of(C command, Codec<C> codec) {
-            return new Command(
-                    Codec.bytes().decode(codec.encodeCommand(command).duplicate()),
-                    Shown.shortened(String.valueOf(command)));
-        }
-
         ByteBuffer buffer() {
             return ByteBuffer.wrap(bytes).asReadOnlyBuffer();
         }
@@ -51,8 +48,32 @@ record MadeUpLog(long seed, int version, List<Entry> entries) implements Seriali
         }
     }
 
+    /** A group with {@link VersionedCommands} may follow any version from the wanted one on. The seeds take turns, and 1 has the latest. */
+    static int versionIn(long seed, StateMachine<?, ?> machine) {
+        int latest = Math.max(1, machine.version());
+        int wanted = Wrapper.find(machine, VersionedCommands.class) == null ? latest : machine.wantedVersion();
+        int earliest = Math.max(1, Math.min(wanted, latest));
+        return latest - Math.floorMod(seed - 1, latest - earliest + 1);
+    }
+
+    /** Encodes what this state machine's application proposes. Answers null for a command that waits for a later version. */
+    @SuppressWarnings("unchecked") // a state machine declares the versions of its own commands
+    static <C> Function<RandomGenerator, @Nullable Command> proposals(
+            StateMachine<C, ?> machine, Function<? super RandomGenerator, ? extends C> commands, int version) {
+        Codec<C> codec = machine.commandCodec();
+        VersionedCommands<C> versions = Wrapper.find(machine, VersionedCommands.class);
+        return random -> {
+            C command = commands.apply(random);
+            if (versions != null && versions.versionOf(command) > version) {
+                return null;
+            }
+            byte[] bytes = Codec.bytes().decode(codec.encodeCommand(command).duplicate());
+            return new Command(bytes, Excerpts.start(String.valueOf(command)));
+        };
+    }
+
     /** {@code next} answers null for a command that would not enter the log. */
-    static MadeUpLog of(long seed, int version, Function<RandomGenerator, @Nullable Command> next) {
+    static GeneratedLog of(long seed, int version, Function<RandomGenerator, @Nullable Command> next) {
         RandomGenerator random = new SplittableRandom(seed);
         long longestPause = LONGEST_PAUSES[Math.floorMod(seed, LONGEST_PAUSES.length)];
         List<Entry> entries = new ArrayList<>();
@@ -64,6 +85,6 @@ record MadeUpLog(long seed, int version, List<Entry> entries) implements Seriali
                 entries.add(new Entry(entries.size() + 1, millis, version, command));
             }
         }
-        return new MadeUpLog(seed, version, entries);
+        return new GeneratedLog(seed, version, entries);
     }
 }

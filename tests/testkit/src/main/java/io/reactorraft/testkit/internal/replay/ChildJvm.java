@@ -1,4 +1,4 @@
-package io.reactorraft.testkit.internal.cluster;
+package io.reactorraft.testkit.internal.replay;
 
 import io.reactorraft.testkit.internal.world.DataDirectory;
 import java.io.BufferedInputStream;
@@ -30,7 +30,7 @@ import java.util.jar.JarEntry;
 import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
 
-/** Runs one task in a new JVM, with this one's Java and class path and with the {@link DialAgent}. No process and no file outlasts the call. */
+/** Runs one task in a new JVM, with this one's Java and class path and with the {@link RedirectingAgent}. No process and no file outlasts the call. */
 public final class ChildJvm {
     private static final String TASK = "task";
     private static final String ANSWER = "answer";
@@ -120,7 +120,7 @@ public final class ChildJvm {
         command.addAll(options);
         Path launcher = launcher(directory, loader);
         command.addAll(List.of(
-                "-Xbootclasspath/a:" + dials(directory),
+                "-Xbootclasspath/a:" + bootJar(directory),
                 "-javaagent:" + launcher,
                 "-cp",
                 launcher.toString(),
@@ -129,9 +129,9 @@ public final class ChildJvm {
         return command;
     }
 
-    private static Path dials(Path directory) throws IOException {
-        Path jar = directory.resolve("dials.jar");
-        String name = DialAgent.DIALS + ".class";
+    private static Path bootJar(Path directory) throws IOException {
+        Path jar = directory.resolve("boot.jar");
+        String name = RedirectingAgent.REPLACEMENT + ".class";
         try (JarOutputStream out = new JarOutputStream(Files.newOutputStream(jar));
                 InputStream in = Objects.requireNonNull(ChildJvm.class.getResourceAsStream("/" + name))) {
             out.putNextEntry(new JarEntry(name));
@@ -146,7 +146,7 @@ public final class ChildJvm {
         Attributes main = manifest.getMainAttributes();
         main.put(Attributes.Name.MANIFEST_VERSION, "1.0");
         main.put(Attributes.Name.CLASS_PATH, String.join(" ", classPath(loader)));
-        main.putValue("Premain-Class", DialAgent.class.getName());
+        main.putValue("Premain-Class", RedirectingAgent.class.getName());
         main.putValue("Can-Retransform-Classes", "true");
         Path jar = directory.resolve("launcher.jar");
         new JarOutputStream(Files.newOutputStream(jar), manifest).close();

@@ -1,8 +1,8 @@
-package io.reactorraft.testkit.internal.cluster;
+package io.reactorraft.testkit.internal.replay;
 
-import java.io.Serializable;
 import java.time.Instant;
 import java.util.List;
+import java.util.Set;
 
 /**
  * What a state machine must not depend on, as a child JVM sets it.
@@ -11,13 +11,13 @@ import java.util.List;
  * @param millis where the wall clock stands
  * @param quarter where {@code Set.of} and {@code Map.of} begin an iteration; 0 to 3
  */
-record Conditions(String name, long millis, int quarter, boolean isReversed) implements Serializable {
+record Conditions(String name, long millis, int quarter, boolean isReversed) {
     /** The hashes of each enum begin at a multiple of this, so that they do not wrap around the end of a table. */
     private static final int BUCKETS = 256;
 
     /** The time of the log's beginning, and one order. */
     static Conditions usual(String name) {
-        return new Conditions(name, MadeUpLog.START_MILLIS, 0, false);
+        return new Conditions(name, GeneratedLog.START_MILLIS, 0, false);
     }
 
     static Conditions atTime(long millis) {
@@ -25,16 +25,25 @@ record Conditions(String name, long millis, int quarter, boolean isReversed) imp
     }
 
     static Conditions inOrder(int quarter, boolean isReversed) {
-        return new Conditions("in another order", MadeUpLog.START_MILLIS, quarter, isReversed);
+        return new Conditions("in another order", GeneratedLog.START_MILLIS, quarter, isReversed);
     }
 
     /** Only in a child JVM. */
     void set() {
-        Dials.millis = millis;
-        Dials.SALT32L = (long) quarter << 30;
-        Dials.REVERSE = isReversed;
-        if (Instant.now().toEpochMilli() != millis) {
-            throw new IllegalStateException("the test kit cannot set the clock of Java " + Runtime.version());
+        ClockAndOrder.millis = millis;
+        ClockAndOrder.SALT32L = (long) quarter << 30;
+        ClockAndOrder.REVERSE = isReversed;
+    }
+
+    /** A later Java may keep its clock or its order elsewhere, and then every state machine would pass. */
+    static void requireEffect() {
+        inOrder(0, true).set();
+        List<Integer> reversed = List.copyOf(Set.of(1, 2, 3));
+        inOrder(0, false).set();
+        if (Instant.now().toEpochMilli() != GeneratedLog.START_MILLIS
+                || reversed.equals(List.copyOf(Set.of(1, 2, 3)))) {
+            throw new IllegalStateException(
+                    "the test kit cannot set the clock and the order of iteration of Java " + Runtime.version());
         }
     }
 

@@ -1,13 +1,13 @@
-package io.reactorraft.testkit.internal.cluster;
+package io.reactorraft.testkit.internal.replay;
 
 import io.reactorraft.Codec;
 import io.reactorraft.StateMachine;
 import io.reactorraft.codec.EvolvingCodec;
 import io.reactorraft.evolution.VersionedCommands;
 import io.reactorraft.internal.state.Wrapper;
-import io.reactorraft.testkit.internal.cluster.MadeUpLog.Command;
-import io.reactorraft.testkit.internal.cluster.MadeUpLog.Entry;
-import io.reactorraft.testkit.internal.cluster.Replay.State;
+import io.reactorraft.testkit.internal.replay.GeneratedLog.Command;
+import io.reactorraft.testkit.internal.replay.GeneratedLog.Entry;
+import io.reactorraft.testkit.internal.replay.Replay.State;
 import java.util.Arrays;
 import java.util.Objects;
 import java.util.function.Function;
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class UpgradeCheck {
     /** After so many commands, both releases continue from the other's snapshot, too. */
-    private static final int RESTART_AFTER = MadeUpLog.COMMANDS / 2;
+    private static final int RESTART_AFTER = GeneratedLog.COMMANDS / 2;
 
     private final Release<?, ?> before;
     private final Release<?, ?> after;
@@ -34,16 +34,8 @@ public final class UpgradeCheck {
             return new Replay<>(machines.get());
         }
 
-        /** Answers null for a command that waits for a later version. */
-        @SuppressWarnings("unchecked") // a state machine declares the versions of its own commands
-        Function<RandomGenerator, @Nullable Command> proposer(int version) {
-            StateMachine<C, R> machine = machines.get();
-            Codec<C> codec = machine.commandCodec();
-            VersionedCommands<C> versions = Wrapper.find(machine, VersionedCommands.class);
-            return random -> {
-                C command = commands.apply(random);
-                return versions != null && versions.versionOf(command) > version ? null : Command.of(command, codec);
-            };
+        Function<RandomGenerator, @Nullable Command> proposals(int version) {
+            return GeneratedLog.proposals(machines.get(), commands, version);
         }
     }
 
@@ -73,9 +65,7 @@ public final class UpgradeCheck {
             return "version() is " + old.version() + " in the old release and " + next.version()
                     + " in the new one, but a group never returns to an earlier version";
         }
-        // A release that holds its version back may be running under either.
-        boolean holdsBack = Wrapper.find(old, VersionedCommands.class) != null && seed % 2 == 0;
-        int version = Math.max(1, holdsBack ? Math.min(old.version(), old.wantedVersion()) : old.version());
+        int version = GeneratedLog.versionIn(seed, old);
         try {
             new Comparison(version, Math.max(version, next.version()), old.resultCodec())
                     .run(mixedLog(seed, version, old, next));
@@ -86,22 +76,25 @@ public final class UpgradeCheck {
     }
 
     /** Members of both releases propose during a rollout. */
-    private MadeUpLog mixedLog(long seed, int version, StateMachine<?, ?> old, StateMachine<?, ?> next) {
-        Function<RandomGenerator, @Nullable Command> ofOld = before.proposer(version);
-        Function<RandomGenerator, @Nullable Command> ofNew = after.proposer(version);
+    private GeneratedLog mixedLog(long seed, int version, StateMachine<?, ?> old, StateMachine<?, ?> next) {
+        Function<RandomGenerator, @Nullable Command> ofOld = before.proposals(version);
+        Function<RandomGenerator, @Nullable Command> ofNew = after.proposals(version);
         Codec<?> reader = old.commandCodec();
-        boolean declaresVersions = Wrapper.find(next, VersionedCommands.class) != null;
-        boolean isStrict = next.commandCodec() instanceof EvolvingCodec<?> writer && writer.isStrict();
-        return MadeUpLog.of(seed, version, random -> {
+        // Declared versions must also protect members that are down, so they get no help from the codec.
+        EvolvingCodec<?> guard = Wrapper.find(next, VersionedCommands.class) == null
+                        && next.commandCodec() instanceof EvolvingCodec<?> writer
+                ? writer
+                : null;
+        return GeneratedLog.of(seed, version, random -> {
             if (random.nextInt(4) > 0) {
                 return ofOld.apply(random);
             }
             Command command = ofNew.apply(random);
-            return command == null || declaresVersions || isLetIn(command, reader, isStrict) ? command : null;
+            return command == null || guard == null || isLetIn(command, reader, guard.isStrict()) ? command : null;
         });
     }
 
-    /** Without declared versions, a new kind of command counts as held back: by the node's guard, or by the application. */
+    /** As a node with an {@link EvolvingCodec} decides it, once it has asked a member of the old release. */
     private static boolean isLetIn(Command command, Codec<?> old, boolean isStrict) {
         try {
             old.decode(command.buffer());
@@ -125,7 +118,7 @@ public final class UpgradeCheck {
             this.results = results;
         }
 
-        void run(MadeUpLog log) {
+        void run(GeneratedLog log) {
             try (Replay<?, ?> old = before.start();
                     Replay<?, ?> next = after.start();
                     Replay<?, ?> rolledBack = before.start();
@@ -159,7 +152,8 @@ public final class UpgradeCheck {
                 advice = "A codec must read every command that a log may still hold";
             } else if (old.kind() == Decision.Kind.UNREADABLE) {
                 what = "the old release cannot read " + entry;
-                advice = "If this is a command of the new release, versionOf must answer more than " + version;
+                advice = "Old members would halt. If this is a command of the new release, implement"
+                        + " VersionedCommands, whose versionOf must answer more than " + version + " for it";
             } else if (old.halts()) {
                 what = "the old release halts at " + entry;
                 advice = "If this is a command of the new release, hold it back with VersionedCommands";

@@ -1,4 +1,4 @@
-package io.reactorraft.testkit.internal.cluster;
+package io.reactorraft.testkit.internal.replay;
 
 import io.reactorraft.DiskStateMachine;
 import io.reactorraft.testkit.internal.world.DataDirectory;

@@ -1,12 +1,12 @@
-package io.reactorraft.testkit.internal.cluster;
+package io.reactorraft.testkit.internal.replay;
 
 /**
- * What a child JVM reads in the place of the wall clock, and of the JDK's random order for {@code Set.of} and {@code Map.of}. Its members
+ * What a child JVM reads instead of the wall clock, and of the JDK's random order for {@code Set.of} and {@code Map.of}. Its members
  * have the names of those that they replace. The JDK's own classes use this class, so it is on the child's boot class path, and may use
  * nothing else of the kit.
  */
 @SuppressWarnings("NonFinalStaticField") // it replaces fields
-public final class Dials {
+public final class ClockAndOrder {
     /** Where an iteration begins, as a fraction of 2^32. */
     public static volatile long SALT32L;
 
@@ -16,7 +16,7 @@ public final class Dials {
     /** The time at which the clock stands; 0: it is the machine's. */
     public static volatile long millis;
 
-    private Dials() {}
+    private ClockAndOrder() {}
 
     public static long currentTimeMillis() {
         long fixed = millis;

@@ -1,4 +1,4 @@
-package io.reactorraft.testkit.internal.cluster;
+package io.reactorraft.testkit.internal.replay;
 
 import io.reactorraft.Codec;
 import java.io.Serializable;
@@ -46,11 +46,13 @@ record Decision(Kind kind, byte[] result, String text) implements Serializable {
 
     /** Says how this differs from the other decision. Results that print alike are shown as they are encoded. */
     String against(Decision other) {
-        String shown = Shown.shortened(text);
+        String shown = Excerpts.start(text);
         return switch (kind) {
             case ACCEPTED ->
                 "accepted, with the result "
-                        + (shown.equals(Shown.shortened(other.text)) ? Shown.excerpt(result, other.result) : shown);
+                        + (shown.equals(Excerpts.start(other.text))
+                                ? Excerpts.aroundDifference(result, other.result)
+                                : shown);
             case REJECTED -> "rejected: " + shown;
             case UNREADABLE -> "cannot be decoded: " + shown;
             case THROWN -> "throws " + shown;
