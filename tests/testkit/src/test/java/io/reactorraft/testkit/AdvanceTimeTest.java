@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import io.reactorraft.Codec;
 import io.reactorraft.Leadership;
+import io.reactorraft.Peer;
 import io.reactorraft.RaftException;
 import io.reactorraft.RaftNode;
 import io.reactorraft.Session;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import reactor.test.StepVerifier;
@@ -37,9 +39,9 @@ class AdvanceTimeTest {
         assertThat(raft.now()).isBeforeOrEqualTo(Instant.now().plus(ahead));
         assertThat(node.status().alarms()).isEmpty();
         assertThat(node.status().peers())
-                .filteredOn(peer -> peer.contact() != null)
-                .isNotEmpty()
-                .allSatisfy(peer -> assertThat(peer.contact().clockSkew()).isZero());
+                .map(peer -> Optional.ofNullable(peer.contact()).map(Peer.Contact::clockSkew))
+                .contains(Optional.of(Duration.ZERO))
+                .allMatch(skew -> skew.orElse(Duration.ZERO).isZero());
     }
 
     @Test
