@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import io.reactorraft.Codec;
 import io.reactorraft.Leadership;
+import io.reactorraft.Peer;
 import io.reactorraft.RaftException;
 import io.reactorraft.RaftNode;
 import io.reactorraft.Session;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import reactor.test.StepVerifier;
@@ -36,6 +38,10 @@ class AdvanceTimeTest {
         assertThat(logged).isBetween(before, raft.now());
         assertThat(raft.now()).isBeforeOrEqualTo(Instant.now().plus(ahead));
         assertThat(node.status().alarms()).isEmpty();
+        assertThat(node.status().peers())
+                .map(peer -> Optional.ofNullable(peer.contact()).map(Peer.Contact::clockSkew))
+                .contains(Optional.of(Duration.ZERO))
+                .allMatch(skew -> skew.orElse(Duration.ZERO).isZero());
     }
 
     @Test
@@ -92,8 +98,8 @@ class AdvanceTimeTest {
     void timeAdvancesOnlyForwardAndUpToItsLimit() {
         RaftNode<String, String> node = start();
         assertThatIllegalArgumentException().isThrownBy(() -> raft.advanceTime(Duration.ofMillis(-1)));
-        raft.advanceTime(TestTime.MAX_ADVANCE.minusDays(1));
+        raft.advanceTime(TestRaft.MAX_ADVANCE.minusDays(1));
         assertThatIllegalArgumentException().isThrownBy(() -> raft.advanceTime(Duration.ofDays(2)));
-        assertAhead(node, TestTime.MAX_ADVANCE.minusDays(1));
+        assertAhead(node, TestRaft.MAX_ADVANCE.minusDays(1));
     }
 }
