@@ -39,7 +39,7 @@ record PackageOrder(String top, List<String> packages, String wiring) {
                     "RaftServer|CommandProcedures"),
             of(
                     "testkit",
-                    "API internal.world internal.faults internal.cluster internal.cores",
+                    "API internal.world internal.faults internal.replay internal.cluster internal.cores",
                     "AddressSpace|ApplicationNode|CoreCluster|Diall.*|FaultySnapshotStore|Simulat(ed.*|ion)|Test(Raft|Group)"));
 
     private static PackageOrder of(String top, String packages, String wiring) {
