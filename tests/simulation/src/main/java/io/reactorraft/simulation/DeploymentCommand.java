@@ -1,5 +1,6 @@
 package io.reactorraft.simulation;
 
+import io.reactorraft.simulation.deployment.CanaryRun;
 import io.reactorraft.simulation.deployment.DeploymentRun;
 import io.reactorraft.simulation.deployment.FailoverRun;
 import io.reactorraft.simulation.deployment.Reached;
@@ -10,6 +11,7 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -45,6 +47,10 @@ final class DeploymentCommand implements Callable<Integer> {
     @Option(names = "--failover", description = "the store fails over to a standby that lacks its last writes")
     private boolean failsOver;
 
+    @Option(names = "--canary", description = "one instance, which mostly leads, has a changed rule")
+    private boolean hasCanary;
+
+    private final Map<String, Long> worstMillis = new TreeMap<>();
     private final Map<Reached, Long> reached = new EnumMap<>(Reached.class);
     private final List<String> dropped = new ArrayList<>();
     private long events;
@@ -53,7 +59,7 @@ final class DeploymentCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         PrintWriter out = spec.commandLine().getOut();
-        Form form = failsOver ? Form.STANDBY : hasStore ? Form.STORE : Form.LIST;
+        Form form = hasCanary ? Form.CANARY : failsOver ? Form.STANDBY : hasStore ? Form.STORE : Form.LIST;
         Hooks.onErrorDropped(error -> dropped.add("an error was dropped: " + error));
         try {
             for (long seed = seeds.first(); seed <= seeds.last(); seed++) {
@@ -71,6 +77,7 @@ final class DeploymentCommand implements Callable<Integer> {
                 missed.add(each);
             }
         }
+        worstMillis.forEach((what, millis) -> out.println(what + ": at most " + millis + " ms"));
         if (!missed.isEmpty()) {
             out.println("too few in seeds " + seeds + ", which proves nothing: " + missed);
         }
@@ -82,6 +89,7 @@ final class DeploymentCommand implements Callable<Integer> {
         return switch (form) {
             case LIST -> DeploymentRun.run(seed, story);
             case STORE -> StoreRun.run(seed, story);
+            case CANARY -> CanaryRun.run(seed, story);
             case STANDBY -> FailoverRun.run(seed, story);
         };
     }
@@ -89,13 +97,14 @@ final class DeploymentCommand implements Callable<Integer> {
     private void add(long seed, DeploymentRun.Result result, PrintWriter out) {
         events += result.events();
         result.reached().forEach((each, count) -> reached.merge(each, count, Long::sum));
+        result.worstMillis().forEach((what, millis) -> worstMillis.merge(what, millis, Math::max));
         String violation = result.violation() == null && !dropped.isEmpty() ? dropped.get(0) : result.violation();
         dropped.clear();
         if (violation != null) {
             violations++;
             out.println("seed " + seed + ": " + violation);
             out.println("  replay: " + SimulationMain.REPLAY + "deployment"
-                    + (failsOver ? " --failover" : hasStore ? " --store" : "") + " --tell --seeds " + seed);
+                    + (hasCanary ? " --canary" : failsOver ? " --failover" : hasStore ? " --store" : "") + " --tell --seeds " + seed);
         }
     }
 }

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
@@ -33,11 +34,15 @@ final class ReplicasCommand implements Callable<Integer> {
     @Option(names = "--on-disk", description = "most members keep the application's state in a store on disk")
     private boolean onDisk;
 
+    @Option(names = "--wrong", description = "one member, which may lead, has other code; the group must say so in time")
+    private boolean hasWrongReplica;
+
     @Option(names = "--tell", description = "tells every step")
     private boolean tell;
 
     private final Map<Goal, Long> reached = new HashMap<>();
     private final List<String> dropped = new ArrayList<>();
+    private final Map<String, Long> worstMillis = new TreeMap<>();
     private long events;
     private long violations;
     private boolean provesNothing;
@@ -57,18 +62,20 @@ final class ReplicasCommand implements Callable<Integer> {
             out.println(
                     each + " " + reached.getOrDefault(each, 0L) + " (at least " + each.leastIn(seeds.count()) + ")");
         }
+        worstMillis.forEach((what, millis) -> out.println(what + ": at most " + millis + " ms"));
         demand("seeds " + seeds, reached, seeds.count(), out);
         out.println("seeds " + seeds.count() + ", events " + events + ", violations " + violations);
         return violations == 0 && !provesNothing ? ExitCode.OK : ExitCode.SOFTWARE;
     }
 
     private Mode mode() {
-        return onDisk ? Mode.ON_DISK : Mode.IN_MEMORY;
+        return hasWrongReplica ? Mode.WRONG_REPLICA : onDisk ? Mode.ON_DISK : Mode.IN_MEMORY;
     }
 
     private void add(long seed, ReplicaRun.Result result, PrintWriter out) {
         events += result.events();
         result.reached().forEach((each, count) -> reached.merge(each, count, Long::sum));
+        result.worstMillis().forEach((what, millis) -> worstMillis.merge(what, millis, Math::max));
         String violation = result.violation() == null && !dropped.isEmpty() ? dropped.get(0) : result.violation();
         dropped.clear();
         if (violation == null) {
@@ -76,7 +83,7 @@ final class ReplicasCommand implements Callable<Integer> {
         } else {
             violations++;
             out.println("seed " + seed + ": " + violation);
-            out.println("  replay: " + SimulationMain.REPLAY + "replicas " + (onDisk ? "--on-disk " : "")
+            out.println("  replay: " + SimulationMain.REPLAY + "replicas " + (hasWrongReplica ? "--wrong " : onDisk ? "--on-disk " : "")
                     + "--tell --seeds " + seed);
         }
     }

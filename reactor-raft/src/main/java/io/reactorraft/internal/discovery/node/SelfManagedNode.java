@@ -266,4 +266,9 @@ public final class SelfManagedNode<C, R> implements RaftNode<C, R> {
     public Mono<Positioned<R>> proposeAt(C command) {
         return own.proposeAt(command);
     }
+
+    /** Returns the member of the latest membership, even if it joins or has ended. Returns null during a search. */
+    public @Nullable LocalNode<C, R> member() {
+        return memberships.current().member();
+    }
 }

@@ -38,7 +38,7 @@ final class Client {
     void sendAny() {
         instance.servedGroup(); // notes the group, since the answer may come after the membership has ended
         switch ((int) world.between(0, 5)) {
-            case 0, 1 -> send(write());
+            case 0, 1 -> send(write(writes.anyCommand()));
             case 2, 3 -> writeInSession();
             case 4 -> send(read(world.oneOf(List.of(Consistency.LINEARIZABLE, Consistency.LEASE))));
             default -> send(read(Consistency.STALE));
@@ -57,13 +57,16 @@ final class Client {
     }
 
     private void failed(Throwable why) {
-        if (!(why instanceof RaftException) || (why instanceof RaftException.Stopped && !instance.isStopping())) {
+        if (!(why instanceof RaftException) || (why instanceof RaftException.Stopped && instance.mustServe())) {
             world.violation("a request on " + instance.name() + " fails with " + why);
         }
     }
 
     Mono<Applied<Long>> write() {
-        long command = writes.nextCommand();
+        return write(writes.nextCommand());
+    }
+
+    Mono<Applied<Long>> write(long command) {
         return instance.node()
                 .propose(command)
                 .doOnNext(applied -> {
@@ -71,6 +74,7 @@ final class Client {
                     writes.acknowledged(instance.name(), group(), command, applied);
                 })
                 .doOnError(why -> {
+                    stage.count(Reached.WRITE_REJECTED_FOR_ITS_STATE, isOfLedger(why) ? 1 : 0);
                     if (!(why instanceof RaftException.OutcomeUnknown)) {
                         writes.refused(instance.name(), command, why);
                     }
@@ -85,7 +89,7 @@ final class Client {
                 writeInSession();
             }));
         } else {
-            long command = writes.nextCommand();
+            long command = writes.anyCommand();
             retry(present, command, present.session.propose(command), RETRIES);
         }
     }
@@ -100,7 +104,9 @@ final class Client {
                     writes.acknowledged(instance.name(), in.group, command, applied);
                 })
                 .doOnError(why -> {
-                    if (why instanceof RaftException.Rejected) {
+                    if (isOfLedger(why)) {
+                        writes.refused(instance.name(), command, why);
+                    } else if (why instanceof RaftException.Rejected) {
                         expired(in, command, why);
                     } else if (retries > 0) {
                         instance.process()
@@ -109,6 +115,10 @@ final class Client {
                                         () -> retry(in, command, proposal, retries - 1));
                     }
                 }));
+    }
+
+    private static boolean isOfLedger(Throwable why) {
+        return why instanceof RaftException.Rejected && Ledger.REJECTION.equals(why.getMessage());
     }
 
     private void expired(Opened session, long command, Throwable why) {

@@ -30,13 +30,20 @@ public final class DeploymentRun {
      * How a run went.
      *
      * @param digest of all that happened: two runs of a seed have the same
+     * @param worstMillis the longest times that the run has measured, by what they are of
      * @param violation what must never have happened; null: nothing
      */
     public record Result(
             long events,
             long digest,
             Map<Reached, Long> reached,
-            @Nullable String violation) {}
+            Map<String, Long> worstMillis,
+            @Nullable String violation) {
+
+        Result(long events, long digest, Map<Reached, Long> reached, @Nullable String violation) {
+            this(events, digest, reached, Map.of(), violation);
+        }
+    }
 
     private DeploymentRun(SimulatedWorld world, long seed) {
         this.world = world;

@@ -11,6 +11,9 @@ import io.reactorraft.SelfManagedGroup;
 import io.reactorraft.VirtualInstance;
 import io.reactorraft.coordination.Coordination;
 import io.reactorraft.coordination.VirtualCoordination;
+import io.reactorraft.internal.check.Checks.Compared;
+import io.reactorraft.internal.discovery.node.SelfManagedNode;
+import io.reactorraft.internal.node.LocalNode;
 import io.reactorraft.spi.LogStore;
 import io.reactorraft.spi.RaftMetrics;
 import io.reactorraft.testkit.InMemoryDisk;
@@ -18,6 +21,7 @@ import io.reactorraft.testkit.InMemoryLogStore;
 import io.reactorraft.testkit.SimulatedProcess;
 import io.reactorraft.testkit.SimulatedWorld;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -47,6 +51,10 @@ final class Instance {
     private long wakesNanos = Long.MIN_VALUE / 2;
     private boolean isStopping;
     private boolean wasSuspended;
+    private boolean hasDiffered;
+    private @Nullable LocalNode<?, ?> member;
+    private long countedChecks;
+    private long countedHashes;
 
     /**
      * What the controller gives an instance.
@@ -111,6 +119,40 @@ final class Instance {
         node.start().subscribe(nothing -> {}, failure -> {}); // closed() tells why
         managed.readinessChanged();
         new Jobs(this, coordination, stage, checks.holders()).begin();
+    }
+
+    /** Runs after every event, because the status shows a difference only from the next tick on, and only during one membership. */
+    void lookForDifferences() {
+        LocalNode<?, ?> now = ((SelfManagedNode<?, ?>) node).member();
+        if (now == null) {
+            return;
+        }
+        if (!now.equals(member)) {
+            member = now;
+            countedChecks = 0;
+            countedHashes = 0;
+        }
+        Compared compared = now.applier().checks().compared();
+        if (compared.checks() > countedChecks || compared.hashes() > countedHashes) {
+            stage.count(Reached.COMPARED_CHECK, compared.checks() - countedChecks);
+            stage.count(Reached.COMPARED_HASH, compared.hashes() - countedHashes);
+            countedChecks = compared.checks();
+            countedHashes = compared.hashes();
+        }
+        List<Alarm> differences = now.applier().checks().alarms();
+        if (!differences.isEmpty() && !hasDiffered) {
+            hasDiffered = true;
+            world.tell(name, () -> "shows " + differences);
+            if (!checks.writes().hasDispute()) {
+                world.violation("a false alarm: " + name + " shows " + differences);
+            }
+        }
+    }
+
+    /** Whether its requests must not end with {@code Stopped}. */
+    boolean mustServe() {
+        lookForDifferences();
+        return !isStopping && !hasDiffered;
     }
 
     private void caughtUp() {

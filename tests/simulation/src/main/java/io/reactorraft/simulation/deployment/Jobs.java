@@ -37,7 +37,7 @@ final class Jobs {
     }
 
     private void leadershipEnded(Object how) {
-        if (!instance.isStopping()) {
+        if (instance.mustServe()) {
             stage.world().violation("the job of " + instance.name() + " ends for good: " + how);
         }
     }
@@ -54,7 +54,7 @@ final class Jobs {
     }
 
     private void lockFailed(Throwable why) {
-        if (why instanceof RaftException.OutcomeUnknown || instance.isStopping()) {
+        if (why instanceof RaftException.OutcomeUnknown || !instance.mustServe()) {
             rest();
         } else {
             stage.world().violation("the lock of " + instance.name() + " fails with " + why);

@@ -2,6 +2,8 @@ package io.reactorraft.simulation.deployment;
 
 import io.reactorraft.Codec;
 import io.reactorraft.Committed;
+import io.reactorraft.HashedState;
+import io.reactorraft.RaftException;
 import io.reactorraft.StateMachine;
 import io.reactorraft.testkit.SimulatedProcess;
 import java.nio.ByteBuffer;
@@ -11,12 +13,15 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /** The user's state machine: a list of commands. A restore takes a while, and leaves no usable state if it is cut short. */
-final class Ledger implements StateMachine<Long, Long> {
+final class Ledger implements StateMachine<Long, Long>, HashedState {
+    static final String REJECTION = "this state rejects the command";
+
     private final String owner;
     private final Writes writes;
     private final SimulatedProcess process;
     private final LongSupplier restoreNanos;
     private @Nullable Line state;
+    private boolean isCanary;
 
     Ledger(String owner, Writes writes, SimulatedProcess process, LongSupplier restoreNanos) {
         this.owner = owner;
@@ -24,6 +29,16 @@ final class Ledger implements StateMachine<Long, Long> {
         this.process = process;
         this.restoreNanos = restoreNanos;
         this.state = writes.line(0);
+    }
+
+    /** This process has the code that decides {@linkplain Writes#disputedCommand disputed commands} otherwise. */
+    void beCanary() {
+        isCanary = true;
+    }
+
+    @Override
+    public long stateHash(int version) {
+        return whole("a hash").number();
     }
 
     /** Null while the state is half restored. */
@@ -49,6 +64,9 @@ final class Ledger implements StateMachine<Long, Long> {
 
     @Override
     public Long apply(Committed<Long> entry) {
+        if (writes.isRejected(entry.command(), whole("a command"), isCanary)) {
+            throw new RaftException.Rejected(REJECTION);
+        }
         Line next = writes.applies(owner, whole("a command"), entry);
         state = next;
         return (long) next.number();

@@ -1,5 +1,7 @@
 package io.reactorraft.simulation.deployment;
 
+import java.util.HashSet;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The state of a {@link Ledger}: its last command, and the state before that. {@link Writes} makes each state once. */
@@ -25,6 +27,19 @@ final class Line {
 
     long term() {
         return term;
+    }
+
+    /** Whether this state rejects the commands that depend on the state. */
+    boolean rejects() {
+        return (command + length) % 2 == 1;
+    }
+
+    Set<Long> commands() {
+        Set<Long> all = new HashSet<>();
+        for (Line line = this; line.before != null; line = line.before) {
+            all.add(line.command);
+        }
+        return all;
     }
 
     boolean isEmpty() {

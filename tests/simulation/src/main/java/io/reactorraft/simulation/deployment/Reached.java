@@ -11,6 +11,9 @@ public enum Reached {
     ACKNOWLEDGED_WRITE(500, 500),
     ACKNOWLEDGED_WRITE_OF_A_SESSION(200, 200),
     LINEARIZABLE_READ(500, 500),
+    WRITE_REJECTED_FOR_ITS_STATE(50, 50),
+    COMPARED_CHECK(2_000, 2_000),
+    COMPARED_HASH(50, 50),
     GRANT(500, 500),
     PLANNED_STOP(100, 50),
     ROLLOUT(15, 2),
@@ -108,33 +111,52 @@ public enum Reached {
     GROUP_FORKED(2),
     WRITES_LOST_IN_A_FAILOVER(10),
     CRASH_DURING_AN_OUTAGE(4),
-    CRASH_BESIDE_A_SLOW_STORE(4);
+    CRASH_BESIDE_A_SLOW_STORE(4),
+
+    FOLLOWING_CANARY_HALTED(null, null, null, 10),
+    LEADING_CANARY_HALTED_THE_OTHERS(null, null, null, 50),
+    CANARY_OF_TWO(null, null, null, 15),
+    CANARY_WITH_A_LIST(null, null, null, 5),
+    HALTED_RESTARTED_FIRST(null, null, null, 10),
+    CANARY_STOPPED_FIRST(null, null, null, 15),
+    CANARY_STOPPED_AFTER_A_LONG_PAUSE(null, null, null, 5),
+    CANARY_KILLED(null, null, null, 5),
+    HALT_OUTLASTS_A_STOPPED_CANARY(null, null, null, 0),
+    HALT_OUTLASTS_A_KILLED_CANARY(null, null, null, 0),
+    WRITE_LOST_WITH_A_KILLED_CANARY(null, null, null, 0),
+    ACKNOWLEDGEMENT_THAT_THE_GROUP_REJECTED(null, null, null, 0);
 
     private static final int FEWEST_RUNS = 25;
 
     private final @Nullable Integer withList;
     private final @Nullable Integer withStore;
     private final @Nullable Integer withStandby;
+    private final @Nullable Integer withCanary;
 
     /** The simulations, which differ in how their instances meet. */
     public enum Form {
         LIST,
         STORE,
-        STANDBY
+        STANDBY,
+        /** One instance has other code. */
+        CANARY
     }
 
     /** How often in a hundred runs of each simulation; null: that simulation does not ask for it. */
     Reached(@Nullable Integer withList, @Nullable Integer withStore) {
-        this.withList = withList;
-        this.withStore = withStore;
-        this.withStandby = null;
+        this(withList, withStore, null, null);
     }
 
     /** How often in a hundred runs of the simulation of failovers. */
     Reached(int withStandby) {
-        this.withList = null;
-        this.withStore = null;
+        this(null, null, withStandby, null);
+    }
+
+    Reached(@Nullable Integer withList, @Nullable Integer withStore, @Nullable Integer withStandby, @Nullable Integer withCanary) {
+        this.withList = withList;
+        this.withStore = withStore;
         this.withStandby = withStandby;
+        this.withCanary = withCanary;
     }
 
     private @Nullable Integer inHundredRuns(Form form) {
@@ -142,6 +164,7 @@ public enum Reached {
             case LIST -> withList;
             case STORE -> withStore;
             case STANDBY -> withStandby;
+            case CANARY -> withCanary;
         };
     }
 
@@ -154,9 +177,9 @@ public enum Reached {
 
     /** How often this has to happen in so many runs. */
     public long leastIn(long runs, Form form) {
-        int inHundredRuns = Objects.requireNonNullElse(inHundredRuns(form), 0);
-        long share = inHundredRuns * runs / (runs < 100 ? 200 : 100); // few runs vary more
-        return runs < FEWEST_RUNS ? 0 : Math.max(share, runs / 1_000);
+        int times = Objects.requireNonNullElse(inHundredRuns(form), 0);
+        long share = times * runs / (runs < 100 ? 200 : 100); // few runs vary more
+        return runs < FEWEST_RUNS || (form == Form.CANARY && times == 0) ? 0 : Math.max(share, runs / 1_000);
     }
 
     @Override

@@ -73,7 +73,11 @@ final class Stage {
     }
 
     void count(Reached what) {
-        reached.merge(what, 1L, Long::sum);
+        count(what, 1);
+    }
+
+    void count(Reached what, long times) {
+        reached.merge(what, times, Long::sum);
     }
 
     Map<Reached, Long> reached() {
@@ -101,15 +105,21 @@ final class Stage {
         long limit = world.now() + nanos;
         boolean goesOn = true;
         while (goesOn) {
-            goesOn = world.step(limit);
+            goesOn = step(limit);
         }
+    }
+
+    private boolean step(long limit) {
+        boolean hasStepped = world.step(limit);
+        running.forEach(Instance::lookForDifferences);
+        return hasStepped;
     }
 
     /** As {@link #await}, and returns right after the event that makes the condition true. */
     boolean awaitMoment(long millis, BooleanSupplier condition) {
         long limit = world.now() + nanos(millis);
         while (!condition.getAsBoolean()) {
-            if (!world.step(limit)) {
+            if (!step(limit)) {
                 return false;
             }
         }

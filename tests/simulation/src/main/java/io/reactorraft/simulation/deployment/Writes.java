@@ -26,6 +26,8 @@ final class Writes {
     private final Map<String, Long> lastCommands = new HashMap<>(); // of the groups that were replaced
     private final List<Line> acknowledged = new ArrayList<>();
     private final Map<Fork, Line> forks = new HashMap<>();
+    private final Set<Long> conditional = new HashSet<>(); // commands that some states reject
+    private final Set<Long> disputed = new HashSet<>(); // commands that a canary decides otherwise
     private long commands;
     private boolean mayFork;
 
@@ -50,6 +52,31 @@ final class Writes {
 
     long nextCommand() {
         return ++commands;
+    }
+
+    /** Every third of these commands is rejected by half of all states. The number decides, so that this draws no random number. */
+    long anyCommand() {
+        long command = nextCommand();
+        if (command % 3 == 0) {
+            conditional.add(command);
+        }
+        return command;
+    }
+
+    /** A command that only a canary accepts, or that only a canary rejects. The state decides which. */
+    long disputedCommand() {
+        long command = nextCommand();
+        conditional.add(command);
+        disputed.add(command);
+        return command;
+    }
+
+    boolean hasDispute() {
+        return !disputed.isEmpty();
+    }
+
+    boolean isRejected(long command, Line state, boolean isCanary) {
+        return conditional.contains(command) && state.rejects() != (isCanary && disputed.contains(command));
     }
 
     Line line(long number) {

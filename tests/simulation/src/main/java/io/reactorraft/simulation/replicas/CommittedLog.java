@@ -61,7 +61,11 @@ final class CommittedLog {
         entries.subList((int) index, entries.size()).clear();
     }
 
-    private static Payload payloadOf(Entry entry) {
+    Entry entry(long index) {
+        return entries.get((int) index - 1);
+    }
+
+    static Payload payloadOf(Entry entry) {
         try {
             return entry.getType() == EntryType.ENTRY_NORMAL
                     ? Payload.parseFrom(entry.getData())

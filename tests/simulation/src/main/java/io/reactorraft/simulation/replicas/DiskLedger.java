@@ -205,6 +205,12 @@ final class DiskLedger extends Ledger implements DiskStateMachine<Long, Long> {
     }
 
     @Override
+    public long stateHash(int inForce) {
+        group.count(StoreReached.HASH_OF_A_STORE);
+        return super.stateHash(inForce);
+    }
+
+    @Override
     public void begunAnew(int version) {
         requireUsable("calls begunAnew");
         hasChanges = true;

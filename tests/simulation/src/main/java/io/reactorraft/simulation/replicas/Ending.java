@@ -4,7 +4,6 @@ import io.reactorraft.testkit.SimulatedWorld;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import reactor.core.publisher.Mono;
@@ -72,7 +71,7 @@ final class Ending {
     }
 
     /** Repeats the request until it succeeds. */
-    private void succeed(String what, Supplier<Mono<?>> request) {
+    void succeed(String what, Supplier<Mono<?>> request) {
         Throwable[] failure = {null};
         boolean[] isDone = {false};
         for (int tries = 0; !isDone[0] && recover(); tries++) {
@@ -93,7 +92,7 @@ final class Ending {
         while (!world.hasEnded() && !group.await(1_000, this::isSettled)) {
             operator.replaceHopeless();
             if (world.now() > limit) {
-                world.violation("the group does not work again: " + describe(Ending::standing));
+                world.violation("the group does not work again: " + standings(group));
             }
         }
         return !world.hasEnded();
@@ -129,7 +128,7 @@ final class Ending {
                                 .flatMap(replica -> replica.alarms().stream())
                                 .allMatch(Replica::tellsOfUndoneWrite));
         if (!isQuiet) {
-            world.violation("alarms stay: " + describe(Ending::standing));
+            world.violation("alarms stay: " + standings(group));
             return;
         }
         Replica first = group.replicas().get(0);
@@ -168,9 +167,9 @@ final class Ending {
         return Objects.requireNonNull(replica.ledgers().get(machine)).state();
     }
 
-    private String describe(Function<Replica, String> each) {
+    static String standings(Group group) {
         return group.replicas().stream()
-                .map(replica -> replica.id() + ": " + each.apply(replica))
+                .map(replica -> replica.id() + ": " + standing(replica))
                 .collect(Collectors.joining("; "));
     }
 }

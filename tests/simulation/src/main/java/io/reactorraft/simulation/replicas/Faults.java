@@ -37,7 +37,7 @@ final class Faults {
     }
 
     /** A fault that has nothing to do with commands. */
-    private void disturb() {
+    void disturb() {
         switch ((int) world.between(0, 7)) {
             case 0, 1 -> crash();
             case 2 -> partition();

@@ -3,7 +3,7 @@ package io.reactorraft.simulation.replicas;
 import java.util.Locale;
 
 /** Something that runs have to reach, or they prove nothing. */
-public sealed interface Goal permits Reached, StoreReached, CrashPoint {
+public sealed interface Goal permits Reached, StoreReached, CrashPoint, WrongReached {
 
     /** How often this has to happen in so many runs. */
     long leastIn(long runs);

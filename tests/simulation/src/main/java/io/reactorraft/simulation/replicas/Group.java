@@ -34,6 +34,7 @@ final class Group {
     private long blankUpTo;
     private long forcedAfter;
     private LongConsumer onSkip = index -> {};
+    private Runnable onStep = () -> {};
 
     Group(SimulatedWorld world, Mode mode) {
         this.world = world;
@@ -161,7 +162,11 @@ final class Group {
     }
 
     void count(Goal what) {
-        reached.merge(what, 1L, Long::sum);
+        count(what, 1);
+    }
+
+    void count(Goal what, long times) {
+        reached.merge(what, times, Long::sum);
     }
 
     Map<Goal, Long> reached() {
@@ -182,7 +187,21 @@ final class Group {
         while (world.step(limit)) {
             for (Replica replica : replicas) {
                 readLog(replica);
+                forbidDifferences(replica);
             }
+            onStep.run();
+        }
+    }
+
+    /** The listener runs after every event. */
+    void onStep(Runnable listener) {
+        onStep = listener;
+    }
+
+    /** While all members have the same code, none may report a difference, not even for a moment. */
+    void forbidDifferences(Replica replica) {
+        if (!replica.differences().isEmpty() && !oracle.hasDispute()) {
+            world.violation("a false alarm: " + replica.id() + " shows " + replica.differences());
         }
     }
 

@@ -2,6 +2,7 @@ package io.reactorraft.simulation.replicas;
 
 import io.reactorraft.Codec;
 import io.reactorraft.Committed;
+import io.reactorraft.HashedState;
 import io.reactorraft.RaftException;
 import io.reactorraft.StateMachine;
 import io.reactorraft.testkit.SimulatedWorld;
@@ -11,7 +12,7 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /** A state machine that writes a line for each command, so that its state shows every effect. */
-class Ledger implements StateMachine<Long, Long> {
+class Ledger implements StateMachine<Long, Long>, HashedState {
     /** A command that only fills the log: every ledger refuses it. */
     static final long FILLER = 0;
 
@@ -21,6 +22,7 @@ class Ledger implements StateMachine<Long, Long> {
     private final Oracle oracle;
     private final WhenEmpty whenEmpty;
     private final int version;
+    private final Code code;
     private Line state = Line.NONE;
     private long reachedIndex;
 
@@ -52,6 +54,7 @@ class Ledger implements StateMachine<Long, Long> {
         this.oracle = oracle;
         this.whenEmpty = whenEmpty;
         this.version = replica.version();
+        this.code = replica.code();
     }
 
     Line state() {
@@ -90,17 +93,28 @@ class Ledger implements StateMachine<Long, Long> {
         }
         Command command = oracle.command(entry.command());
         oracle.applies(replica.id(), command, entry.index(), state);
-        if (command.isRejected()) {
+        Code rules = oracle.isDisputed(command) ? code : Code.FIRST;
+        if (command.isRejectedIn(state) != (rules == Code.OTHER_RULE)) {
+            if (command.dependsOnState()) {
+                replica.group().count(Reached.COMMAND_REJECTED_FOR_ITS_STATE);
+            }
             throw new RaftException.Rejected("the ledger refuses command " + command.id());
         }
         if (replica.failsOn(command, entry.index())) {
             applyHalf(entry);
             throw new IllegalStateException("the ledger fails on command " + command.id());
         }
-        state = state.then(command.id(), entry.index(), entry.time().toEpochMilli());
+        long timeMillis = entry.time().toEpochMilli() + (rules == Code.OTHER_EFFECT ? 1 : 0);
+        state = state.then(command.id(), entry.index(), timeMillis);
         reachedIndex = Math.max(reachedIndex, state.index());
         oracle.computed(replica.id(), entry, state);
         return state.hash();
+    }
+
+    @Override
+    public long stateHash(int inForce) {
+        Line hashed = query();
+        return hashed.all().stream().mapToLong(Line::timeMillis).reduce(hashed.hash(), (sum, time) -> 31 * sum + time);
     }
 
     /** Leaves the trace of a command that fails. */

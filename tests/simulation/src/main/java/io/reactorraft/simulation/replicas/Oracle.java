@@ -23,9 +23,12 @@ import org.jspecify.annotations.Nullable;
  * skipped.
  *
  * <p>The right state at an index has one line for each command before that index, in order, except those that were rejected or skipped.
- * Between a skipped entry and its {@code UNDO} replicas may differ in that one command, because some of them could apply it.
+ * Between a skipped entry and its {@code UNDO} replicas may differ in that one command, because some of them could apply it, and
+ * so in the outcomes that depend on the state.
  */
 final class Oracle {
+    private static final String ACKNOWLEDGED = "acknowledged";
+
     private final SimulatedWorld world;
     private final CommittedLog log;
     private final List<Command> commands = new ArrayList<>();
@@ -41,6 +44,7 @@ final class Oracle {
     private final Map<Machine, TreeMap<Long, Set<Committed<Long>>>> calls =
             new EnumMap<>(Machine.class); // that returned, by index
     private long answeredUpTo;
+    private long disputedAfter = Long.MAX_VALUE;
     private @Nullable String wrongInEarlierHistory;
 
     /** A state that has to be right for all entries below {@code index}. */
@@ -67,6 +71,29 @@ final class Oracle {
 
     Command command(long id) {
         return commands.get((int) id - 1);
+    }
+
+    /** Kinds of {@link Code} differ in the commands that are yet to be sent, and also in the earlier ones if {@code includesPast}. */
+    void dispute(boolean includesPast) {
+        disputedAfter = includesPast ? 0 : commands.size();
+    }
+
+    boolean isDisputed(Command command) {
+        return command.dependsOnState() && command.id() > disputedAfter;
+    }
+
+    /** Whether replicas may run different code. Their states cannot be judged here then. */
+    boolean hasDispute() {
+        return disputedAfter != Long.MAX_VALUE;
+    }
+
+    /** By index, the acknowledged commands of this state machine, and who has computed each answer. */
+    SortedMap<Long, Source> acknowledgements(Machine machine) {
+        SortedMap<Long, Source> found = new TreeMap<>();
+        answers.stream()
+                .filter(answer -> answer.machine == machine && answer.what.equals(ACKNOWLEDGED))
+                .forEach(answer -> found.putIfAbsent(answer.index, answer.source));
+        return found;
     }
 
     /** A state machine with this state is given a command. */
@@ -133,7 +160,7 @@ final class Oracle {
         acknowledged.add(command.id());
         answers.add(new Answer(
                 member,
-                "acknowledged",
+                ACKNOWLEDGED,
                 command.machine(),
                 applied.index(),
                 applied.result(),
@@ -203,7 +230,7 @@ final class Oracle {
     }
 
     private @Nullable String judge(Sight sight) {
-        Map<Long, Line> lines = new HashMap<>();
+        TreeMap<Long, Line> lines = new TreeMap<>();
         for (Line line : sight.state.all()) {
             if (line.command() < 0) {
                 return "has half the effect of the command at index " + line.index();
@@ -211,7 +238,12 @@ final class Oracle {
             if (log.undoneAt(line.index()) < sight.index) {
                 return "has " + line + ", which was skipped at index " + log.undoneAt(line.index());
             }
-            if (refused.containsKey(line.command()) && log.undoneAt(line.index()) == CommittedLog.NEVER) {
+            if (command(line.command()).isRejectedIn(Objects.requireNonNull(line.previous()))) {
+                return "has " + line + ", which the state before it rejects";
+            }
+            if (refused.containsKey(line.command())
+                    && log.undoneAt(line.index()) == CommittedLog.NEVER
+                    && !mayTurn(command(line.command()), line.index())) {
                 return "has " + line + ", whose client was told " + refused.get(line.command());
             }
             lines.put(line.index(), line);
@@ -220,7 +252,7 @@ final class Oracle {
                 given(sight.machine).headMap(sight.index).entrySet()) {
             Command command = due.getValue();
             if (!lines.containsKey(due.getKey())
-                    && !command.isRejected()
+                    && !isRejected(command, due.getKey(), lines)
                     && log.undoneAt(due.getKey()) == CommittedLog.NEVER) {
                 return "lacks command " + command.id() + " at index " + due.getKey();
             }
@@ -232,6 +264,25 @@ final class Oracle {
             }
         }
         return null;
+    }
+
+    /** Whether a skip may have turned the outcome, by changing the state that the command met. */
+    private boolean mayTurn(Command command, long index) {
+        return command.dependsOnState() && log.isAtSkip(index);
+    }
+
+    /** Whether a replica with these lines has rightly rejected the command, or an earlier one of its stream. */
+    private boolean isRejected(Command command, long index, TreeMap<Long, Line> lines) {
+        Map.Entry<Long, Line> before = lines.lowerEntry(index);
+        if (command.isRejectedIn(before == null ? Line.NONE : before.getValue())) {
+            return true;
+        }
+        Long earlier = indexes.get(command.follows());
+        return earlier != null
+                && earlier == index - 1
+                && !lines.containsKey(earlier)
+                && log.isAtSkip(earlier) // else no replica was given this command
+                && isRejected(command(command.follows()), earlier, lines);
     }
 
     /** The answers that this last state of a state machine contradicts. */

@@ -6,6 +6,8 @@ import io.reactorraft.RaftNode;
 import io.reactorraft.SnapshotMeta;
 import io.reactorraft.StateMachine;
 import io.reactorraft.VirtualNode;
+import io.reactorraft.internal.check.Checks;
+import io.reactorraft.internal.node.LocalNode;
 import io.reactorraft.spi.StartRefusedException;
 import io.reactorraft.testkit.SimulatedHost;
 import io.reactorraft.testkit.SimulatedWorld;
@@ -37,6 +39,8 @@ final class Replica {
     private boolean hasToldOfUndoneWrite;
     private long snapshotWithoutApplication;
     private int version;
+    private Code code = Code.FIRST;
+    private long lastIndexAtStart;
     private int history;
     private boolean isOnDisk;
     private boolean hasDied;
@@ -149,6 +153,37 @@ final class Replica {
         version = group.raisesVersions() ? version + 1 : 1;
     }
 
+    /** The next process has this code, under the same version. */
+    void install(Code other) {
+        code = other;
+    }
+
+    Code code() {
+        return code;
+    }
+
+    /** The entries up to here were in its log when its latest process began. */
+    long lastIndexAtStart() {
+        return lastIndexAtStart;
+    }
+
+    /** The alarms about other outcomes and hashes. The status shows them only from the next tick on, which a crash may prevent. */
+    List<Alarm> differences() {
+        return node == null ? List.of() : checks().alarms();
+    }
+
+    private Checks checks() {
+        return ((LocalNode<?, ?>) node()).applier().checks();
+    }
+
+    /** To be called once for each process, at its end or at the end of the run. */
+    void countComparisons() {
+        if (node != null) {
+            group.count(Reached.COMPARED_CHECK, checks().compared().checks());
+            group.count(Reached.COMPARED_HASH, checks().compared().hashes());
+        }
+    }
+
     /** Of the rules that the installed program knows. */
     int version() {
         return version;
@@ -187,6 +222,7 @@ final class Replica {
         crash();
         world.tell(id(), () -> "starts with " + program + (isOnDisk ? " on disk" : ""));
         wasAskedForSnapshot = false;
+        lastIndexAtStart = host.lastIndex();
         failure = null;
         if (group.isOnDisk()) {
             marks = new SnapshotMarks(this, group);
@@ -285,6 +321,8 @@ final class Replica {
             if (store != null && store.hasChanges()) {
                 group.count(StoreReached.COMMANDS_LOST_BY_A_CRASH);
             }
+            countComparisons();
+            group.forbidDifferences(this);
             onCrash.run();
             world.tell(id(), () -> "crashes");
             hasToldOfUndoneWrite = hasToldOfUndoneWrite();

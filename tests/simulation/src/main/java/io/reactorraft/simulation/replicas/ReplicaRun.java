@@ -27,12 +27,14 @@ public final class ReplicaRun {
      * How a run went.
      *
      * @param digest of all that happened: two runs of a seed have the same
+     * @param worstMillis the longest times that the run has measured, by what they are of
      * @param violation what must never have happened; null: nothing
      */
     public record Result(
             long events,
             long digest,
             Map<Goal, Long> reached,
+            Map<String, Long> worstMillis,
             @Nullable String violation) {}
 
     private ReplicaRun(SimulatedWorld world, Mode mode) {
@@ -47,6 +49,9 @@ public final class ReplicaRun {
 
     /** Runs the seed on the caller's thread. {@code story} is told every step; null: nobody is. */
     public static Result run(Mode mode, long seed, @Nullable Consumer<String> story) {
+        if (mode == Mode.WRONG_REPLICA) {
+            return WrongRun.run(seed, story);
+        }
         try (SimulatedWorld world = new SimulatedWorld(seed, story)) {
             ReplicaRun run = new ReplicaRun(world, mode);
             run.play();
@@ -59,10 +64,11 @@ public final class ReplicaRun {
     }
 
     private Result result(long seed) {
+        group.replicas().forEach(Replica::countComparisons);
         SimulationReport report = world.report(seed);
         String wrongState = group.oracle().wrongState(); // it comes first: it may be the cause of the rest
         return new Result(
-                report.events(), report.digest(), Map.copyOf(group.reached()), both(wrongState, report.violation()));
+                report.events(), report.digest(), Map.copyOf(group.reached()), Map.of(), both(wrongState, report.violation()));
     }
 
     /** Either finding may be the cause of the other, so neither may hide the other. */

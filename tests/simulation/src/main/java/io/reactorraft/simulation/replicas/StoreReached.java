@@ -2,6 +2,7 @@ package io.reactorraft.simulation.replicas;
 
 /** What runs with state on disk have to reach, beside {@link Reached} and each {@link CrashPoint}. */
 enum StoreReached implements Goal {
+    HASH_OF_A_STORE(100),
     COMMIT(1_000),
     COMMIT_THAT_WAITS_FOR_A_PART(100),
     COMMANDS_LOST_BY_A_CRASH(100),
