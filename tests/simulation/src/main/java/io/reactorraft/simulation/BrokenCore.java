@@ -82,7 +82,7 @@ final class BrokenCore extends ClassLoader implements AutoCloseable {
         return call("seed", trials.layer().name(), trials.mode().name(), seed);
     }
 
-    /** Runs a seed of {@code replicas}, {@code disk}, {@code deployment}, {@code store} or {@code failover}: what is violated; empty: nothing. */
+    /** Runs a seed of the simulation that {@link Suites} has under this name: what is violated; empty: nothing. */
     Optional<String> seed(String simulation, long seed) {
         return call(simulation, seed);
     }

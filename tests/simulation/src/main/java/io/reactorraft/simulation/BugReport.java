@@ -137,7 +137,9 @@ final class BugReport {
                                 BugResult.DISK,
                                 BugResult.DEPLOYMENT,
                                 BugResult.STORE,
-                                BugResult.FAILOVER),
+                                BugResult.FAILOVER,
+ BugResult.WRONG,
+ BugResult.CANARY),
                         Trials.all().stream().map(Trials::toString))
                 .toList();
         text.append("\n| | the bug | ").append(String.join(" | ", suites)).append(" |\n|---|---|");

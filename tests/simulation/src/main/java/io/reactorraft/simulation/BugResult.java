@@ -31,6 +31,10 @@ record BugResult(String id, String digest, List<Finding> findings) {
 
     static final String FAILOVER = "failover";
 
+    static final String WRONG = "wrong";
+
+    static final String CANARY = "canary";
+
     /**
      * What one suite found.
      *

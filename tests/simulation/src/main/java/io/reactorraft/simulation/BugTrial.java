@@ -112,7 +112,7 @@ final class BugTrial {
             List<String> layers = Trials.all().stream().map(Trials::toString).toList();
             simulation(seedsOfControl(layers, bugs), core, patience, findings);
             for (String suite : List.of(
-                    BugResult.REPLICAS, BugResult.DISK, BugResult.DEPLOYMENT, BugResult.STORE, BugResult.FAILOVER)) {
+                    BugResult.REPLICAS, BugResult.DISK, BugResult.DEPLOYMENT, BugResult.STORE, BugResult.FAILOVER, BugResult.WRONG, BugResult.CANARY)) {
                 runtime(suite, seedsOfControl(List.of(suite), bugs), core, patience, findings);
             }
         }
@@ -133,6 +133,8 @@ final class BugTrial {
             case 'D' -> BugResult.STORE;
             case 'K' -> BugResult.DISK;
             case 'M' -> BugResult.FAILOVER;
+            case 'N' -> BugResult.CANARY;
+            case 'W' -> BugResult.WRONG;
             default -> BugResult.REPLICAS;
         };
     }

@@ -1,6 +1,7 @@
 package io.reactorraft.simulation;
 
 import io.reactorraft.core.StepTrace;
+import io.reactorraft.simulation.deployment.CanaryRun;
 import io.reactorraft.simulation.deployment.DeploymentRun;
 import io.reactorraft.simulation.deployment.FailoverRun;
 import io.reactorraft.simulation.deployment.StoreRun;
@@ -60,6 +61,16 @@ final class Suites {
     /** What this seed of {@code deployment --failover} violates; null: nothing. */
     static @Nullable String failover(long seed) {
         return FailoverRun.run(seed, null).violation();
+    }
+
+    /** What this seed of {@code replicas --wrong} violates; null: nothing. */
+    static @Nullable String wrong(long seed) {
+        return ReplicaRun.run(Mode.WRONG_REPLICA, seed, null).violation();
+    }
+
+    /** What this seed of {@code deployment --canary} violates; null: nothing. */
+    static @Nullable String canary(long seed) {
+        return CanaryRun.run(seed, null).violation();
     }
 
     /** Runs the script to its end; null, or why it cannot be read. */

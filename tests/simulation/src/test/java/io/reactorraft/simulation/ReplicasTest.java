@@ -40,6 +40,17 @@ class ReplicasTest {
     }
 
     @Test
+    void aWrongReplicaIsReportedInTimeAndTheWayOutRestoresService() {
+        int seeds = Campaigns.areFull() ? 1_000 : Campaigns.share(60, 15);
+
+        assertThat(run("replicas", "--wrong", "--seeds", "1.." + seeds))
+                .as("%s", out)
+                .isZero();
+
+        assertThat(out.toString()).containsPattern("seeds " + seeds + ", events \\d+, violations 0");
+    }
+
+    @Test
     void aSeedWithRealFilesIsTheSameRunTwice() {
         assertThat(ReplicaRun.run(Mode.ON_DISK, 2, line -> {})).isEqualTo(ReplicaRun.run(Mode.ON_DISK, 2, null));
     }

@@ -39,6 +39,17 @@ class StoreTest {
         assertThat(out.toString()).containsPattern("seeds " + seeds + ", events \\d+, violations 0");
     }
 
+    @Test
+    void aCanaryWithAChangedRuleIsReportedAndTheWaysOutKeepTheWrites() {
+        int seeds = Campaigns.areFull() ? 500 : Campaigns.share(42, 14);
+
+        assertThat(run("deployment", "--canary", "--seeds", "1.." + seeds))
+                .as("%s", out)
+                .isZero();
+
+        assertThat(out.toString()).containsPattern("seeds " + seeds + ", events \\d+, violations 0");
+    }
+
     @ParameterizedTest
     @ValueSource(longs = {2, 7, 12})
     void aSeedGivesTheSameRunWhetherItIsToldOrNot(long seed) {

@@ -29,6 +29,9 @@ public final class CanaryRun {
     private final CanaryWrites writes;
     private final Map<String, Long> worstMillis = new HashMap<>();
 
+    /** The first disputed command if the group has rejected it, and otherwise 0. */
+    private long rejected;
+
     private enum Plan {
         CANARY_FOLLOWS,
         RESTART_THE_HALTED,
@@ -88,7 +91,7 @@ public final class CanaryRun {
         world.tell("operator", () -> "follows the plan " + plan);
         takeWayOut(canary, halted);
         stage.await(Long.MAX_VALUE, () -> stage.running().stream().noneMatch(Instance::isStopping));
-        controller.scaleTo(size);
+        controller.scaleTo(world.percent(30) ? Math.max(1, stage.running().size()) : size); // a canary may have no successor
         restartWhoStaysHalted();
         recovery.afterFaults();
         if (!world.hasEnded()) {
@@ -103,7 +106,7 @@ public final class CanaryRun {
         List<Instance> differing = canary.leads() ? others : List.of(canary);
         long sent = world.now();
         checks.writes().allowFork();
-        writes.send(world.oneOf(stage.running()), true);
+        long command = writes.send(world.oneOf(stage.running()), true);
         if (!stage.awaitMoment(OUTCOME_MILLIS, () -> differing.stream().allMatch(CanaryRun::hasHalted))) {
             world.violation("another outcome is not reported within " + OUTCOME_MILLIS + " ms: " + stage.running());
         }
@@ -112,6 +115,8 @@ public final class CanaryRun {
             world.violation("a false halt: " + stage.running());
         }
         stage.count(canary.leads() ? Reached.LEADING_CANARY_HALTED_THE_OTHERS : Reached.FOLLOWING_CANARY_HALTED);
+        Instance decider = canary.leads() ? canary : others.get(0);
+        rejected = decider.ledger().whole("a verdict").commands().contains(command) ? 0 : command;
         return differing;
     }
 
@@ -180,14 +185,15 @@ public final class CanaryRun {
         controller.stop(canary, drainNanos);
     }
 
-    /** Halted instances that have no leader begin the next group by themselves. The others wait for the operator. */
+    /** Halted instances join the next group by themselves. While their own group has a leader, they wait for the operator. */
     private void restartWhoStaysHalted() {
         long begun = world.now();
         if (stage.await(45_000, () -> stage.running().stream().noneMatch(CanaryRun::hasHalted))) {
             measure("halts end by themselves after the canary", world.now() - begun);
             return;
         }
-        stage.count(plan == Plan.KILL_THE_CANARY ? Reached.HALT_OUTLASTS_A_KILLED_CANARY : Reached.HALT_OUTLASTS_A_STOPPED_CANARY);
+        boolean serves = stage.running().stream().anyMatch(each -> each.leads() && !hasHalted(each));
+        stage.count(serves ? Reached.HALTED_BESIDE_A_NEW_LEADER : Reached.ALL_STAY_HALTED);
         world.tell("operator", () -> "restarts the halted among " + stage.running());
         for (Instance instance : stage.staying()) {
             if (hasHalted(instance)) {
@@ -200,7 +206,11 @@ public final class CanaryRun {
 
     private void judge(long haltedNanos, long leftNanos) {
         Instance leader = stage.running().stream().filter(Instance::leads).findFirst().orElseThrow();
-        List<CanaryWrites.Acknowledged> lost = writes.lostIn(leader.ledger().whole("the end"));
+        Line state = leader.ledger().whole("the end");
+        if (state.commands().contains(rejected)) {
+            world.violation("a differing state wins: it has command " + rejected + ", which the group has rejected");
+        }
+        List<CanaryWrites.Acknowledged> lost = writes.lostIn(state);
         if (lost.isEmpty()) {
             return;
         }

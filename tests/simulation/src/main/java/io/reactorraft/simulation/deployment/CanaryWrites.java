@@ -44,11 +44,13 @@ final class CanaryWrites {
         disputedPercent = percent;
     }
 
-    void send(Instance instance, boolean isDisputed) {
+    /** Answers the command. */
+    long send(Instance instance, boolean isDisputed) {
         long command = isDisputed ? writes.disputedCommand() : writes.nextCommand();
         instance.process().after(0, () -> instance.client()
                 .write(command)
                 .subscribe(applied -> acknowledged(instance, command, applied, isDisputed), failure -> {}));
+        return command;
     }
 
     private void acknowledged(Instance instance, long command, Applied<Long> applied, boolean isDisputed) {

@@ -79,7 +79,7 @@ final class Groups {
             }
             for (Instance each : stage.staying()) {
                 Line kept = each.ledger().state();
-                if (kept != null && !stage.setup().hasStore()) {
+                if (kept != null && !stage.setup().hasStore() && !each.hasDiffered()) {
                     survivors.put(each.name(), kept);
                 }
             }

@@ -149,6 +149,11 @@ final class Instance {
         }
     }
 
+    /** Whether it has reported another outcome or hash than its group's. */
+    boolean hasDiffered() {
+        return hasDiffered;
+    }
+
     /** Whether its requests must not end with {@code Stopped}. */
     boolean mustServe() {
         lookForDifferences();

@@ -121,8 +121,8 @@ public enum Reached {
     CANARY_STOPPED_FIRST(null, null, null, 15),
     CANARY_STOPPED_AFTER_A_LONG_PAUSE(null, null, null, 5),
     CANARY_KILLED(null, null, null, 5),
-    HALT_OUTLASTS_A_STOPPED_CANARY(null, null, null, 0),
-    HALT_OUTLASTS_A_KILLED_CANARY(null, null, null, 0),
+    HALTED_BESIDE_A_NEW_LEADER(null, null, null, 0),
+    ALL_STAY_HALTED(null, null, null, 0),
     WRITE_LOST_WITH_A_KILLED_CANARY(null, null, null, 0),
     ACKNOWLEDGEMENT_THAT_THE_GROUP_REJECTED(null, null, null, 0);
 

@@ -2,6 +2,7 @@ package io.reactorraft.simulation.replicas;
 
 import io.reactorraft.Alarm;
 import io.reactorraft.Member;
+import io.reactorraft.RaftConfig;
 import io.reactorraft.RaftNode;
 import io.reactorraft.SnapshotMeta;
 import io.reactorraft.StateMachine;
@@ -41,6 +42,8 @@ final class Replica {
     private int version;
     private Code code = Code.FIRST;
     private long lastIndexAtStart;
+    private boolean lacksFirstState;
+    private RaftConfig config;
     private int history;
     private boolean isOnDisk;
     private boolean hasDied;
@@ -55,6 +58,7 @@ final class Replica {
         this.self = self;
         this.group = group;
         this.world = group.world();
+        this.config = group.config();
         this.host = world.newHost(self.id());
     }
 
@@ -167,6 +171,16 @@ final class Replica {
         return lastIndexAtStart;
     }
 
+    /** Whether its latest process began with no snapshot, and with a ledger that could not capture its empty state. */
+    boolean lacksFirstState() {
+        return lacksFirstState;
+    }
+
+    /** Its next processes have these settings. */
+    void configure(RaftConfig other) {
+        config = other;
+    }
+
     /** The alarms about other outcomes and hashes. The status shows them only from the next tick on, which a crash may prevent. */
     List<Alarm> differences() {
         return node == null ? List.of() : checks().alarms();
@@ -223,6 +237,7 @@ final class Replica {
         world.tell(id(), () -> "starts with " + program + (isOnDisk ? " on disk" : ""));
         wasAskedForSnapshot = false;
         lastIndexAtStart = host.lastIndex();
+        lacksFirstState = !isOnDisk && group.whenEmpty() == Ledger.WhenEmpty.THROWS && host.snapshotIndex() == 0;
         failure = null;
         if (group.isOnDisk()) {
             marks = new SnapshotMarks(this, group);
@@ -247,7 +262,7 @@ final class Replica {
                 self,
                 isFounder ? group.founders() : List.of(),
                 isFounder ? List.of() : others,
-                group.config(),
+                config,
                 application,
                 parts);
         node = started;

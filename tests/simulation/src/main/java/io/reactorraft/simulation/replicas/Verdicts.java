@@ -23,8 +23,13 @@ import org.jspecify.annotations.Nullable;
  * The oracle of a {@link WrongRun}. It reads the checks in the committed log, and compares them with the lines that the ledgers really
  * have. No entry is skipped while it watches.
  *
- * <p>It exempts one kind of difference: a command that no check covers, and that a later leader had in its log at its start, or got in a
- * snapshot. Such a leader does not know what the clients were told.
+ * <p>It exempts two kinds of differences:
+ *
+ * <ul>
+ *   <li>A command that no check covers, and that a later leader had in its log at its start, or got in a snapshot. Such a leader does not
+ *       know what the clients were told.
+ *   <li>A command that a member has replayed with neither a snapshot nor a first state. A right state machine may then pass over it.
+ * </ul>
  */
 final class Verdicts {
     private static final Pattern INDEX = Pattern.compile("the command at index (\\d+)");
@@ -37,13 +42,14 @@ final class Verdicts {
     private final Map<String, Halt> halts = new LinkedHashMap<>(); // by member and message
     private long readUpTo;
     private long unvouchedUpTo;
+    private long doubtfulUpTo;
 
     /** The process that has led a term. */
     record Leader(String id, Code code, long lastIndexAtStart) {}
 
     record Verdict(boolean isAccepted, Leader leader) {}
 
-    private record Halt(long index, boolean isAcceptedThere) {}
+    private record Halt(long index, Set<Long> accepted) {}
 
     /** Watches the entries after this index. */
     Verdicts(Group group, long after) {
@@ -62,11 +68,14 @@ final class Verdicts {
                 long inherited = Math.max(replica.lastIndexAtStart(), replica.host().installedIndex());
                 unvouchedUpTo = Math.max(unvouchedUpTo, inherited);
             }
+            if (replica.lacksFirstState()) {
+                doubtfulUpTo = Math.max(doubtfulUpTo, replica.lastIndexAtStart());
+            }
             for (Alarm alarm : replica.differences()) {
                 if (alarm.kind() == Alarm.Kind.OUTCOME_DIFFERS) {
                     halts.computeIfAbsent(replica.id() + " shows " + alarm, first -> {
                         world.tell("operator", () -> "sees that " + first);
-                        return new Halt(indexOf(alarm), accepted(replica).contains(indexOf(alarm)));
+                        return new Halt(indexOf(alarm), accepted(replica));
                     });
                 }
             }
@@ -102,8 +111,13 @@ final class Verdicts {
         return verdicts.get(index);
     }
 
+    /** The operator has a differing state serve, which may lack what was acknowledged so far. */
+    void giveUp() {
+        doubtfulUpTo = readUpTo;
+    }
+
     boolean isExempt(long index) {
-        return index <= unvouchedUpTo && !verdicts.containsKey(index);
+        return index <= doubtfulUpTo || (index <= unvouchedUpTo && !verdicts.containsKey(index));
     }
 
     /** The indices of the commands that its ledgers have. */
@@ -124,15 +138,21 @@ final class Verdicts {
         return differing;
     }
 
-    /** Each halt must name a command that the member has really decided otherwise than a check says. */
+    /** Each halt must name the first command that the member has really decided otherwise than a check says. */
     void judgeHalts() {
         halts.forEach((what, halt) -> {
             Verdict verdict = verdicts.get(halt.index);
-            if (verdict == null || verdict.isAccepted == halt.isAcceptedThere) {
+            boolean isAcceptedThere = halt.accepted.contains(halt.index);
+            if (verdict == null || verdict.isAccepted == isAcceptedThere) {
                 world.violation("a false halt: " + what + ", and the log has " + verdict);
-            } else if (!what.contains("this member " + (halt.isAcceptedThere ? "accepted" : "rejected"))) {
+            } else if (!what.contains("this member " + (isAcceptedThere ? "accepted" : "rejected"))) {
                 world.violation("the outcomes are mixed up: " + what);
             }
+            verdicts.forEach((index, earlier) -> {
+                if (index < halt.index && !isExempt(index) && earlier.isAccepted != halt.accepted.contains(index)) {
+                    world.violation("the difference at index " + index + " is overlooked: " + what);
+                }
+            });
         });
     }
 
@@ -145,7 +165,7 @@ final class Verdicts {
         Set<Long> accepted = accepted(replica);
         long applied = replica.node().status().appliedIndex();
         verdicts.forEach((index, verdict) -> {
-            if (index <= applied && verdict.isAccepted != accepted.contains(index)) {
+            if (index <= applied && !isExempt(index) && verdict.isAccepted != accepted.contains(index)) {
                 world.violation(replica.id() + " serves, and differs at index " + index + " from " + verdict);
             }
         });

@@ -1,6 +1,7 @@
 package io.reactorraft.simulation.replicas;
 
 import io.reactorraft.Alarm;
+import io.reactorraft.RaftConfig;
 import io.reactorraft.testkit.SimulatedWorld;
 import java.util.HashSet;
 import java.util.Optional;
@@ -8,7 +9,9 @@ import java.util.Set;
 
 /**
  * What the manual tells the operator of fixed members: start each member that differs with the code of the leader that decided, and
- * replace it if it halts again. Some operators first roll the canary back.
+ * replace it if it halts again. If the new member halts too, leaders with different code have written the log, and no code can replay it.
+ * The leader must then drop its log by a snapshot before the next replacement. Some operators first roll the canary back. Its
+ * replay may then put the other outcome into its snapshot, and if all members have such a snapshot, only the last resort is left.
  */
 final class WayOut {
     private static final int MOST_STEPS = 20;
@@ -20,6 +23,8 @@ final class WayOut {
     private final Ending ending;
     private final Verdicts verdicts;
     private final Set<Replica> restarted = new HashSet<>();
+    private final Set<Replica> replaced = new HashSet<>();
+    private boolean hasRolledBack;
 
     WayOut(Group group, Clients clients, Operator operator, Ending ending, Verdicts verdicts) {
         this.group = group;
@@ -31,8 +36,9 @@ final class WayOut {
     }
 
     void run(Replica canary) {
-        if (!Operator.isHalted(canary) && verdicts.hasSeenHalt() && world.percent(30)) {
+        if (!Operator.isHalted(canary) && verdicts.hasSeenHalt() && world.percent(40)) {
             group.count(WrongReached.ROLLBACK_OF_THE_LEADER);
+            hasRolledBack = true;
             restart(canary, Code.FIRST);
         }
         group.pass(world.between(0, 3_000));
@@ -84,14 +90,45 @@ final class WayOut {
             return;
         }
         Optional<Replica> leader = group.leader().filter(each -> !Operator.isHalted(each));
-        if (restarted.add(replica) || leader.isEmpty()) {
+        if (restarted.add(replica)) {
             group.count(WrongReached.RESTART_WITH_THE_DECIDING_CODE);
             restart(replica, verdict.leader().code());
-        } else {
+        } else if (leader.isEmpty()) {
+            takeLastResort(replica);
+        } else if (replaced.add(replica)) {
             group.count(WrongReached.REPLACEMENT_AFTER_A_SECOND_HALT);
-            replica.install(leader.get().code());
-            operator.replace(replica, leader.get());
+            replace(replica, leader.get());
+        } else {
+            group.count(WrongReached.REPLACEMENT_FROM_A_SNAPSHOT);
+            dropLog(leader.get(), group.config());
+            WrongRun.awaitCalm(group).ifPresent(next -> replace(replica, next));
         }
+    }
+
+    /** The rollback has destroyed the last state that agrees with the log, so one of the differing states has to do. */
+    private void takeLastResort(Replica replica) {
+        if (!hasRolledBack) {
+            world.violation("no member has the state of the group: " + Ending.standings(group));
+        }
+        group.count(WrongReached.LAST_RESORT_AFTER_A_ROLLBACK);
+        verdicts.giveUp();
+        dropLog(replica, group.config().withHaltOnOtherOutcome(false));
+        dropLog(replica, group.config());
+    }
+
+    private void dropLog(Replica leader, RaftConfig config) {
+        leader.configure(config.withKeepEntries(0));
+        restart(leader, leader.code());
+        WrongRun.awaitCalm(group);
+        if (leader.isUp()) {
+            leader.snapshot().subscribe(taken -> {}, failure -> {});
+        }
+        group.pass(2_000);
+    }
+
+    private void replace(Replica replica, Replica leader) {
+        replica.install(leader.code());
+        operator.replace(replica, leader);
     }
 
     private void restart(Replica replica, Code code) {

@@ -11,9 +11,11 @@ public enum WrongReached implements Goal {
     ROLLBACK_OF_THE_LEADER(2),
     RESTART_WITH_THE_DECIDING_CODE(30),
     REPLACEMENT_AFTER_A_SECOND_HALT(3),
+    REPLACEMENT_FROM_A_SNAPSHOT(0),
+    LAST_RESORT_AFTER_A_ROLLBACK(0),
     SERVICE_RESTORED(50),
     /** Not demanded, but counted: the oracle exempts these differences. */
-    DIFFERENCE_THAT_NO_LEADER_MAY_VOUCH_FOR(0),
+    EXEMPT_DIFFERENCE(0),
     /** Not demanded, but counted: a member answers from its own state, before the check comes. */
     ACKNOWLEDGEMENT_THAT_THE_GROUP_REJECTED(0);
 

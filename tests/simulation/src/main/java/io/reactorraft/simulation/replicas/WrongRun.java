@@ -72,6 +72,7 @@ final class WrongRun {
         }
         group.oracle().dispute(includesPast);
         group.await(10_000, () -> group.running().stream().anyMatch(other -> differ(canary, other)));
+        group.pass(world.percent(50) ? 0 : world.between(0, 2_000));
         for (long left = world.between(0, 2); left > 0; left--) {
             disturb();
         }
@@ -117,6 +118,7 @@ final class WrongRun {
     }
 
     private void lead(Replica next) {
+        group.pass(1_500); // until the leader knows that the member is back
         group.leader()
                 .ifPresent(leader -> leader.node().transferLeadership(next.id()).subscribe(done -> {}, failure -> {}));
         group.await(3_000, () -> group.leader().equals(Optional.of(next)));
@@ -125,21 +127,25 @@ final class WrongRun {
     private void disturb() {
         switch ((int) world.between(0, 5)) {
             case 0 -> group.replicas().forEach(faults::snapshot); // may hold an outcome that is not checked yet
-            case 1 -> stopNewLeader();
+            case 1 -> stopTwoLeaders();
             default -> faults.disturb();
         }
     }
 
-    /** A member wins, and is stopped in order before it has applied the last check of the leader before it. */
-    private void stopNewLeader() {
-        Replica next = world.oneOf(group.replicas());
-        next.host().lagApplier(Group.nanos(world.between(50, 300)));
-        group.pass(world.between(900, 1_300));
-        group.leader()
-                .ifPresent(leader -> leader.node().transferLeadership(next.id()).subscribe(done -> {}, failure -> {}));
-        group.await(1_000, () -> next.isUp() && next.node().status().leadership().role() == Role.LEADER);
-        next.stop();
-        next.start();
+    /** The leader stops in order, and so does the next one, before it has applied the last check of the first. */
+    private void stopTwoLeaders() {
+        group.leader().ifPresent(first -> {
+            List<Replica> others = group.running().stream().filter(each -> !each.equals(first)).toList();
+            others.forEach(each -> each.host().lagApplier(Group.nanos(300)));
+            first.node().stop().subscribe();
+            group.await(1_000, () -> others.stream().anyMatch(WrongRun::hasWon));
+            others.stream().filter(WrongRun::hasWon).toList().forEach(Replica::stop);
+            others.forEach(each -> each.host().lagApplier(0));
+        });
+    }
+
+    private static boolean hasWon(Replica replica) {
+        return replica.isUp() && replica.node().status().leadership().role() == Role.LEADER;
     }
 
     /** Waits until all members run, and each has halted or caught up with a leader that serves. Answers that leader. */
@@ -186,7 +192,7 @@ final class WrongRun {
                 .allMatch(replica -> (shows(replica, Alarm.Kind.OUTCOME_DIFFERS) && Operator.isHalted(replica))
                         || Verdicts.between(leader, replica, upTo).stream().allMatch(verdicts::isExempt)));
         if (differing.stream().anyMatch(replica -> !Operator.isHalted(replica))) {
-            group.count(WrongReached.DIFFERENCE_THAT_NO_LEADER_MAY_VOUCH_FOR);
+            group.count(WrongReached.EXEMPT_DIFFERENCE);
         }
         if (Operator.isHalted(canary)) {
             group.count(WrongReached.FOLLOWER_WITH_ANOTHER_RULE_HALTED);
