@@ -138,8 +138,8 @@ final class BugReport {
                                 BugResult.DEPLOYMENT,
                                 BugResult.STORE,
                                 BugResult.FAILOVER,
- BugResult.WRONG,
- BugResult.CANARY),
+                                BugResult.WRONG,
+                                BugResult.CANARY),
                         Trials.all().stream().map(Trials::toString))
                 .toList();
         text.append("\n| | the bug | ").append(String.join(" | ", suites)).append(" |\n|---|---|");

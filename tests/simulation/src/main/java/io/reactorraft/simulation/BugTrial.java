@@ -112,7 +112,13 @@ final class BugTrial {
             List<String> layers = Trials.all().stream().map(Trials::toString).toList();
             simulation(seedsOfControl(layers, bugs), core, patience, findings);
             for (String suite : List.of(
-                    BugResult.REPLICAS, BugResult.DISK, BugResult.DEPLOYMENT, BugResult.STORE, BugResult.FAILOVER, BugResult.WRONG, BugResult.CANARY)) {
+                    BugResult.REPLICAS,
+                    BugResult.DISK,
+                    BugResult.DEPLOYMENT,
+                    BugResult.STORE,
+                    BugResult.FAILOVER,
+                    BugResult.WRONG,
+                    BugResult.CANARY)) {
                 runtime(suite, seedsOfControl(List.of(suite), bugs), core, patience, findings);
             }
         }

@@ -104,7 +104,8 @@ final class DeploymentCommand implements Callable<Integer> {
             violations++;
             out.println("seed " + seed + ": " + violation);
             out.println("  replay: " + SimulationMain.REPLAY + "deployment"
-                    + (hasCanary ? " --canary" : failsOver ? " --failover" : hasStore ? " --store" : "") + " --tell --seeds " + seed);
+                    + (hasCanary ? " --canary" : failsOver ? " --failover" : hasStore ? " --store" : "")
+                    + " --tell --seeds " + seed);
         }
     }
 }

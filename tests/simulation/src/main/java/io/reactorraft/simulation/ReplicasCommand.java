@@ -34,7 +34,9 @@ final class ReplicasCommand implements Callable<Integer> {
     @Option(names = "--on-disk", description = "most members keep the application's state in a store on disk")
     private boolean onDisk;
 
-    @Option(names = "--wrong", description = "one member, which may lead, has other code; the group must say so in time")
+    @Option(
+            names = "--wrong",
+            description = "one member, which may lead, has other code; the group must say so in time")
     private boolean hasWrongReplica;
 
     @Option(names = "--tell", description = "tells every step")
@@ -83,8 +85,8 @@ final class ReplicasCommand implements Callable<Integer> {
         } else {
             violations++;
             out.println("seed " + seed + ": " + violation);
-            out.println("  replay: " + SimulationMain.REPLAY + "replicas " + (hasWrongReplica ? "--wrong " : onDisk ? "--on-disk " : "")
-                    + "--tell --seeds " + seed);
+            out.println("  replay: " + SimulationMain.REPLAY + "replicas "
+                    + (hasWrongReplica ? "--wrong " : onDisk ? "--on-disk " : "") + "--tell --seeds " + seed);
         }
     }
 

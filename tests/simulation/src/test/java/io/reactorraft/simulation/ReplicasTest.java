@@ -81,6 +81,12 @@ class ReplicasTest {
         assertThat(ReplicaRun.run(Mode.ON_DISK, 21, null).violation()).isNull();
     }
 
+    /** A member finds the skip of a write that it has acknowledged before its replay has reported the members. */
+    @Test
+    void aWriteThatIsUndoneEarlyInAReplayRaisesItsAlarm() {
+        assertThat(ReplicaRun.run(Mode.ON_DISK, 132, null).violation()).isNull();
+    }
+
     @Test
     void aSkipThatAppliesCommandsTwiceIsNoticed() {
         isNoticed("A01", "twice|half the effect");

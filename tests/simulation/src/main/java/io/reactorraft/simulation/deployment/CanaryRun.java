@@ -80,7 +80,9 @@ public final class CanaryRun {
         recovery.afterFaults();
         writes.begin();
         if (plan != Plan.CANARY_FOLLOWS) {
-            recovery.succeed("a handover", () -> canary.node().transferLeadership(canary.node().id()));
+            recovery.succeed(
+                    "a handover",
+                    () -> canary.node().transferLeadership(canary.node().id()));
         }
         stage.pass(world.between(2_000, 12_000));
         List<Instance> halted = dispute(canary);
@@ -91,7 +93,8 @@ public final class CanaryRun {
         world.tell("operator", () -> "follows the plan " + plan);
         takeWayOut(canary, halted);
         stage.await(Long.MAX_VALUE, () -> stage.running().stream().noneMatch(Instance::isStopping));
-        controller.scaleTo(world.percent(30) ? Math.max(1, stage.running().size()) : size); // a canary may have no successor
+        controller.scaleTo(
+                world.percent(30) ? Math.max(1, stage.running().size()) : size); // a canary may have no successor
         restartWhoStaysHalted();
         recovery.afterFaults();
         if (!world.hasEnded()) {
@@ -133,10 +136,11 @@ public final class CanaryRun {
                 stage.count(Reached.CANARY_STOPPED_AFTER_A_LONG_PAUSE);
                 stopFirst(canary, Stage.nanos(world.between(1_000, LONGEST_PRE_STOP_MILLIS)));
             }
-            case STOP_ALL -> stage.some(stage.running(), Long.MAX_VALUE).forEach(each -> {
-                controller.stop(each);
-                stage.passUpTo(2_000);
-            });
+            case STOP_ALL ->
+                stage.some(stage.running(), Long.MAX_VALUE).forEach(each -> {
+                    controller.stop(each);
+                    stage.passUpTo(2_000);
+                });
             case KILL_THE_CANARY -> {
                 stage.count(Reached.CANARY_KILLED);
                 controller.kill(canary);
@@ -166,7 +170,8 @@ public final class CanaryRun {
                 next.ledger().beCanary();
             }
             if (!isAtOnce) {
-                stage.expect("the new instance is a member", 2 * StoreScene.RECOVERY_MILLIS, () -> next.group() != null);
+                stage.expect(
+                        "the new instance is a member", 2 * StoreScene.RECOVERY_MILLIS, () -> next.group() != null);
             }
         }
         recovery.afterFaults();
@@ -205,7 +210,8 @@ public final class CanaryRun {
     }
 
     private void judge(long haltedNanos, long leftNanos) {
-        Instance leader = stage.running().stream().filter(Instance::leads).findFirst().orElseThrow();
+        Instance leader =
+                stage.running().stream().filter(Instance::leads).findFirst().orElseThrow();
         Line state = leader.ledger().whole("the end");
         if (state.commands().contains(rejected)) {
             world.violation("a differing state wins: it has command " + rejected + ", which the group has rejected");

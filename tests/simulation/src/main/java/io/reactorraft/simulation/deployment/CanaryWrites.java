@@ -47,9 +47,14 @@ final class CanaryWrites {
     /** Answers the command. */
     long send(Instance instance, boolean isDisputed) {
         long command = isDisputed ? writes.disputedCommand() : writes.nextCommand();
-        instance.process().after(0, () -> instance.client()
-                .write(command)
-                .subscribe(applied -> acknowledged(instance, command, applied, isDisputed), failure -> {}));
+        instance.process()
+                .after(
+                        0,
+                        () -> instance.client()
+                                .write(command)
+                                .subscribe(
+                                        applied -> acknowledged(instance, command, applied, isDisputed),
+                                        failure -> {}));
         return command;
     }
 

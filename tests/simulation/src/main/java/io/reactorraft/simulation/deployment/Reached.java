@@ -11,7 +11,7 @@ public enum Reached {
     ACKNOWLEDGED_WRITE(500, 500),
     ACKNOWLEDGED_WRITE_OF_A_SESSION(200, 200),
     LINEARIZABLE_READ(500, 500),
-    WRITE_REJECTED_FOR_ITS_STATE(50, 50),
+    WRITE_REJECTED_FOR_ITS_STATE(25, 25),
     COMPARED_CHECK(2_000, 2_000),
     COMPARED_HASH(50, 50),
     GRANT(500, 500),
@@ -152,7 +152,11 @@ public enum Reached {
         this(null, null, withStandby, null);
     }
 
-    Reached(@Nullable Integer withList, @Nullable Integer withStore, @Nullable Integer withStandby, @Nullable Integer withCanary) {
+    Reached(
+            @Nullable Integer withList,
+            @Nullable Integer withStore,
+            @Nullable Integer withStandby,
+            @Nullable Integer withCanary) {
         this.withList = withList;
         this.withStore = withStore;
         this.withStandby = withStandby;

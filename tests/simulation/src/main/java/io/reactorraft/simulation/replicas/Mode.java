@@ -13,12 +13,11 @@ public enum Mode {
 
     /** What the runs of this mode have to reach. */
     public List<Goal> goals() {
-        Stream<Goal[]> kinds =
-                switch (this) {
-                    case IN_MEMORY -> Stream.<Goal[]>of(Reached.values());
-                    case ON_DISK -> Stream.of(Reached.values(), StoreReached.values(), CrashPoint.values());
-                    case WRONG_REPLICA -> Stream.<Goal[]>of(WrongReached.values());
-                };
+        Stream<Goal[]> kinds = switch (this) {
+            case IN_MEMORY -> Stream.<Goal[]>of(Reached.values());
+            case ON_DISK -> Stream.of(Reached.values(), StoreReached.values(), CrashPoint.values());
+            case WRONG_REPLICA -> Stream.<Goal[]>of(WrongReached.values());
+        };
         return kinds.flatMap(Stream::of).toList();
     }
 }

@@ -272,7 +272,7 @@ final class Oracle {
     }
 
     /** Whether a replica with these lines has rightly rejected the command, or an earlier one of its stream. */
-    private boolean isRejected(Command command, long index, TreeMap<Long, Line> lines) {
+    private boolean isRejected(Command command, long index, NavigableMap<Long, Line> lines) {
         Map.Entry<Long, Line> before = lines.lowerEntry(index);
         if (command.isRejectedIn(before == null ? Line.NONE : before.getValue())) {
             return true;

@@ -68,7 +68,11 @@ public final class ReplicaRun {
         SimulationReport report = world.report(seed);
         String wrongState = group.oracle().wrongState(); // it comes first: it may be the cause of the rest
         return new Result(
-                report.events(), report.digest(), Map.copyOf(group.reached()), Map.of(), both(wrongState, report.violation()));
+                report.events(),
+                report.digest(),
+                Map.copyOf(group.reached()),
+                Map.of(),
+                both(wrongState, report.violation()));
     }
 
     /** Either finding may be the cause of the other, so neither may hide the other. */

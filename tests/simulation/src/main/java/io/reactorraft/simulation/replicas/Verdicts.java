@@ -65,7 +65,8 @@ final class Verdicts {
             Leadership now = replica.node().status().leadership();
             if (now.role() == Role.LEADER && !leaders.containsKey(now.term())) {
                 leaders.put(now.term(), new Leader(replica.id(), replica.code(), replica.lastIndexAtStart()));
-                long inherited = Math.max(replica.lastIndexAtStart(), replica.host().installedIndex());
+                long inherited =
+                        Math.max(replica.lastIndexAtStart(), replica.host().installedIndex());
                 unvouchedUpTo = Math.max(unvouchedUpTo, inherited);
             }
             if (replica.lacksFirstState()) {
@@ -129,10 +130,10 @@ final class Verdicts {
     }
 
     /** The commands up to this index that only one of the two has accepted. */
-    static TreeSet<Long> between(Replica one, Replica other, long upTo) {
+    static Set<Long> between(Replica one, Replica other, long upTo) {
         Set<Long> ofOne = accepted(one);
         Set<Long> ofOther = accepted(other);
-        TreeSet<Long> differing = new TreeSet<>(ofOne);
+        Set<Long> differing = new TreeSet<>(ofOne);
         differing.addAll(ofOther);
         differing.removeIf(index -> index > upTo || ofOne.contains(index) == ofOther.contains(index));
         return differing;

@@ -135,7 +135,8 @@ final class WrongRun {
     /** The leader stops in order, and so does the next one, before it has applied the last check of the first. */
     private void stopTwoLeaders() {
         group.leader().ifPresent(first -> {
-            List<Replica> others = group.running().stream().filter(each -> !each.equals(first)).toList();
+            List<Replica> others =
+                    group.running().stream().filter(each -> !each.equals(first)).toList();
             others.forEach(each -> each.host().lagApplier(Group.nanos(300)));
             first.node().stop().subscribe();
             group.await(1_000, () -> others.stream().anyMatch(WrongRun::hasWon));
@@ -188,9 +189,13 @@ final class WrongRun {
         List<Replica> differing = group.replicas().stream()
                 .filter(replica -> !Verdicts.between(leader, replica, upTo).isEmpty())
                 .toList();
-        expect("another outcome", OUTCOME_MILLIS, () -> differing.stream()
-                .allMatch(replica -> (shows(replica, Alarm.Kind.OUTCOME_DIFFERS) && Operator.isHalted(replica))
-                        || Verdicts.between(leader, replica, upTo).stream().allMatch(verdicts::isExempt)));
+        expect(
+                "another outcome",
+                OUTCOME_MILLIS,
+                () -> differing.stream()
+                        .allMatch(replica -> (shows(replica, Alarm.Kind.OUTCOME_DIFFERS) && Operator.isHalted(replica))
+                                || Verdicts.between(leader, replica, upTo).stream()
+                                        .allMatch(verdicts::isExempt)));
         if (differing.stream().anyMatch(replica -> !Operator.isHalted(replica))) {
             group.count(WrongReached.EXEMPT_DIFFERENCE);
         }
@@ -205,8 +210,10 @@ final class WrongRun {
         List<Replica> differing = group.replicas().stream()
                 .filter(replica -> differ(leader, replica))
                 .toList();
-        expect("another hash", HASH_MILLIS, () -> differing.stream()
-                .allMatch(replica -> shows(replica, Alarm.Kind.STATE_DIFFERS)));
+        expect(
+                "another hash",
+                HASH_MILLIS,
+                () -> differing.stream().allMatch(replica -> shows(replica, Alarm.Kind.STATE_DIFFERS)));
         if (!differing.isEmpty()) {
             group.count(
                     leader.equals(canary)
