@@ -40,6 +40,17 @@ class ReplicasTest {
     }
 
     @Test
+    void aWrongReplicaIsReportedInTimeAndTheWayOutRestoresService() {
+        int seeds = Campaigns.areFull() ? 1_000 : Campaigns.share(60, 15);
+
+        assertThat(run("replicas", "--wrong", "--seeds", "1.." + seeds))
+                .as("%s", out)
+                .isZero();
+
+        assertThat(out.toString()).containsPattern("seeds " + seeds + ", events \\d+, violations 0");
+    }
+
+    @Test
     void aSeedWithRealFilesIsTheSameRunTwice() {
         assertThat(ReplicaRun.run(Mode.ON_DISK, 2, line -> {})).isEqualTo(ReplicaRun.run(Mode.ON_DISK, 2, null));
     }
@@ -68,6 +79,12 @@ class ReplicasTest {
     @Test
     void aSeedWithStateOnDiskThatOnceFailedIsClean() {
         assertThat(ReplicaRun.run(Mode.ON_DISK, 21, null).violation()).isNull();
+    }
+
+    /** A member finds the skip of a write that it has acknowledged before its replay has reported the members. */
+    @Test
+    void aWriteThatIsUndoneEarlyInAReplayRaisesItsAlarm() {
+        assertThat(ReplicaRun.run(Mode.ON_DISK, 132, null).violation()).isNull();
     }
 
     @Test

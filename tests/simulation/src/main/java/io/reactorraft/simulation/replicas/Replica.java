@@ -2,10 +2,13 @@ package io.reactorraft.simulation.replicas;
 
 import io.reactorraft.Alarm;
 import io.reactorraft.Member;
+import io.reactorraft.RaftConfig;
 import io.reactorraft.RaftNode;
 import io.reactorraft.SnapshotMeta;
 import io.reactorraft.StateMachine;
 import io.reactorraft.VirtualNode;
+import io.reactorraft.internal.check.Checks;
+import io.reactorraft.internal.node.LocalNode;
 import io.reactorraft.spi.StartRefusedException;
 import io.reactorraft.testkit.SimulatedHost;
 import io.reactorraft.testkit.SimulatedWorld;
@@ -37,6 +40,10 @@ final class Replica {
     private boolean hasToldOfUndoneWrite;
     private long snapshotWithoutApplication;
     private int version;
+    private Code code = Code.FIRST;
+    private long lastIndexAtStart;
+    private boolean lacksFirstState;
+    private RaftConfig config;
     private int history;
     private boolean isOnDisk;
     private boolean hasDied;
@@ -51,6 +58,7 @@ final class Replica {
         this.self = self;
         this.group = group;
         this.world = group.world();
+        this.config = group.config();
         this.host = world.newHost(self.id());
     }
 
@@ -149,6 +157,47 @@ final class Replica {
         version = group.raisesVersions() ? version + 1 : 1;
     }
 
+    /** The next process has this code, under the same version. */
+    void install(Code other) {
+        code = other;
+    }
+
+    Code code() {
+        return code;
+    }
+
+    /** The entries up to here were in its log when its latest process began. */
+    long lastIndexAtStart() {
+        return lastIndexAtStart;
+    }
+
+    /** Whether its latest process began with no snapshot, and with a ledger that could not capture its empty state. */
+    boolean lacksFirstState() {
+        return lacksFirstState;
+    }
+
+    /** Its next processes have these settings. */
+    void configure(RaftConfig other) {
+        config = other;
+    }
+
+    /** The alarms about other outcomes and hashes. The status shows them only from the next tick on, which a crash may prevent. */
+    List<Alarm> differences() {
+        return node == null ? List.of() : checks().alarms();
+    }
+
+    private Checks checks() {
+        return ((LocalNode<?, ?>) node()).applier().checks();
+    }
+
+    /** To be called once for each process, at its end or at the end of the run. */
+    void countComparisons() {
+        if (node != null) {
+            group.count(Reached.COMPARED_CHECK, checks().compared().checks());
+            group.count(Reached.COMPARED_HASH, checks().compared().hashes());
+        }
+    }
+
     /** Of the rules that the installed program knows. */
     int version() {
         return version;
@@ -187,6 +236,8 @@ final class Replica {
         crash();
         world.tell(id(), () -> "starts with " + program + (isOnDisk ? " on disk" : ""));
         wasAskedForSnapshot = false;
+        lastIndexAtStart = host.lastIndex();
+        lacksFirstState = !isOnDisk && group.whenEmpty() == Ledger.WhenEmpty.THROWS && host.snapshotIndex() == 0;
         failure = null;
         if (group.isOnDisk()) {
             marks = new SnapshotMarks(this, group);
@@ -211,7 +262,7 @@ final class Replica {
                 self,
                 isFounder ? group.founders() : List.of(),
                 isFounder ? List.of() : others,
-                group.config(),
+                config,
                 application,
                 parts);
         node = started;
@@ -285,6 +336,8 @@ final class Replica {
             if (store != null && store.hasChanges()) {
                 group.count(StoreReached.COMMANDS_LOST_BY_A_CRASH);
             }
+            countComparisons();
+            group.forbidDifferences(this);
             onCrash.run();
             world.tell(id(), () -> "crashes");
             hasToldOfUndoneWrite = hasToldOfUndoneWrite();
