@@ -42,6 +42,11 @@ public final class Checks {
 
     private volatile long lastCommand;
 
+    private long comparedChecks;
+
+    /** How many checks and hashes a member has compared with its own. A test that sees no difference proves nothing without any. */
+    public record Compared(long checks, long hashes) {}
+
     public Checks(NodeContext node, ReplicatedState state) {
         this.node = node;
         this.state = state;
@@ -100,6 +105,7 @@ public final class Checks {
         if (own.after() >= check.getLast()) {
             return;
         }
+        comparedChecks++;
         BitSet differing = BitSet.valueOf(check.getAccepted().asReadOnlyByteBuffer())
                 .get(
                         Math.toIntExact(own.after() - check.getAfter()),
@@ -170,6 +176,10 @@ public final class Checks {
         }
         hashes.addTo(check, view, lastCommand);
         return check.build();
+    }
+
+    public Compared compared() {
+        return new Compared(comparedChecks, hashes.compared());
     }
 
     /** Any thread. */

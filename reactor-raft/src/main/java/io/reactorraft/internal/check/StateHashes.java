@@ -39,6 +39,7 @@ final class StateHashes {
     private volatile @Nullable Noted noted;
 
     private @Nullable Long hashedNanos;
+    private long compared;
     private volatile @Nullable Alarm alarm;
 
     private record Asked(long index, long nanos) {}
@@ -129,7 +130,11 @@ final class StateHashes {
         for (PartState part : hashed.keySet()) {
             Long here = own.byPart.get(part.name());
             Long ofLeader = check.getHashesMap().get(part.name());
-            if (here != null && ofLeader != null && !here.equals(ofLeader)) {
+            if (here == null || ofLeader == null) {
+                continue;
+            }
+            compared++;
+            if (!here.equals(ofLeader)) {
                 raise(
                         "the hash of " + part.description() + " at index " + own.index + " is " + here
                                 + " on this member, and was " + ofLeader + " on the leader " + check.getLeaderId()
@@ -138,6 +143,10 @@ final class StateHashes {
             }
         }
         alarm = null;
+    }
+
+    long compared() {
+        return compared;
     }
 
     private void raise(String message) {

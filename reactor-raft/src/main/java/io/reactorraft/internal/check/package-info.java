@@ -6,7 +6,7 @@
  * compares the check with its own record, also when it applies its log again. Begin with {@code Checks}. The leader's
  * {@code CheckWriter} is in the package {@code proposal}.
  *
- * <p><b>The log is right, and not the majority,</b> because the leader has answered the clients. So a leader vouches only for commands
+ * <p><b>The log is right, and not the majority,</b> because the leader has answered most callers. So a leader vouches only for commands
  * that came after its own start. Its decisions in a replay may not be those that the clients were told.
  *
  * <p><b>A false halt is worse than a missed difference.</b> So nothing is compared

@@ -71,11 +71,14 @@ final class AppliedWork implements ApplyListener {
         return parts.snapshots().settle();
     }
 
-    /** A member that reads of the time before it joined has acknowledged nothing. */
+    /**
+     * A member that reads of the time before it joined has acknowledged nothing. An uncertain entry was in the log at the start, and a
+     * replay may not have reported the members yet.
+     */
     @Override
     public void undid(long index, boolean isCertain) {
         parts.node().loop().post(core -> {
-            if (parts.directory().knowsItself()) {
+            if (!isCertain || parts.directory().knowsItself()) {
                 parts.health().undid(index, isCertain);
             }
         });

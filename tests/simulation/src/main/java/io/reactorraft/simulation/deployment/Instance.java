@@ -132,14 +132,15 @@ final class Instance {
             countedChecks = 0;
             countedHashes = 0;
         }
-        Compared compared = now.applier().checks().compared();
+        Compared compared = now.applier().application().checks().compared();
         if (compared.checks() > countedChecks || compared.hashes() > countedHashes) {
             stage.count(Reached.COMPARED_CHECK, compared.checks() - countedChecks);
             stage.count(Reached.COMPARED_HASH, compared.hashes() - countedHashes);
             countedChecks = compared.checks();
             countedHashes = compared.hashes();
         }
-        List<Alarm> differences = now.applier().checks().alarms();
+        List<Alarm> differences =
+                now.applier().application().checks().alarms(now.applier().view());
         if (!differences.isEmpty() && !hasDiffered) {
             hasDiffered = true;
             world.tell(name, () -> "shows " + differences);

@@ -2,9 +2,9 @@ package io.reactorraft.simulation.deployment;
 
 import io.reactorraft.Codec;
 import io.reactorraft.Committed;
-import io.reactorraft.HashedState;
 import io.reactorraft.RaftException;
 import io.reactorraft.StateMachine;
+import io.reactorraft.evolution.HashedState;
 import io.reactorraft.testkit.SimulatedProcess;
 import java.nio.ByteBuffer;
 import java.util.function.LongSupplier;

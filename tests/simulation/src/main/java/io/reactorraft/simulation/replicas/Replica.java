@@ -183,11 +183,13 @@ final class Replica {
 
     /** The alarms about other outcomes and hashes. The status shows them only from the next tick on, which a crash may prevent. */
     List<Alarm> differences() {
-        return node == null ? List.of() : checks().alarms();
+        return node == null
+                ? List.of()
+                : checks().alarms(((LocalNode<?, ?>) node()).applier().view());
     }
 
     private Checks checks() {
-        return ((LocalNode<?, ?>) node()).applier().checks();
+        return ((LocalNode<?, ?>) node()).applier().application().checks();
     }
 
     /** To be called once for each process, at its end or at the end of the run. */
