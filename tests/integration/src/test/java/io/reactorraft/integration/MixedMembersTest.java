@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.reactorraft.RaftVersion;
 import io.reactorraft.harness.Campaigns;
 import io.reactorraft.testkit.FreePorts;
+import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.List;
@@ -17,19 +18,23 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Servers of a release and of this build form one cluster under load. A cluster without locks gains them with the last restart of its
- * upgrade, and says until then who holds them up.
+ * upgrade, and says until then who holds them up. Leaders of this build append checks, which released members pass over.
  */
 @Tag("campaign")
 class MixedMembersTest {
 
     private static final int SOME = 30;
 
+    /** The load pauses after each write, so these take at least twice as long as a leader lets commands wait for their check. */
+    private static final int BEYOND_A_CHECK = 200;
+
     @TempDir
     Path directory;
 
     @ParameterizedTest
     @MethodSource("io.reactorraft.integration.Released#mixed()")
-    void aClusterIsUpgradedMemberByMemberAndOneGoesBackMeanwhile(Released released) throws InterruptedException {
+    void aClusterIsUpgradedMemberByMemberAndOneGoesBackMeanwhile(Released released)
+            throws InterruptedException, IOException {
         List<String> present = QuickStart.jar();
         List<Integer> ports = FreePorts.find(6);
         try (MemberProcesses members =
@@ -44,15 +49,56 @@ class MixedMembersTest {
             assertEachMemberShowsItsVersion(members, released);
             // The way back leads over a snapshot and a log that the present build wrote.
             members.json("n1", "POST", "/v1/snapshot", "");
-            load.awaitMore(SOME);
-            exchange(members, load, "n1", released.server());
+            load.awaitMore(BEYOND_A_CHECK);
+            members.stop("n1");
+            assertThat(StoppedLog.of(members, "mixed", "n1").checksAfterSnapshot())
+                    .isNotEmpty();
+            start(members, load, "n1", released.server());
             exchange(members, load, "n1", present);
-            exchange(members, load, "n3", present);
+            // The member that has never been upgraded leads between two upgraded ones.
+            for (String id : List.of("n3", "n2")) {
+                members.awaitLeading(id);
+                load.awaitMore(SOME);
+            }
+            members.ids().forEach(load::assertAllSoFarOn);
+            members.stop("n3");
+            assertThat(StoppedLog.of(members, "mixed", "n3").checkingLeaders()).containsOnly("n1", "n2");
+            start(members, load, "n3", present);
             assertLocksWork(members);
             load.awaitMore(SOME);
             int written = load.stop();
             members.ids().forEach(load::assertAllOn);
             assertThat(written).isGreaterThan(SOME);
+        }
+    }
+
+    /** A lone member may gain newer rules at once, so it returns only to the releases that have today's rules. */
+    static Stream<Released> forALoneMember() {
+        return Released.mixed(Released::hasTransactions);
+    }
+
+    /** The member is alone, so no leader can send it what it fails to read. */
+    @ParameterizedTest
+    @MethodSource("forALoneMember")
+    void aReleaseLoadsTheSnapshotOfThisBuildAndReplaysALogWithChecks(Released released)
+            throws InterruptedException, IOException {
+        List<Integer> ports = FreePorts.find(2);
+        try (MemberProcesses members =
+                        new MemberProcesses(directory, "alone", ports.subList(0, 1), ports.subList(1, 2));
+                WritesOnce load = start(members, released.server())) {
+            load.awaitMore(SOME);
+            members.stop("n1");
+            members.start("n1", QuickStart.jar());
+            load.awaitMore(SOME);
+            members.json("n1", "POST", "/v1/snapshot", "");
+            load.awaitMore(BEYOND_A_CHECK);
+            members.stop("n1");
+            assertThat(StoppedLog.of(members, "alone", "n1").checksAfterSnapshot())
+                    .isNotEmpty();
+
+            start(members, load, "n1", released.server());
+            load.stop();
+            load.assertAllOn("n1");
         }
     }
 
@@ -129,7 +175,12 @@ class MixedMembersTest {
 
     /** Restarts the member with this server, and has it follow and lead the others. */
     private static void exchange(MemberProcesses members, WritesOnce load, String id, List<String> server) {
+        load.assertAllSoFarOn(id);
         members.stop(id);
+        start(members, load, id, server);
+    }
+
+    private static void start(MemberProcesses members, WritesOnce load, String id, List<String> server) {
         members.start(id, server);
         members.awaitReady(id);
         load.awaitMore(SOME);

@@ -81,6 +81,16 @@ final class WritesOnce implements AutoCloseable {
 
     /** Every acknowledged write is on this member, with the revision of its acknowledgement: it was applied once. */
     void assertAllOn(String id) {
+        assertThat(revisionsOn(id)).as("on %s", id).isEqualTo(acknowledged);
+    }
+
+    /** The same while the load runs, for the writes up to now. A member that has halted cannot answer. */
+    void assertAllSoFarOn(String id) {
+        Map<String, Long> soFar = Map.copyOf(acknowledged);
+        assertThat(revisionsOn(id)).as("on %s", id).containsAllEntriesOf(soFar);
+    }
+
+    private Map<String, Long> revisionsOn(String id) {
         Map<String, Long> found = new HashMap<>();
         String after = "";
         for (boolean more = true; more; ) {
@@ -92,7 +102,7 @@ final class WritesOnce implements AutoCloseable {
             after = "&after=" + page.path("entries").path(PAGE - 1).path("key").asText() + "&revision="
                     + page.path("revision").asLong();
         }
-        assertThat(found).as("on %s", id).isEqualTo(acknowledged);
+        return found;
     }
 
     private void write(String writer) {
