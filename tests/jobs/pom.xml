@@ -79,6 +79,11 @@
       <artifactId>shedlock-provider-jdbc-template</artifactId>
       <version>${shedlock.version}</version>
     </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-starter-webflux</artifactId>
+      <scope>test</scope>
+    </dependency>
 
     <!-- Only so that the server is built first. The test starts its jar, and has none of its libraries on the class path. -->
     <dependency>

@@ -14,14 +14,19 @@ enum Form {
     MEMBER("server/client"),
     CLIENT("reactor-raft/embedded|wal|server/micrometer"),
     JDBC_MEMBER("server/client", Libraries.SQL, Libraries.JDBC),
-    R2DBC_MEMBER("server/client", Libraries.SQL, Libraries.R2DBC),
+    R2DBC_MEMBER("server/client", Libraries.SQL, Libraries.R2DBC, Libraries.REACTOR),
+    WEB_MEMBER("server/client", Libraries.WEB, Libraries.REACTOR),
+    WEB_JDBC_MEMBER("server/client", Libraries.WEB, Libraries.REACTOR, Libraries.SQL, Libraries.JDBC),
     SHEDLOCK("(?!tests/).*", Libraries.SQL, Libraries.JDBC, Libraries.SHEDLOCK);
 
-    /** Jars that only some forms have. Spring Boot would configure a database for each process with these. */
+    /** Jars that only some forms have. Spring Boot would configure a database or a web server for each process with these. */
     private enum Libraries {
         SQL("spring-tx|spring-boot-(sql|transaction|persistence)"),
         JDBC("spring.*-jdbc|HikariCP|postgresql|checker-qual"),
-        R2DBC(".*r2dbc|reactor-pool|spring-boot-reactor"),
+        R2DBC(".*r2dbc|reactor-pool"),
+        REACTOR("spring-boot-reactor(?!-netty)"),
+        WEB("spring-web(flux)?|spring-boot-(starter-)?(web.*|(reactor-)?netty|jackson|http-codec)|jackson(?!-core-2)"
+                + "|reactor-netty-http|netty-codec-(http[23]|.*quic)"),
         SHEDLOCK("shedlock");
 
         private final String jars;
