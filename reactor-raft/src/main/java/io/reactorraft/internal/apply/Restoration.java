@@ -171,7 +171,7 @@ public final class Restoration {
         if (writer > known) {
             LOG.warn(
                     "{} loads a snapshot that version {} of {} wrote, with version {}: what only the later one reads is"
-                            + " lost here",
+                            + " lost here. Nothing is lost if its snapshot(int) wrote the format of the version in force",
                     node.settings().logPrefix(),
                     writer,
                     machine,

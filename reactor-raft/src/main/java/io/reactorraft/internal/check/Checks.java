@@ -118,8 +118,10 @@ public final class Checks {
     }
 
     private void differs(String leader, long index, boolean isAcceptedHere) {
+        boolean isOwn = leader.equals(node.settings().id());
         String what = "the leader " + leader + (isAcceptedHere ? " rejected" : " accepted") + " the command at index "
-                + index + ", and this member " + (isAcceptedHere ? "accepted" : "rejected") + " it. "
+                + index + ", and " + (isOwn ? "the same member has now " : "this member ")
+                + (isAcceptedHere ? "accepted" : "rejected") + " it. "
                 + (index < state.termStart()
                         ? "An earlier leader appended that command, and what its caller was told is not recorded. "
                         : "")
@@ -150,8 +152,7 @@ public final class Checks {
 
     private String wayOut(String leader) {
         return node.settings().isSelfManaged()
-                ? "Give all instances the same code. Restart this instance before " + leader
-                        + ", so that it gets the group's state"
+                ? "Restart this instance with the leader's code while the leader runs, so that it gets the group's state"
                 : "Start this member with the code that " + leader + " ran then, and replace it if it differs again";
     }
 

@@ -259,7 +259,7 @@ final class Oracle {
             if (lines.containsKey(due.getKey())
                     && command.follows() != 0
                     && !acknowledged.contains(command.follows()) // else the stream had to go on
-                    && !lines.containsKey(indexes.get(command.follows()))) {
+                    && !lines.containsKey(indexes.getOrDefault(command.follows(), 0L))) {
                 return "has command " + command.id() + ", but not the command before it in its stream";
             }
         }

@@ -36,8 +36,10 @@ class NodeConfigTest {
                 : RaftConfig.defaults();
     }
 
+    /** The released constructor of {@link RaftTuning} lacks one setting, whose property {@code DifferingInstanceTest} tries. */
     private static List<Method> settings() {
         return Arrays.stream(RaftConfig.class.getDeclaredMethods())
+                .filter(method -> !method.getName().equals("haltOnOtherOutcome"))
                 .filter(method -> Modifier.isPublic(method.getModifiers()))
                 .filter(method -> !Modifier.isStatic(method.getModifiers()) && method.getParameterCount() == 0)
                 .toList();
