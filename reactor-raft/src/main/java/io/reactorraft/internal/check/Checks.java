@@ -32,6 +32,7 @@ public final class Checks {
     private final boolean isElectionOnly;
     private long lastIndexAtStart;
     private long termAtStart;
+    private boolean isReplaying = true;
     private long doubtfulUpTo;
 
     /** The record that the latest command went into. A snapshot brings another record. */
@@ -72,8 +73,9 @@ public final class Checks {
             present.checkedUpTo(0);
             settle(index - 1);
         }
-        if (index <= lastIndexAtStart && term <= termAtStart) {
-            settle(index);
+        if (isReplaying) { // a later leader may have replaced the end of the log
+            isReplaying = index <= lastIndexAtStart && term <= termAtStart;
+            settle(isReplaying ? index : index - 1);
         }
         if (isElectionOnly && part.isEmpty()) {
             present.doubt(index);

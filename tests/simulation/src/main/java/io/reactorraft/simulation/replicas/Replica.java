@@ -42,6 +42,7 @@ final class Replica {
     private int version;
     private Code code = Code.FIRST;
     private long lastIndexAtStart;
+    private long lastTermAtStart;
     private boolean lacksFirstState;
     private RaftConfig config;
     private int history;
@@ -166,6 +167,10 @@ final class Replica {
         return code;
     }
 
+    long lastTermAtStart() {
+        return lastTermAtStart;
+    }
+
     /** The entries up to here were in its log when its latest process began. */
     long lastIndexAtStart() {
         return lastIndexAtStart;
@@ -239,6 +244,7 @@ final class Replica {
         world.tell(id(), () -> "starts with " + program + (isOnDisk ? " on disk" : ""));
         wasAskedForSnapshot = false;
         lastIndexAtStart = host.lastIndex();
+        lastTermAtStart = lastIndexAtStart < host.firstIndex() ? Long.MAX_VALUE : host.termAt(lastIndexAtStart);
         lacksFirstState = !isOnDisk && group.whenEmpty() == Ledger.WhenEmpty.THROWS && host.snapshotIndex() == 0;
         failure = null;
         if (group.isOnDisk()) {

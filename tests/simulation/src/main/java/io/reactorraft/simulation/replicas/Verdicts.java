@@ -45,7 +45,7 @@ final class Verdicts {
     private long doubtfulUpTo;
 
     /** The process that has led a term. */
-    record Leader(String id, Code code, long lastIndexAtStart) {}
+    record Leader(String id, Code code, long lastIndexAtStart, long lastTermAtStart) {}
 
     record Verdict(boolean isAccepted, Leader leader) {}
 
@@ -64,7 +64,10 @@ final class Verdicts {
         for (Replica replica : group.running()) {
             Leadership now = replica.node().status().leadership();
             if (now.role() == Role.LEADER && !leaders.containsKey(now.term())) {
-                leaders.put(now.term(), new Leader(replica.id(), replica.code(), replica.lastIndexAtStart()));
+                leaders.put(
+                        now.term(),
+                        new Leader(
+                                replica.id(), replica.code(), replica.lastIndexAtStart(), replica.lastTermAtStart()));
                 long inherited =
                         Math.max(replica.lastIndexAtStart(), replica.host().installedIndex());
                 unvouchedUpTo = Math.max(unvouchedUpTo, inherited);
@@ -93,7 +96,8 @@ final class Verdicts {
             Leader leader = Objects.requireNonNull(leaders.get(entry.getTerm()));
             Verdict verdict = new Verdict(bits.get((int) (index - check.getAfter() - 1)), leader);
             Verdict earlier = verdicts.putIfAbsent(index, verdict);
-            if (index <= leader.lastIndexAtStart) {
+            // An entry of a later term has replaced what the process found in its log.
+            if (index <= leader.lastIndexAtStart && group.log().entry(index).getTerm() <= leader.lastTermAtStart) {
                 world.violation(leader + " vouches for index " + index + ", which it has only replayed");
             } else if (earlier != null && earlier.isAccepted != verdict.isAccepted) {
                 world.violation("no code can pass both checks of index " + index + ": " + earlier + ", " + verdict);
@@ -146,7 +150,7 @@ final class Verdicts {
             boolean isAcceptedThere = halt.accepted.contains(halt.index);
             if (verdict == null || verdict.isAccepted == isAcceptedThere) {
                 world.violation("a false halt: " + what + ", and the log has " + verdict);
-            } else if (!what.contains("this member " + (isAcceptedThere ? "accepted" : "rejected"))) {
+            } else if (!what.contains((isAcceptedThere ? "accepted" : "rejected") + " it.")) {
                 world.violation("the outcomes are mixed up: " + what);
             }
             verdicts.forEach((index, earlier) -> {
