@@ -5,7 +5,14 @@ import io.reactorraft.internal.bootstrap.NodeRecovery;
 import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.context.NodeSettings;
 import io.reactorraft.internal.loop.Ticker;
+import io.reactorraft.internal.state.Machines;
+import io.reactorraft.spi.RaftSchedulers;
+import java.time.Duration;
+import java.util.SplittableRandom;
+import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import reactor.core.Disposable;
 import reactor.core.Disposables;
 import reactor.core.publisher.Mono;
@@ -14,7 +21,8 @@ import reactor.core.publisher.Mono;
  * Starts a node, in these steps:
  *
  * <pre>
- *   {@link NodeRecovery}: open the log and the store of a {@code DiskStateMachine}, bind the port
+ *   ask the command codecs for their shapes
+ *      ▶ {@link NodeRecovery}: open the log and the store of a {@code DiskStateMachine}, bind the port
  *      ▶ {@code FirstStates}: bring each state machine to a known state, or save the state that it begins with
  *      ▶ {@link FirstMembers}: find the group, if this is one of its first members and has never been in it
  *      ▶ {@code SnapshotTaker.recover}: bring the state to the newest snapshot, or to the store's note
@@ -25,6 +33,11 @@ import reactor.core.publisher.Mono;
  * has started, too.
  */
 final class NodeStart<C, R> implements Disposable {
+    private static final Logger LOG = LoggerFactory.getLogger(NodeStart.class);
+
+    /** So long a start waits for the shapes of the codecs. */
+    private static final Duration SHAPE_WAIT = Duration.ofSeconds(5);
+
     private final NodeContext node;
     private final NodeComponents<C, R> parts;
     private final NodeRecovery recovery;
@@ -50,9 +63,39 @@ final class NodeStart<C, R> implements Disposable {
         attached.update(node.services().log().attach(node.groupId()));
         running.add(ticker);
         ticker.begin();
-        return recovery.open(parts.applier().restoration().store())
+        return findShapes(parts.applier().machines())
+                .then(Mono.defer(
+                        () -> recovery.open(parts.applier().restoration().store())))
                 .then(Mono.defer(() -> parts.applier().restoration().establishFirstStates(recovery.snapshot())))
                 .then(Mono.defer(() -> recovery.isToFindItsGroup() ? findGroup() : restoreAndBegin()));
+    }
+
+    /** A codec that tells no shape gets one that no other process has. That costs round trips, but keeps the guard on. */
+    private Mono<Void> findShapes(Machines<C, R> machines) {
+        if (!machines.lackShapes()) {
+            return Mono.empty();
+        }
+        return Mono.<Void>create(sink -> {
+                    try {
+                        machines.findShapes();
+                        sink.success();
+                    } catch (RuntimeException | LinkageError | StackOverflowError failure) {
+                        sink.error(new IllegalStateException(failure.toString(), failure));
+                    }
+                })
+                .subscribeOn(RaftSchedulers.offTimers())
+                .subscribeOn(node.threads().timers())
+                .timeout(SHAPE_WAIT, node.threads().timers())
+                .onErrorResume(failure -> {
+                    LOG.warn(
+                            "{} has other members read each command first, because a command codec has told no shape: {}",
+                            node.settings().logPrefix(),
+                            failure instanceof TimeoutException
+                                    ? "it took more than " + SHAPE_WAIT.toSeconds() + " s"
+                                    : failure.getMessage());
+                    machines.assumeShapes(new SplittableRandom(node.threads().seed()).nextLong());
+                    return Mono.empty();
+                });
     }
 
     private Mono<Void> findGroup() {

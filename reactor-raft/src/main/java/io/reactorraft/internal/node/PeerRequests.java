@@ -2,6 +2,7 @@ package io.reactorraft.internal.node;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.reactorraft.RaftException;
+import io.reactorraft.internal.apply.ApplierHalt;
 import io.reactorraft.internal.bootstrap.NodeRecovery;
 import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.members.TargetMembers;
@@ -17,6 +18,7 @@ import io.reactorraft.replicated.Roster;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import reactor.core.publisher.Mono;
 
@@ -56,15 +58,28 @@ final class PeerRequests<R> {
                 answerOf(parts.transfer().begin(request.getTransferTo()).thenReturn(done().build()));
             case MEMBERS -> changeMembers(request.getMembers(), limit);
             case PING -> whoAnswers();
-            case TRY_READING ->
-                answerOf(reader.read(request.getTryReading().getPayloadsList())
-                        .map(found -> fromSelf().addAllMisreadings(found).build()));
+            case TRY_READING -> answerOf(tryReading(request));
             case LEASE ->
                 answerOf(node.lease()
                         .answer(request.getFrom(), request.getLease())
                         .map(report -> done().setLease(report).build()));
             case CALL_NOT_SET -> ForwardedProposals.rejected("this version does not know the request");
         };
+    }
+
+    /**
+     * Decodes for members only. A node that still joins does not know them, so it decodes for all. A new member that a lagging node turns
+     * away takes that node for busy, so its command is read by another member or refused.
+     */
+    private Mono<ForwardReply> tryReading(ForwardRequest request) {
+        Set<String> ids = parts.directory().roster().members().keySet();
+        if (ids.contains(node.settings().id()) && !ids.contains(request.getFrom())) {
+            return Mono.error(new RaftException.Overloaded(
+                    "it does not know " + request.getFrom() + " as a member",
+                    node.config().electionTimeout()));
+        }
+        return reader.read(request.getTryReading().getPayloadsList())
+                .map(found -> fromSelf().addAllMisreadings(found).build());
     }
 
     private Mono<ForwardReply> changeMembers(MemberRequest request, long limitNanos) {
@@ -93,8 +108,10 @@ final class PeerRequests<R> {
     }
 
     private ForwardReply.Builder fromSelf() {
+        ApplierHalt halt = parts.applier().halt();
         return done().setMembers(MemberList.newBuilder().addMembers(recovery.self()))
-                .setProgram(KnownRules.describe(parts.applier().machines().program()));
+                .setProgram(KnownRules.describe(parts.applier().machines().program())
+                        .setHaltedIndex(halt == null ? 0 : halt.index()));
     }
 
     private static ForwardReply.Builder done() {

@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps commands out of the log that a member of another release cannot read. While releases differ, this node's proposals wait here until
- * {@link TrialReads} has an answer, one batch at a time. All later proposals wait behind them, so the order stays. They keep their room in
- * the budget of proposals, which bounds the queues.
+ * {@link TrialReads} has an answer, one batch at a time. All later proposals wait behind them, so the order stays, except among
+ * those that a change of the leader parks. They keep their room in the budget of proposals, which bounds the queues.
  *
  * <pre>
  *   incoming ─▶ next() ─▶ holds()? ─▶ waiting ─▶ reading ─▶ released ─▶ next() ─▶ appended, or handed to the leader
@@ -54,7 +54,7 @@ public final class CommandGuard<R> {
         this.machines = applier.machines();
         this.incoming = incoming;
         this.programs = new PeerPrograms(node, members, machines.program(), applier::view);
-        this.trials = new TrialReads(node, members, machines, programs);
+        this.trials = new TrialReads(node, members, programs);
         this.dropped = new DroppedProperties(node.settings().logPrefix(), programs);
     }
 
@@ -86,7 +86,7 @@ public final class CommandGuard<R> {
 
     /** Whether the proposal that {@link #next} has just given must wait. Then {@code next} gives it again, unless it is refused. */
     boolean holds(PendingProposal<R> proposal) {
-        if (isLatestReleased || proposal.forwarded()) { // the member that has handed it over has asked the others
+        if (isLatestReleased || proposal.forwarded()) { // asking is up to the member that has handed it over
             return false;
         }
         Payload first = proposal.drafts().get(0);
@@ -136,7 +136,7 @@ public final class CommandGuard<R> {
             }
             String objection = objection(proposal, own);
             if (objection != null) {
-                refuse(proposal, objection + ". Try again once all members run the same release");
+                refuse(proposal, objection);
             } else if (!proposal.isDone()) {
                 own.forEach(dropped::add);
                 released.add(proposal);
@@ -149,11 +149,12 @@ public final class CommandGuard<R> {
         for (Finding each : found) {
             String member = "the member " + each.memberId() + " runs another release of the application, and ";
             if (!each.failure().isEmpty()) {
-                return member + "cannot read the command: " + each.failure();
+                return member + each.failure();
             }
             EvolvingCodec<?> codec = machines.of(proposal.drafts().get(0)).evolving();
             if (codec != null && codec.isStrict()) {
-                return member + "would drop these properties of the command: " + String.join(", ", each.dropped());
+                return member + "would drop these properties of the command: " + String.join(", ", each.dropped())
+                        + ". Try again once all members run the same release, or leave them out of commands that do not use them";
             }
         }
         return null;

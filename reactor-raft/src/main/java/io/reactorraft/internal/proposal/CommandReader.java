@@ -7,20 +7,24 @@ import io.reactorraft.internal.state.Machine;
 import io.reactorraft.internal.state.Machines;
 import io.reactorraft.proto.Misreading;
 import io.reactorraft.proto.Payload;
+import io.reactorraft.spi.RaftSchedulers;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.stream.Stream;
 import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Scheduler;
+import reactor.core.scheduler.Schedulers;
 
 /**
  * Decodes the commands that a member of another release is about to propose, and says what this program cannot read of them.
  *
- * <p><b>Threads.</b> Any thread asks. The signal thread decodes, as it does results. The apply thread would leave a member unprotected for
- * as long as it replays its log or loads a snapshot.
+ * <p><b>Threads.</b> Any thread asks. One request at a time is decoded, on a thread that may block. A subscriber may hold the signal
+ * thread, and the apply thread is taken for as long as the member replays its log or loads a snapshot.
  */
 public final class CommandReader {
-    /** Bytes of requests that wait for the signal thread, above which no further request joins. */
+    /** Bytes of requests that wait to be decoded, above which no further request joins. */
     static final long MAX_UNREAD_BYTES = 16L << 20;
 
     /** So many dropped properties are named, in an answer for each command and in an alarm. */
@@ -34,11 +38,17 @@ public final class CommandReader {
 
     private final NodeContext node;
     private final Machines<?, ?> machines;
+    private final Scheduler.Worker decoding;
     private final AtomicLong unreadBytes = new AtomicLong();
 
     public CommandReader(NodeContext node, Machines<?, ?> machines) {
         this.node = node;
         this.machines = machines;
+        // By way of the timers, so that virtual time stays on its one thread.
+        Executor mayBlock = task -> node.threads()
+                .timers()
+                .schedule(() -> RaftSchedulers.offTimers().schedule(task));
+        this.decoding = Schedulers.fromExecutor(mayBlock, true).createWorker();
     }
 
     /** Emits what is wrong with these commands. Fails with a {@link RaftException} if this member cannot tell now. */
@@ -52,25 +62,22 @@ public final class CommandReader {
                         "too many commands wait to be read", node.config().electionTimeout()));
                 return;
             }
-            node.signals().post(() -> {
+            AtomicBoolean isCancelled = new AtomicBoolean();
+            sink.onCancel(() -> isCancelled.set(true));
+            decoding.schedule(() -> {
                 unreadBytes.addAndGet(-bytes);
-                Mono.fromSupplier(() -> misreadings(commands)).subscribe(sink::success, sink::error);
+                Mono.fromSupplier(() -> misreadings(commands, isCancelled)).subscribe(sink::success, sink::error);
             });
         });
     }
 
-    private List<Misreading> misreadings(List<Payload> commands) {
+    private List<Misreading> misreadings(List<Payload> commands, AtomicBoolean isCancelled) {
         List<Misreading> found = new ArrayList<>();
-        for (int i = 0; i < commands.size(); i++) {
+        for (int i = 0; i < commands.size() && !isCancelled.get(); i++) {
             Payload command = commands.get(i);
             Misreading.Builder misread = Misreading.newBuilder().setCommand(i);
-            try {
-                machines.of(command).commands().decode(command.getBody().asReadOnlyByteBuffer());
-                dropped(machines, command).limit(MAX_NAMED_PROPERTIES).forEach(misread::addDropped);
-            } catch (RuntimeException | LinkageError | AssertionError | StackOverflowError failure) {
-                machines.calls().check(); // a node that has stopped knows nothing of the command
-                misread.setFailure(clipped(failure.toString()));
-            }
+            machines.calls().run(() -> decode(command, misread));
+            machines.calls().check(); // a node that has stopped knows nothing of the command
             if (misread.getDroppedCount() > 0 || !misread.getFailure().isEmpty()) {
                 found.add(misread.build());
             }
@@ -78,16 +85,21 @@ public final class CommandReader {
         return found;
     }
 
-    /** The properties that this program drops of the command, as they are named to others. */
-    static Stream<String> dropped(Machines<?, ?> machines, Payload command) {
-        Machine<?, ?> machine = machines.of(command);
-        EvolvingCodec<?> codec = machine.evolving();
-        machines.calls().check();
-        return codec == null
-                ? Stream.empty()
-                : codec.unknownProperties(command.getBody().asReadOnlyByteBuffer()).stream()
+    private void decode(Payload command, Misreading.Builder misread) {
+        try {
+            Machine<?, ?> machine = machines.of(command);
+            machine.commands().decode(command.getBody().asReadOnlyByteBuffer());
+            EvolvingCodec<?> codec = machine.evolving();
+            if (codec != null) {
+                codec.unknownProperties(command.getBody().asReadOnlyByteBuffer()).stream()
                         .map(CommandReader::clipped)
-                        .distinct();
+                        .distinct()
+                        .limit(MAX_NAMED_PROPERTIES)
+                        .forEach(misread::addDropped);
+            }
+        } catch (RuntimeException | LinkageError | AssertionError | StackOverflowError failure) {
+            misread.setFailure(clipped(failure.toString()));
+        }
     }
 
     private static String clipped(String text) {

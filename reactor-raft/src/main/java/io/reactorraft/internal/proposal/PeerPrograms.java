@@ -53,6 +53,7 @@ final class PeerPrograms {
         private final ByteString runId;
         private volatile @Nullable Release release;
         private volatile boolean isSilent;
+        private boolean wasPinged;
 
         private Contact(String id, ByteString runId, @Nullable Release release) {
             this.id = id;
@@ -69,6 +70,17 @@ final class PeerPrograms {
         /** Whether its latest request failed. Commands do not wait for it then. */
         boolean isSilent() {
             return isSilent;
+        }
+
+        boolean isUnsettled() {
+            return isSilent || release == null;
+        }
+
+        /** True only once, and only while the release is unknown. Loop only. */
+        boolean takeFirstPing() {
+            boolean isDue = release == null && !wasPinged;
+            wasPinged |= isDue;
+            return isDue;
         }
 
         void answered(@Nullable Release said) {
@@ -88,23 +100,34 @@ final class PeerPrograms {
     private final NodeContext node;
     private final MemberDirectory members;
     private final Supplier<AppliedView> applied;
-    private final Release own;
+    private final Program program;
+    private volatile @Nullable Release own;
     private final Map<String, Contact> contacts = new ConcurrentHashMap<>();
     private volatile boolean hasNews;
     private Roster surveyed = Roster.EMPTY;
     private Set<String> doubtfulParts = Set.of();
-    private List<Contact> silent = List.of();
+    private List<Contact> unsettled = List.of();
 
     PeerPrograms(NodeContext node, MemberDirectory members, Program program, Supplier<AppliedView> applied) {
         this.node = node;
         this.members = members;
         this.applied = applied;
-        this.own = Release.of(KnownRules.describe(program).build());
+        this.program = program;
+    }
+
+    /** The shapes are known only after the start, which precedes all handshakes and turns of the loop. */
+    private Release own() {
+        Release known = own;
+        if (known == null) {
+            known = Release.of(KnownRules.describe(program).build());
+            own = known;
+        }
+        return known;
     }
 
     /** A handshake with the peer has succeeded. */
     void met(Member peer) {
-        if (own.shapes().isEmpty()) {
+        if (own().shapes().isEmpty()) {
             return;
         }
         Set<String> ids = members.roster().members().keySet();
@@ -130,7 +153,7 @@ final class PeerPrograms {
             return; // a transport may have each message judged
         }
         Release said = releaseOf(standing);
-        if (said != null && !said.equals(own) && !said.equals(known.release)) {
+        if (said != null && !said.equals(own()) && !said.equals(known.release)) {
             met(peer);
         }
     }
@@ -163,13 +186,13 @@ final class PeerPrograms {
 
     /** Whether a member of this release has to read the commands of this part first. */
     boolean differs(Release other, String part) {
-        Long shape = own.shapes().get(part);
+        Long shape = own().shapes().get(part);
         Integer version = other.versions().get(part);
         return shape != null
                 && version != null // else FirstCommands or EarlyCommands protect it
                 && version >= KnownRules.inForce(applied.get(), part) // else it applies nothing in any case
                 && !(shape.equals(other.shapes().get(part))
-                        && version.equals(own.versions().get(part)));
+                        && version.equals(own().versions().get(part)));
     }
 
     /** Whether somebody may have to read the commands of this part first. Asked for each proposal, so it only looks the answer up. Loop only. */
@@ -178,17 +201,17 @@ final class PeerPrograms {
         return !doubtfulParts.isEmpty() && doubtfulParts.contains(part);
     }
 
-    /** The members that are passed over. Loop only. */
-    List<Contact> silent() {
+    /** The members that are passed over, or whose release is unknown. Loop only. */
+    List<Contact> unsettled() {
         survey();
-        return silent;
+        return unsettled;
     }
 
     @SuppressWarnings(
             "ReferenceEquality") // a roster is replaced when it changes, and comparing its members would cost each
     // proposal
     private void survey() {
-        if (own.shapes().isEmpty() || (!hasNews && members.roster() == surveyed)) {
+        if (own().shapes().isEmpty() || (!hasNews && members.roster() == surveyed)) {
             return;
         }
         hasNews = false; // first, so that no later news is lost
@@ -197,13 +220,13 @@ final class PeerPrograms {
         Set<String> doubtful = new HashSet<>();
         for (Contact other : others) {
             Release release = other.release;
-            for (String part : own.shapes().keySet()) {
+            for (String part : own().shapes().keySet()) {
                 if (!other.isSilent && (release == null || differs(release, part))) {
                     doubtful.add(part);
                 }
             }
         }
         doubtfulParts = doubtful;
-        silent = others.stream().filter(Contact::isSilent).toList();
+        unsettled = others.stream().filter(Contact::isUnsettled).toList();
     }
 }

@@ -22,7 +22,7 @@ import reactor.core.scheduler.Scheduler;
  * comes later may crash the process.
  *
  * <p>Calls on the apply thread only pass {@link #check}, since the stop can wait for that thread. A snapshot's Flux is read on threads of
- * the store, so those calls are counted.
+ * the store, and the commands of other releases on threads that may block, so those calls are counted.
  *
  * <p><b>Threads.</b> Any.
  */
@@ -81,7 +81,7 @@ public final class ApplicationCalls {
     }
 
     /** Makes the call unless the gate is closed, and answers whether it did. */
-    boolean run(Runnable call) {
+    public boolean run(Runnable call) {
         running.incrementAndGet(); // before the check, so that a later close waits for this call
         try {
             boolean isOpen = refusal == null;

@@ -12,6 +12,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +31,7 @@ public final class Machines<C, R> {
     private final Machine<C, R> own;
     private final PartState application;
     private final SortedMap<String, PartState> parts = new TreeMap<>();
+    private final Map<String, Long> shapes = new ConcurrentSkipListMap<>();
     private final Program program;
 
     public Machines(StateMachine<C, R> own, Map<String, StateMachine<?, ?>> parts) {
@@ -42,13 +45,6 @@ public final class Machines<C, R> {
                         .setVersion(part.knownVersion())
                         .build())
                 .toList();
-        Map<String, Long> shapes = new TreeMap<>();
-        all().map(PartState::machine).forEach(machine -> {
-            EvolvingCodec<?> codec = machine.evolving();
-            if (codec != null) {
-                shapes.put(machine.part(), codec.shape());
-            }
-        });
         this.program = new Program(
                 application.stateVersion(),
                 application.isFirstStateMachine(),
@@ -70,6 +66,33 @@ public final class Machines<C, R> {
     /** One state machine, and no parts. */
     public static <C, R> Machines<C, R> of(StateMachine<C, R> own) {
         return new Machines<>(own, Map.of());
+    }
+
+    /** Whether an {@link EvolvingCodec} has not told its shape yet. */
+    public boolean lackShapes() {
+        return all().anyMatch(part -> part.machine().evolving() != null && !shapes.containsKey(part.name()));
+    }
+
+    /** Asks the codecs for their shapes. That may read files, so it blocks. */
+    public void findShapes() {
+        fillShapes(codec -> {
+            calls.check();
+            return codec.shape();
+        });
+    }
+
+    /** Gives this shape to the codecs that have told none. A shape never changes, since peers remember it. */
+    public void assumeShapes(long shape) {
+        fillShapes(codec -> shape);
+    }
+
+    private void fillShapes(ToLongFunction<EvolvingCodec<?>> shapeOf) {
+        all().map(PartState::machine).forEach(machine -> {
+            EvolvingCodec<?> codec = machine.evolving();
+            if (codec != null) {
+                shapes.putIfAbsent(machine.part(), shapeOf.applyAsLong(codec));
+            }
+        });
     }
 
     /** The gate that every call of these state machines passes. */

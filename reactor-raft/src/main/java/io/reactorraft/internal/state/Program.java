@@ -16,7 +16,8 @@ import java.util.function.ToIntFunction;
  * @param isFirst see {@link StateMachine#isFirstStateMachine}
  * @param parts in the order of their names, each with the latest version that it knows
  * @param wanted see {@link StateMachine#wantedVersion}; by the name of one of the parts, or the empty name for the application
- * @param shapes of the command codecs that are an {@link io.reactorraft.codec.EvolvingCodec}, by the same names
+ * @param shapes of the command codecs that are an {@link io.reactorraft.codec.EvolvingCodec}, by the same names. The node's start fills
+ *     them in, before any peer is told
  * @param versioned the names of the state machines that are {@link io.reactorraft.evolution.VersionedCommands}
  */
 public record Program(

@@ -12,6 +12,8 @@ import io.reactorraft.Codec;
 import java.io.IOException;
 import java.lang.reflect.Type;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +35,7 @@ import org.springframework.util.function.SingletonSupplier;
  * <p>From then on, whatever changes the mapper changes how the log is read.
  */
 public final class Jackson2Codecs implements JsonCodecs {
+    private final Map<Type, JsonCodec.LazyShape> shapes = new ConcurrentHashMap<>();
     private final ObjectMapper mapper;
 
     /** Read what exceeds Jackson's default limits, or was written with other names for the same properties. */
@@ -78,7 +81,7 @@ public final class Jackson2Codecs implements JsonCodecs {
 
     private <T> Codec<T> codec(Type type) {
         JavaType resolved = mapper.constructType(type);
-        return new JsonCodec<>(resolved, new Binding<>(resolved), new Jackson2Types(mapper));
+        return new JsonCodec<>(resolved, new Binding<>(resolved), new Jackson2Types(mapper), shapes);
     }
 
     private final class Binding<T> implements JsonBinding<T> {

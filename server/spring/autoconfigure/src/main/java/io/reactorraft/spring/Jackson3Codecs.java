@@ -3,6 +3,8 @@ package io.reactorraft.spring;
 import io.reactorraft.Codec;
 import java.lang.reflect.Type;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +34,7 @@ import tools.jackson.databind.json.JsonMapper;
  * <p>From then on, whatever changes the mapper changes how the log is read.
  */
 public final class Jackson3Codecs implements JsonCodecs {
+    private final Map<Type, JsonCodec.LazyShape> shapes = new ConcurrentHashMap<>();
     private final JsonMapper mapper;
 
     /** Read what exceeds Jackson's default limits, or was written with other names for the same properties. */
@@ -77,7 +80,7 @@ public final class Jackson3Codecs implements JsonCodecs {
 
     private <T> Codec<T> codec(Type type) {
         JavaType resolved = mapper.constructType(type);
-        return new JsonCodec<>(resolved, new Binding<>(resolved), new Jackson3Types(mapper));
+        return new JsonCodec<>(resolved, new Binding<>(resolved), new Jackson3Types(mapper), shapes);
     }
 
     private final class Binding<T> implements JsonBinding<T> {

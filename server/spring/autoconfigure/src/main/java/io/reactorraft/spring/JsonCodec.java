@@ -19,20 +19,34 @@ import org.springframework.util.function.SingletonSupplier;
  */
 final class JsonCodec<T> implements EvolvingCodec<T> {
     private final JsonBinding<T> binding;
-    private final Supplier<JsonShape> shape;
-    private final Supplier<Long> fingerprint;
+    private final LazyShape shape;
     private final HiddenFields hiddenFields;
     private final DefaultReadLimits limits;
     private final boolean isStrict;
 
-    JsonCodec(Type type, JsonBinding<T> binding, JsonTypes types) {
-        this(binding, SingletonSupplier.of(() -> JsonShape.of(type, types)), new HiddenFields(types), false);
+    /** {@code shapes}: those of the codecs of the same mapper. Each is computed once, since that reads class files. */
+    JsonCodec(Type type, JsonBinding<T> binding, JsonTypes types, Map<Type, LazyShape> shapes) {
+        this(
+                binding,
+                shapes.computeIfAbsent(type, first -> new LazyShape(type, types)),
+                new HiddenFields(types),
+                false);
     }
 
-    private JsonCodec(JsonBinding<T> binding, Supplier<JsonShape> shape, HiddenFields hiddenFields, boolean isStrict) {
+    /** The shape of a type and its fingerprint, each computed at its first use. */
+    static final class LazyShape {
+        private final Supplier<JsonShape> described;
+        private final Supplier<Long> fingerprint;
+
+        LazyShape(Type type, JsonTypes types) {
+            this.described = SingletonSupplier.of(() -> JsonShape.of(type, types));
+            this.fingerprint = SingletonSupplier.of(() -> described.get().fingerprint());
+        }
+    }
+
+    private JsonCodec(JsonBinding<T> binding, LazyShape shape, HiddenFields hiddenFields, boolean isStrict) {
         this.binding = binding;
         this.shape = shape;
-        this.fingerprint = SingletonSupplier.of(() -> shape.get().fingerprint());
         this.hiddenFields = hiddenFields;
         this.limits = new DefaultReadLimits(binding.typeName());
         this.isStrict = isStrict;
@@ -49,13 +63,16 @@ final class JsonCodec<T> implements EvolvingCodec<T> {
 
     @Override
     public long shape() {
-        return fingerprint.get();
+        return shape.fingerprint.get();
     }
 
     @Override
     public List<String> unknownProperties(ByteBuffer command) {
         return DroppedProperties.of(
-                bytes(command.duplicate()), binding, this::read, shape.get().typeIdProperties());
+                bytes(command.duplicate()),
+                binding,
+                this::read,
+                shape.described.get().typeIdProperties());
     }
 
     @Override
@@ -99,7 +116,7 @@ final class JsonCodec<T> implements EvolvingCodec<T> {
     /** A type id is no data. */
     private long emptyObjects(@Nullable Object tree) {
         if (tree instanceof Map<?, ?> object) {
-            return object.isEmpty() || shape.get().typeIdProperties().containsAll(object.keySet())
+            return object.isEmpty() || shape.described.get().typeIdProperties().containsAll(object.keySet())
                     ? 1
                     : object.values().stream().mapToLong(this::emptyObjects).sum();
         }

@@ -11,16 +11,12 @@ import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.jsontype.NamedType;
 import io.reactorraft.Codec;
-<<<<<<< HEAD
-import io.reactorraft.codec.EvolvingCodec;
-=======
 import io.reactorraft.codec.EvolvingCodec;
 import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
->>>>>>> w92-json
 import java.time.Instant;
 import java.util.Enumeration;
 import java.util.List;
@@ -28,6 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
+import org.assertj.core.util.introspection.FieldSupport;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -113,6 +110,15 @@ class JsonShapeTest {
 
         @JsonProperty("a")
         public int other;
+    }
+
+    @Test
+    void theCodecsOfOneTypeShareTheirShape() {
+        for (JsonCodecs json : List.of(new Jackson2Codecs(), new Jackson3Codecs())) {
+            assertThat(json.strict(Size.class))
+                    .extracting("shape")
+                    .isSameAs(FieldSupport.EXTRACTION.fieldValue("shape", Object.class, json.of(Size.class)));
+        }
     }
 
     private static long shape(Codec<?> codec) {

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
 
 /** A command that a running member cannot read does not enter the log. */
 class CommandGuardTest {
@@ -145,15 +146,8 @@ class CommandGuardTest {
     void aStrictCodecRefusesAPropertyThatWouldBeDropped() {
         upgradeOne();
         assertThat(group.refusal("n3", "buy seat=1 note=x"))
-                .contains("would drop these properties of the command: note.");
+                .contains("would drop these properties of the command: note.", "leave them out");
         group.assertAllHave(List.of());
-    }
-
-    @Test
-    void aPropertyThatTheOwnCodecDropsTooIsNoObjection() {
-        upgradeOne();
-        group.write("n3", "buy sum=3");
-        assertThat(group.alarms("n3", Alarm.Kind.PROPERTY_DROPPED)).isEmpty();
     }
 
     @Test
@@ -326,10 +320,13 @@ class CommandGuardTest {
         group.config = group.config.withRequestTimeout(Duration.ofMillis(500));
         group.started(() -> new Seats(2)).restart("n3", new Seats(1));
         group.pass(WAIT.multipliedBy(2));
-        group.network.stalls.holdAnswers("n3");
+        group.busy.put("n3", Mono.never());
         var withdrawn = group.node("n1").propose("buy seat=1").subscribe();
         group.pass(Duration.ofMillis(10));
         withdrawn.dispose();
+        for (int i = 0; i < 5 * CommandGuard.MAX_READ_BATCH; i++) {
+            Told.of(group.node("n1").propose("buy")); // each batch takes a quarter of the time
+        }
         assertThat(group.refusal("n1", "buy seat=2")).contains("waited for other members to read");
 
         Told<Applied<Long>> stopped = Told.of(group.node("n2").propose("buy seat=3"));

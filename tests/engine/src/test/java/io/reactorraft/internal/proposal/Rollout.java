@@ -21,6 +21,7 @@ import io.reactorraft.internal.context.NodeSettings;
 import io.reactorraft.proto.ForwardReply;
 import io.reactorraft.proto.ForwardRequest;
 import io.reactorraft.proto.Standing;
+import io.reactorraft.spi.PeerStatus;
 import io.reactorraft.spi.Transport;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
@@ -56,6 +57,15 @@ final class Rollout {
 
     /** Members to which no handshake tells the release of a peer. */
     final Set<String> deaf = new HashSet<>();
+
+    /** Members that answer a request to read in this way, and all other requests as usual. */
+    final Map<String, Mono<ByteBuffer>> busy = new HashMap<>();
+
+    /** Addresses to which the first dial is under way. */
+    final Set<String> dialled = new HashSet<>();
+
+    /** Members to which each request seems to come from a stranger. */
+    final Set<String> lagging = new HashSet<>();
 
     RaftConfig config = RaftConfig.defaults();
     private final Map<String, List<ForwardRequest>> requests = new HashMap<>();
@@ -173,6 +183,16 @@ final class Rollout {
                         .stream().map(io.reactorraft.proto.Member.class::cast).toList();
                 redials.put(id, () -> transport.peers((String) arguments[0], peers));
             }
+            if (method.getName().equals("request") && dialled.contains((String) arguments[1])) {
+                return Mono.error(new Transport.NotSentException("not connected"));
+            }
+            if (method.getName().equals("status") && !dialled.isEmpty()) {
+                return members.stream()
+                        .filter(peer -> dialled.contains(peer.address()))
+                        .map(peer ->
+                                new PeerStatus(peer.id(), false, Instant.EPOCH, null, null, null, null, null, null))
+                        .toList();
+            }
             return method.getName().equals("join")
                     ? transport.join((String) arguments[0], receiver(id, (Transport.Receiver) arguments[1]))
                     : method.invoke(transport, arguments);
@@ -185,6 +205,16 @@ final class Rollout {
             if (method.getName().equals("request")) {
                 ForwardRequest request = ForwardRequest.parseFrom(((ByteBuffer) arguments[0]).duplicate());
                 requests.computeIfAbsent(id, any -> new ArrayList<>()).add(request);
+                if (request.hasTryReading() && busy.containsKey(id)) {
+                    return busy.get(id);
+                }
+                if (lagging.contains(id)) {
+                    return node.request(request.toBuilder()
+                            .setFrom("n9")
+                            .build()
+                            .toByteString()
+                            .asReadOnlyByteBuffer());
+                }
                 return isEarlier ? asEarlier(node, request) : node.request((ByteBuffer) arguments[0]);
             }
             if (Set.of("met", "judge").contains(method.getName()) && deaf.contains(id)) {

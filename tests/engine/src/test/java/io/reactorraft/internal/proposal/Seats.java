@@ -14,7 +14,7 @@ import reactor.core.publisher.Mono;
 
 /**
  * An application in several releases, which keeps every command. A command is a verb and its properties, such as {@code buy seat=1}.
- * Release 2 adds the verb {@code refund} and the property {@code note}, and release 3 the verb {@code swap}. None reads {@code sum}.
+ * Release 2 adds the verb {@code refund} and the property {@code note}, and release 3 the verb {@code swap}.
  */
 class Seats implements StateMachine<String, Long> {
     private static final List<String> VERBS = List.of("buy", "refund", "swap");
@@ -24,6 +24,8 @@ class Seats implements StateMachine<String, Long> {
     int version = 1;
     boolean isStrict = true;
     boolean tellsShape = true;
+    Runnable onShape = () -> {};
+    int decoded;
 
     Seats(int release) {
         this.release = release;
@@ -69,6 +71,7 @@ class Seats implements StateMachine<String, Long> {
 
         @Override
         public String decode(ByteBuffer bytes) {
+            decoded++;
             String command = Codec.utf8().decode(bytes);
             if (!VERBS.subList(0, release).contains(command.split(" ", -1)[0])) {
                 throw new IllegalArgumentException("no such verb in " + command);
@@ -78,6 +81,7 @@ class Seats implements StateMachine<String, Long> {
 
         @Override
         public long shape() {
+            onShape.run();
             return release;
         }
 

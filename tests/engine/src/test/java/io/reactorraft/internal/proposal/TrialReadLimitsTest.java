@@ -29,7 +29,8 @@ import reactor.test.scheduler.VirtualTimeScheduler;
 class TrialReadLimitsTest {
     private final VirtualTimeScheduler time = VirtualTimeScheduler.create();
     private final NodeContext node = TestContext.of(time, new MemoryNetwork(time), new MemoryLog(time, "n1"));
-    private final Machines<String, Long> machines = Machines.of(new Seats(1));
+    private final Seats seats = new Seats(1);
+    private final Machines<String, Long> machines = withShapes(seats);
     private final MemberDirectory members = new MemberDirectory(node.settings().self());
     private final PeerPrograms programs =
             new PeerPrograms(node, members, machines.program(), new Applier<>(node, machines)::view);
@@ -74,13 +75,32 @@ class TrialReadLimitsTest {
         assertThat(programs.isInDoubt("")).isTrue();
     }
 
+    @Test
+    void aCancelledRequestIsNotDecoded() {
+        CommandReader reader = new CommandReader(node, machines);
+        List<Payload> request = List.of(
+                Payload.newBuilder().setBody(ByteString.copyFromUtf8("buy")).build());
+        time.schedule(() -> {
+            reader.read(request).subscribe().dispose();
+            Told.of(reader.read(request));
+        });
+        time.advanceTimeBy(Duration.ofMillis(1));
+        assertThat(seats.decoded).isOne();
+    }
+
+    private static Machines<String, Long> withShapes(Seats seats) {
+        Machines<String, Long> machines = Machines.of(seats);
+        machines.findShapes();
+        return machines;
+    }
+
     private void admitSecondMember() {
         members.membersChanged(
                 Roster.EMPTY.after(Genesis.entry(List.of(node.settings().self(), Member.voter("n2", "host2:7000")))));
     }
 
     private static Standing standing(String groupId, int release) {
-        return KnownRules.describe(Machines.of(new Seats(release)).program())
+        return KnownRules.describe(withShapes(new Seats(release)).program())
                 .setGroupId(groupId)
                 .setRole("FOLLOWER")
                 .build();
