@@ -72,8 +72,9 @@ final class PeerPrograms {
             return isSilent;
         }
 
+        /** Whether a ping would tell something. A later handshake ends that. */
         boolean isUnsettled() {
-            return isSilent || release == null;
+            return (isSilent || release == null) && equals(contacts.get(id));
         }
 
         /** True only once, and only while the release is unknown. Loop only. */

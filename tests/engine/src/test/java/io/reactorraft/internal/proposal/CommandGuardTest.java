@@ -258,6 +258,9 @@ class CommandGuardTest {
         }
         upgradeOne();
         group.write("n3", "buy");
+        if (withoutHandshake) {
+            group.pass(WAIT); // each handshake that tells no release is followed by one ping
+        }
         group.forgetRequests();
         group.write("n3", "buy");
         group.pass(Duration.ofSeconds(5));
