@@ -258,9 +258,7 @@ class CommandGuardTest {
         }
         upgradeOne();
         group.write("n3", "buy");
-        if (withoutHandshake) {
-            group.pass(WAIT); // each handshake that tells no release is followed by one ping
-        }
+        group.pass(WAIT); // a member whose release is unknown after the start gets a ping in the background
         group.forgetRequests();
         group.write("n3", "buy");
         group.pass(Duration.ofSeconds(5));
