@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
+import org.assertj.core.util.introspection.FieldSupport;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -109,6 +110,15 @@ class JsonShapeTest {
 
         @JsonProperty("a")
         public int other;
+    }
+
+    @Test
+    void theCodecsOfOneTypeShareTheirShape() {
+        for (JsonCodecs json : List.of(new Jackson2Codecs(), new Jackson3Codecs())) {
+            assertThat(json.strict(Size.class))
+                    .extracting("shape")
+                    .isSameAs(FieldSupport.EXTRACTION.fieldValue("shape", Object.class, json.of(Size.class)));
+        }
     }
 
     private static long shape(Codec<?> codec) {
