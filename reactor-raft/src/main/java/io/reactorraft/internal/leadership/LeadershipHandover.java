@@ -239,7 +239,7 @@ public final class LeadershipHandover {
         lastEntries = work;
     }
 
-    /** Comes before a transfer that is begun elsewhere. */
+    /** Comes before a transfer that is begun elsewhere, and before the stop of the only voter. */
     public void appendLastEntries(RawNode core) {
         lastEntries.accept(core);
     }

@@ -12,7 +12,6 @@ import io.reactorraft.internal.leadership.NodeFitness;
 import io.reactorraft.internal.leadership.TransferRequests;
 import io.reactorraft.internal.members.GroupMembers;
 import io.reactorraft.internal.peers.PeerWatch;
-import io.reactorraft.internal.proposal.CheckWriter;
 import io.reactorraft.internal.proposal.GroupClock;
 import io.reactorraft.internal.proposal.PendingProposals;
 import io.reactorraft.internal.read.PendingReads;
@@ -35,7 +34,6 @@ record NodeComponents<C, R>(
         Applier<C, R> applier,
         GroupClock clock,
         PendingProposals<R> proposals,
-        CheckWriter checks,
         SnapshotTaker snapshots,
         PendingReads reads,
         Reader reader,
@@ -66,8 +64,6 @@ record NodeComponents<C, R>(
         NodeFitness health = new NodeFitness(node, () -> applier.view().index());
         LeaderWork leaderWork = new LeaderWork(leadership, directory);
         LeadershipHandover handover = new LeadershipHandover(node, directory, health);
-        CheckWriter checks = new CheckWriter(node, applier, proposals.entryLimit(), leadership::latest);
-        handover.beforeEachTransfer(checks::write); // the next leader cannot know what this one has answered
         NodeStatus status = new NodeStatus(node, directory, leadership, applier, handover, clock);
         PeerWatch peers = new PeerWatch(node, directory, configurations, status, handover);
         return new NodeComponents<>(
@@ -79,7 +75,6 @@ record NodeComponents<C, R>(
                 applier,
                 clock,
                 proposals,
-                checks,
                 snapshots,
                 reads,
                 reader,

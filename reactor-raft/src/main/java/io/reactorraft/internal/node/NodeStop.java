@@ -174,7 +174,9 @@ final class NodeStop {
         }
         AtomicLong index = new AtomicLong();
         Mono<Void> written = node.loop().ask((core, sink) -> {
-            index.set(parts.checks().write(core) ? core.lastIndex() : 0);
+            long before = core.lastIndex();
+            parts.handover().appendLastEntries(core);
+            index.set(core.lastIndex() > before ? core.lastIndex() : 0);
             sink.success();
         });
         return written.then(until(() -> parts.applier().view().index() >= index.get(), share(1)));

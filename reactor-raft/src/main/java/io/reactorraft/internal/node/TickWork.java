@@ -6,6 +6,7 @@ import io.reactorraft.internal.leadership.TieBreaker;
 import io.reactorraft.internal.log.LogQueue;
 import io.reactorraft.internal.loop.RunLoop;
 import io.reactorraft.internal.loop.Ticker;
+import io.reactorraft.internal.proposal.CheckWriter;
 import io.reactorraft.internal.proposal.SettingsAgreement;
 import io.reactorraft.internal.read.LeaseKeeping;
 
@@ -26,6 +27,7 @@ final class TickWork implements RunLoop.Turn {
     private final TieBreaker tieBreaker;
     private final PeerSurvey survey;
     private final SettingsAgreement agreement;
+    private final CheckWriter checks;
 
     TickWork(
             NodeComponents<?, ?> parts,
@@ -44,6 +46,9 @@ final class TickWork implements RunLoop.Turn {
         this.survey = survey;
         this.agreement = new SettingsAgreement(
                 parts.node(), parts.directory(), parts.applier(), parts.clock(), parts.proposals());
+        this.checks = new CheckWriter(
+                parts.node(), parts.applier(), parts.proposals().entryLimit(), parts.leadership()::latest);
+        parts.handover().beforeEachTransfer(checks::write); // the next leader cannot know what this one has answered
     }
 
     /** Ticks that passed while the node rested: only what counts time happens at these. */
@@ -70,7 +75,7 @@ final class TickWork implements RunLoop.Turn {
         tieBreaker.askIfDue(core);
         if (parts.leadership().latest().leading()) {
             agreement.tick();
-            parts.checks().tick(core);
+            checks.tick(core);
             parts.members().lead(core);
         } else if (parts.node().lease().isElected()) {
             parts.members().lead(core); // members still stop, and take over from a leader that cannot reach the store

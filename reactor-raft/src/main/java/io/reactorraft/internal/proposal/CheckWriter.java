@@ -66,16 +66,16 @@ public final class CheckWriter {
         }
     }
 
-    /** Appends a check now if there is something to say, and returns whether it has. */
-    public boolean write(RawNode core) {
+    /** Appends a check now if there is something to say. */
+    public void write(RawNode core) {
         Leadership now = shown.get(); // a leader is shown once it has applied the checks of earlier leaders
         boolean leads = core.role() == RaftRole.LEADER && now.leading() && now.term() == core.term();
         if (!leads || core.isTransferring() || applier.halt() != null) {
-            return false;
+            return;
         }
         AppliedView view = applier.view();
         if (!checks.hasNext(view) || node.services().log().isFull()) {
-            return false;
+            return;
         }
         Check check = checks.next(view);
         Payload entry = Payload.newBuilder()
@@ -84,11 +84,10 @@ public final class CheckWriter {
                 .build();
         if (limit.objection(EntryLimit.bytes(entry)) != null
                 || core.propose(List.of(entry.toByteString())) != StepOutcome.TAKEN) {
-            return false;
+            return;
         }
         boolean isCutShort = check.getLast() - check.getAfter() == Checks.MAX_CHECKED_ENTRIES;
         latest = new Written(core.term(), core.lastIndex(), isCutShort);
         waitingNanos = null;
-        return true;
     }
 }
