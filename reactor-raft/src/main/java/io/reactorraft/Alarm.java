@@ -18,7 +18,7 @@ public record Alarm(Kind kind, String message) {
         DISK_STALLED,
         /** The disk is full, so the node takes no proposals and does not lead. Or the group cannot commit, since other disks are full. */
         DISK_FULL,
-        /** The state machine has failed on an entry. Nothing after it is applied here, while Raft goes on. */
+        /** The state machine has failed on an entry, or see {@link #OUTCOME_DIFFERS}. Nothing more is applied here, while Raft goes on. */
         APPLIER_HALTED,
         /**
          * The state machine has not returned for longer than {@link RaftConfig#slowApply}. Nothing else is applied

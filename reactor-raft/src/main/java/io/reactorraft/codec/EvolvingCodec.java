@@ -13,8 +13,9 @@ import java.util.List;
  * {@code JsonCodecs} are of this kind.
  *
  * <p>A command that the other release cannot decode fails with {@link RaftException.Overloaded}, which names the member and the cause,
- * and never enters the log. Members with release 0.6 of this library or an earlier one cannot be asked. A member that cannot be reached,
- * or does not answer within an election timeout, is not asked until it answers again. {@link VersionedCommands} protect those, too.
+ * and never enters the log. Members with release 0.6 of this library or an earlier one cannot be asked. A member that answers no ping,
+ * or has halted, is not asked until it answers again. {@link VersionedCommands} protect those, too. If a member answers a ping but does not
+ * read the command in time, and no other member of its release does, the command fails in the same way.
  *
  * <p>The node must get this codec itself from {@link StateMachine#commandCodec}. A codec that only wraps it is an ordinary one.
  *
@@ -24,7 +25,8 @@ public interface EvolvingCodec<T> extends Codec<T> {
 
     /**
      * A fingerprint of what this codec can read, such as the properties, subtypes and enum constants of its classes. It must be the
-     * same in every process of one release. Members do not ask each other while their shapes and versions are equal.
+     * same in every process of one release. Members do not ask each other while their shapes and versions are equal. Called at the
+     * node's start, on a thread that may block.
      */
     long shape();
 

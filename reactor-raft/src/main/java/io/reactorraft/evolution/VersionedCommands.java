@@ -21,7 +21,8 @@ import io.reactorraft.codec.EvolvingCodec;
  * </ul>
  *
  * <p>So raising {@link StateMachine#version} alone changes nothing. To put a changed rule for an old command in force, answer the new
- * version from {@link #versionOf} for that command, or from {@code wantedVersion()}. A group that begins empty also follows only the
+ * version from {@code wantedVersion()}. If {@link #versionOf} answers it for that command, updated members refuse the command until the
+ * rollout ends. A group that begins empty also follows only the
  * wanted version: once you will not roll back any more, answer the new version there. A group that begins with the state of a survivor or
  * of a store keeps the version of that state. A group that is {@linkplain RaftNodeBuilder#found founded from a backup} follows the latest
  * version that all its members know, because a backup does not say which version it needs.

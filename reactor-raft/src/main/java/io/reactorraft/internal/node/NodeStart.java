@@ -36,7 +36,7 @@ final class NodeStart<C, R> implements Disposable {
     private static final Logger LOG = LoggerFactory.getLogger(NodeStart.class);
 
     /** So long a start waits for the shapes of the codecs. */
-    private static final Duration SHAPE_WAIT = Duration.ofSeconds(5);
+    private static final Duration SHAPE_WAIT = Duration.ofSeconds(30);
 
     private final NodeContext node;
     private final NodeComponents<C, R> parts;

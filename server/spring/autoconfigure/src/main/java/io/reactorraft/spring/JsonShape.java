@@ -36,6 +36,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 import org.springframework.core.io.Resource;
 import org.springframework.core.io.support.PathMatchingResourcePatternResolver;
 import org.springframework.util.ClassUtils;
@@ -95,6 +96,8 @@ record JsonShape(String description, List<Class<?>> code, Set<String> typeIdProp
             return sum;
         } catch (IOException | RuntimeException unreadable) {
             // Nothing is known about this code, so no other process may seem to have the same.
+            LoggerFactory.getLogger(JsonShape.class)
+                    .warn("Other members read each command first, because class files cannot be read", unreadable);
             return System.nanoTime();
         }
     }
