@@ -14,8 +14,9 @@ import java.util.List;
  *
  * <p>A command that the other release cannot decode fails with {@link RaftException.Overloaded}, which names the member and the cause,
  * and never enters the log. Members with release 0.6 of this library or an earlier one cannot be asked. A member that answers no ping,
- * or has halted, is not asked until it answers again. {@link VersionedCommands} protect those, too. If a member answers a ping but does not
- * read the command in time, and no other member of its release does, the command fails in the same way.
+ * or has halted, is not asked until it answers again. {@link io.reactorraft.evolution.VersionedCommands} protect those, too. If a
+ * member answers a ping but does not read the command in time, and no other member of its release does, the command fails in the same
+ * way.
  *
  * <p>The node must get this codec itself from {@link StateMachine#commandCodec}. A codec that only wraps it is an ordinary one.
  *
