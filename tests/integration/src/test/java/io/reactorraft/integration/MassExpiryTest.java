@@ -58,14 +58,14 @@ class MassExpiryTest {
     @Test
     void anIdleStoreWritesNothingBeforeTheFirstDeadline() {
         Duration life = Duration.ofSeconds(Campaigns.share(15, 2));
-        members.await("lifetime whose only entry is its expiry", () -> {
+        members.await("lifetime whose only entries are the check of its put, and its expiry", () -> {
             Instant earliest = Instant.now().truncatedTo(ChronoUnit.MILLIS).plus(life);
             JsonNode put = http.apply(Write.put("idle?ttl=" + life.toSeconds() + "s", "v"));
             KeyClient.Event end = http.nextEvent("idle", put.path("revision").asLong());
             assertThat(Instant.now()).isAfterOrEqualTo(earliest);
             assertThat(end.data().path("cause").asText()).isEqualTo("expired");
             return http.apply(Write.put("plain", "v")).path("index").asLong()
-                    == put.path("index").asLong() + 2;
+                    == put.path("index").asLong() + 3;
         });
     }
 

@@ -1,5 +1,6 @@
 package io.reactorraft.jobs;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.reactorraft.Committed;
@@ -33,7 +34,11 @@ class SecondSeats {
     })
     sealed interface Command {}
 
-    record Buy(String customer, int ticket, Area area, boolean wheelchair) implements Command {}
+    record Buy(
+            String customer,
+            int ticket,
+            Area area,
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean wheelchair) implements Command {}
 
     record Invite(String guest) implements Command {}
 
