@@ -3,6 +3,7 @@ package io.reactorraft;
 import io.reactorraft.stream.GapException;
 import io.reactorraft.stream.Position;
 import io.reactorraft.stream.Positioned;
+import io.reactorraft.stream.Update;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.Set;
@@ -347,6 +348,34 @@ public interface RaftNode<C, R> {
      * before the subscription. For state that may be read on other threads.
      */
     Mono<Long> readIndex(Consistency consistency);
+
+    /**
+     * Emits the result of a query: first as {@link #read(Supplier)} does, and then whenever the result has changed on this member. Each
+     * value is of a later state than the value before it, unless the group has lost its state. A null result is left out, and so is a
+     * result that equals the last value. So the query must return a value that never changes.
+     *
+     * <p>The stream skips values if writes come quickly, and always arrives at the latest value. While the subscriber has no demand, the
+     * query does not run. The stream waits for a leader at first, is silent while this member is cut off, and never completes.
+     *
+     * <p>Errors: that of the query; otherwise the same {@link RaftException}s as {@link #committed}.
+     */
+    default <T> Flux<T> watch(Supplier<? extends @Nullable T> query) {
+        return Flux.error(new UnsupportedOperationException("this implementation of RaftNode has no watches"));
+    }
+
+    /**
+     * Emits every command after a position, as {@link #committed} does, but never fails with a gap. Without a position, and after each gap,
+     * it first emits an {@link Update.Reset} with the result of {@code state}, for which it waits for a leader. The commands after that
+     * state follow.
+     *
+     * <p>Errors: that of {@code state}; otherwise as {@link #committed}.
+     *
+     * @param after the position of the subscriber's last update, from any member; null: it has none
+     */
+    default <S extends @Nullable Object> Flux<Update<S, C>> follow(
+            @Nullable Position after, Supplier<? extends S> state) {
+        return Flux.error(new UnsupportedOperationException("this implementation of RaftNode has no positions"));
+    }
 
     /**
      * Emits the commands that took effect after a position: exactly those for which {@link StateMachine#apply} returned, in order, each

@@ -2,6 +2,7 @@ package io.reactorraft;
 
 import io.reactorraft.stream.Position;
 import io.reactorraft.stream.Positioned;
+import io.reactorraft.stream.Update;
 import java.time.Instant;
 import java.util.Map;
 import java.util.OptionalInt;
@@ -49,6 +50,17 @@ public interface RaftPart<S extends StateMachine<C, R>, C, R> {
 
     /** As {@link #read(Function)}, with the given consistency. */
     <T> Mono<T> read(Consistency consistency, Function<? super S, ? extends @Nullable T> query);
+
+    /** As {@link RaftNode#watch}. The query gets the state machine of this part. */
+    default <T> Flux<T> watch(Function<? super S, ? extends @Nullable T> query) {
+        return Flux.error(new UnsupportedOperationException("this implementation of RaftPart has no watches"));
+    }
+
+    /** As {@link RaftNode#follow}, for the commands of this part. */
+    default <T extends @Nullable Object> Flux<Update<T, C>> follow(
+            @Nullable Position after, Function<? super S, ? extends T> state) {
+        return Flux.error(new UnsupportedOperationException("this implementation of RaftPart has no positions"));
+    }
 
     /** As {@link RaftNode#committed}, for the commands of this part. All parts of a group share their positions. */
     default Flux<Committed<C>> committed(Position after) {

@@ -1,5 +1,6 @@
 package io.reactorraft;
 
+import io.reactorraft.stream.Positioned;
 import reactor.core.publisher.Mono;
 
 /**
@@ -26,6 +27,11 @@ public interface Session<C, R> {
      * command was certainly not applied, {@link RaftException.OutcomeUnknown} if an earlier try may have been.
      */
     Mono<Applied<R>> propose(C command);
+
+    /** As {@link #propose}. Emits the result with the position of the one entry that was applied, as {@link RaftNode#proposeAt} does. */
+    default Mono<Positioned<R>> proposeAt(C command) {
+        return Mono.error(new UnsupportedOperationException("this implementation of Session has no positions"));
+    }
 
     /**
      * Ends the session, whose outcomes are forgotten. Completes in any case, so that it hides no outcome of a command: a session that

@@ -44,6 +44,11 @@ public record Position(String history, long index) implements Serializable {
         return new Position(parts.group(1), Long.parseLong(parts.group(2)));
     }
 
+    /** The same as {@link #parse}. Spring finds a method of this name, so a header or a parameter can have the type {@code Position}. */
+    public static Position of(String text) {
+        return parse(text);
+    }
+
     /** The text may come from a stranger, and the message may go to a log or into a page. */
     private static String shown(String text) {
         boolean isLong = text.length() > MAX_SHOWN_CHARACTERS;

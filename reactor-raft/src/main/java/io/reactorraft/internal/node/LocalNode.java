@@ -33,6 +33,7 @@ import io.reactorraft.proto.LeaseQuestion;
 import io.reactorraft.proto.LeaseReport;
 import io.reactorraft.stream.Position;
 import io.reactorraft.stream.Positioned;
+import io.reactorraft.stream.Update;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.Set;
@@ -241,6 +242,17 @@ public final class LocalNode<C, R> implements RaftNode<C, R> {
     @Override
     public Mono<Long> readIndex(Consistency consistency) {
         return parts.reader().read(consistency, index -> index);
+    }
+
+    @Override
+    public <T> Flux<T> watch(Supplier<? extends @Nullable T> query) {
+        return own.watch(machine -> query.get());
+    }
+
+    @Override
+    public <S extends @Nullable Object> Flux<Update<S, C>> follow(
+            @Nullable Position after, Supplier<? extends S> state) {
+        return own.follow(after, machine -> state.get());
     }
 
     @Override

@@ -9,6 +9,7 @@ import io.reactorraft.StateMachine;
 import io.reactorraft.internal.context.LastWork;
 import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.proposal.CommandStream;
+import io.reactorraft.internal.proposal.CommandTrial;
 import io.reactorraft.internal.proposal.GroupClock;
 import io.reactorraft.internal.proposal.KnownRules;
 import io.reactorraft.internal.proposal.LocalSession;
@@ -17,8 +18,10 @@ import io.reactorraft.internal.proposal.Proposer;
 import io.reactorraft.internal.read.Reader;
 import io.reactorraft.internal.state.Machine;
 import io.reactorraft.internal.stream.CommitStreams;
+import io.reactorraft.internal.stream.Updates;
 import io.reactorraft.stream.Position;
 import io.reactorraft.stream.Positioned;
+import io.reactorraft.stream.Update;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Objects;
@@ -51,7 +54,14 @@ final class LocalPart<S extends StateMachine<C, R>, C, R> implements RaftPart<S,
         this.state = state;
         this.clock = parts.clock();
         this.rules = new KnownRules(node, parts.directory(), parts.applier()::view);
-        this.proposer = new Proposer<>(node, machine, parts.applier(), proposals);
+        CommandTrial<C> trial = new CommandTrial<>(
+                node,
+                machine,
+                parts.applier(),
+                reader,
+                clock,
+                () -> parts.leadership().latest().term());
+        this.proposer = new Proposer<>(node, machine, parts.applier(), proposals, trial);
     }
 
     /** The application's own state. */
@@ -85,7 +95,7 @@ final class LocalPart<S extends StateMachine<C, R>, C, R> implements RaftPart<S,
 
     @Override
     public Mono<Session<C, R>> session() {
-        return LocalSession.open(node, proposer);
+        return LocalSession.open(node, proposer, streams.positions());
     }
 
     @Override
@@ -96,6 +106,17 @@ final class LocalPart<S extends StateMachine<C, R>, C, R> implements RaftPart<S,
     @Override
     public <T> Mono<T> read(Consistency consistency, Function<? super S, ? extends @Nullable T> query) {
         return reader.read(consistency, index -> query.apply(state));
+    }
+
+    @Override
+    public <T> Flux<T> watch(Function<? super S, ? extends @Nullable T> query) {
+        return streams.watch(() -> query.apply(state));
+    }
+
+    @Override
+    public <T extends @Nullable Object> Flux<Update<T, C>> follow(
+            @Nullable Position after, Function<? super S, ? extends T> query) {
+        return new Updates(node.threads().timers()).follow(after, this.<T>readAt(query), this::committed);
     }
 
     @Override

@@ -5,8 +5,10 @@ import io.reactorraft.RaftException;
 import io.reactorraft.Session;
 import io.reactorraft.internal.apply.PendingProposal;
 import io.reactorraft.internal.context.NodeContext;
+import io.reactorraft.internal.stream.Positions;
 import io.reactorraft.proto.Payload;
 import io.reactorraft.replicated.SessionTable;
+import io.reactorraft.stream.Positioned;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -31,20 +33,22 @@ public final class LocalSession<C, R> implements Session<C, R> {
     private final long id;
     private final NodeContext node;
     private final Proposer<C, R> proposer;
+    private final Positions positions;
     private final TreeMap<Long, Numbered> inQuestion = new TreeMap<>();
     private long lastSequence;
     private volatile boolean closed;
 
-    LocalSession(long id, NodeContext node, Proposer<C, R> proposer) {
+    LocalSession(long id, NodeContext node, Proposer<C, R> proposer, Positions positions) {
         this.id = id;
         this.node = node;
         this.proposer = proposer;
+        this.positions = positions;
     }
 
     /** Opens a session. The index of its entry is its id. If its caller has left by then, it is closed again. */
-    public static <C, R> Mono<Session<C, R>> open(NodeContext node, Proposer<C, R> proposer) {
+    public static <C, R> Mono<Session<C, R>> open(NodeContext node, Proposer<C, R> proposer, Positions positions) {
         return Mono.<Session<C, R>>create(sink -> {
-                    Opening<C, R> opening = new Opening<>(node, proposer, sink);
+                    Opening<C, R> opening = new Opening<>(node, proposer, positions, sink, new AtomicBoolean());
                     Payload open = Payload.newBuilder()
                             .setKind(Payload.Kind.SESSION_OPEN)
                             .build();
@@ -58,18 +62,18 @@ public final class LocalSession<C, R> implements Session<C, R> {
     }
 
     private record Opening<C, R>(
-            NodeContext node, Proposer<C, R> proposer, MonoSink<Session<C, R>> sink, AtomicBoolean isOver)
+            NodeContext node,
+            Proposer<C, R> proposer,
+            Positions positions,
+            MonoSink<Session<C, R>> sink,
+            AtomicBoolean isOver)
             implements PendingProposal.Subscriber<R> {
-        Opening(NodeContext node, Proposer<C, R> proposer, MonoSink<Session<C, R>> sink) {
-            this(node, proposer, sink, new AtomicBoolean());
-        }
-
         @Override
         public void applied(long term, long index, @Nullable R result) {
             if (isOver.getAndSet(true)) {
                 appliedLate(index);
             } else {
-                sink.success(new LocalSession<>(index, node, proposer));
+                sink.success(new LocalSession<>(index, node, proposer, positions));
             }
         }
 
@@ -106,7 +110,18 @@ public final class LocalSession<C, R> implements Session<C, R> {
     @Override
     public Mono<Applied<R>> propose(C command) {
         Numbered numbered = new Numbered();
-        return Mono.create(sink -> attempt(command, numbered, sink));
+        Mono<Applied<R>> attempt = Mono.create(sink -> attempt(command, numbered, sink));
+        // The state may have the effect of an earlier try already, so a trial of a later try would prove nothing.
+        return Mono.defer(() -> isUntried(numbered) ? proposer.afterTrial(command, attempt) : attempt);
+    }
+
+    private synchronized boolean isUntried(Numbered numbered) {
+        return numbered.sequence == 0;
+    }
+
+    @Override
+    public Mono<Positioned<R>> proposeAt(C command) {
+        return positions.write(propose(command));
     }
 
     /**

@@ -29,14 +29,21 @@ public final class Proposer<C, R> {
     private final Machine<C, R> machine;
     private final Applier<?, ?> applier;
     private final PendingProposals<R> proposals;
+    private final CommandTrial<C> trial;
     private final long largestEntryBytes;
     private final int latestVersion;
 
-    public Proposer(NodeContext node, Machine<C, R> machine, Applier<?, ?> applier, PendingProposals<R> proposals) {
+    public Proposer(
+            NodeContext node,
+            Machine<C, R> machine,
+            Applier<?, ?> applier,
+            PendingProposals<R> proposals,
+            CommandTrial<C> trial) {
         this.node = node;
         this.machine = machine;
         this.applier = applier;
         this.proposals = proposals;
+        this.trial = trial;
         this.largestEntryBytes = node.services().log().maxEntryBytes();
         this.latestVersion = applier.machines().program().latest(machine.part());
     }
@@ -110,7 +117,7 @@ public final class Proposer<C, R> {
 
     /** Each subscription proposes one entry. */
     public Mono<Applied<R>> propose(C command) {
-        return Mono.create(sink -> {
+        return afterTrial(command, Mono.create(sink -> {
             Payload draft;
             try {
                 draft = draft(command);
@@ -119,7 +126,12 @@ public final class Proposer<C, R> {
                 return;
             }
             submit(draft, sink);
-        });
+        }));
+    }
+
+    /** See {@link CommandTrial}. */
+    <T> Mono<T> afterTrial(C command, Mono<T> proposal) {
+        return trial.before(command, proposal);
     }
 
     /** Has the group pass over the entry at which its appliers halted. */

@@ -19,12 +19,13 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import reactor.core.CoreSubscriber;
 import reactor.core.publisher.Flux;
 
 /**
- * The open streams of a node's committed commands.
+ * The open streams of a node's committed commands, and its watches.
  *
  * <p><b>Threads.</b> Any.
  */
@@ -38,8 +39,10 @@ public final class CommitStreams {
     private final Positions positions;
     private final Turns turns;
     private final Pieces pieces;
+    private final Watches watches;
     private final Cursor.Source source = new Source();
     private final Set<Cursor<?>> open = new LinkedHashSet<>(); // guarded by itself
+    private final AbandonedLag abandoned = new AbandonedLag();
     private final AtomicBoolean wakeWaits = new AtomicBoolean();
     private final AtomicBoolean tickWaits = new AtomicBoolean();
     private volatile int count;
@@ -53,6 +56,7 @@ public final class CommitStreams {
         this.positions = new Positions(node.groupId(), applier, reader, () -> isReady);
         this.turns = new Turns(node.signals());
         this.pieces = new Pieces(node, turns, applier::view);
+        this.watches = new Watches(node, positions, () -> applier.view().index(), this::refusal);
         node.lifecycle().ready().subscribe(nothing -> {}, ended -> {}, () -> {
             isReady = true;
             wake();
@@ -61,6 +65,10 @@ public final class CommitStreams {
 
     public Positions positions() {
         return positions;
+    }
+
+    public <T> Flux<T> watch(Supplier<? extends @Nullable T> query) {
+        return watches.watch(query);
     }
 
     public <C> Flux<Committed<C>> committed(Machine<C, ?> machine, Position after) {
@@ -107,6 +115,7 @@ public final class CommitStreams {
 
     /** More is applied, or the state machine has halted. */
     public void wake() {
+        watches.wake();
         if (count > 0 && wakeWaits.compareAndSet(false, true)) {
             node.signals().post(() -> {
                 wakeWaits.set(false);
@@ -129,19 +138,25 @@ public final class CommitStreams {
 
     /** Once a tick: measures, and notices what wakes nobody, such as a quarantine. */
     public void tick() {
-        if ((count > 0 || needsTick) && tickWaits.compareAndSet(false, true)) {
+        watches.wake();
+        if ((count > 0 || watches.count() > 0 || needsTick) && tickWaits.compareAndSet(false, true)) {
             node.signals().post(() -> {
                 tickWaits.set(false);
                 wakeCursors();
                 measure();
-                needsTick = pieces.dropUnused() || count > 0;
+                needsTick =
+                        pieces.dropUnused() || count > 0 || watches.count() > 0 || abandoned.lag(node.nanoTime()) > 0;
             });
         }
     }
 
     private void measure() {
-        node.record(Metric.STREAMS_OPEN, count);
-        node.record(Metric.STREAMS_LAG, Math.max(0, applier.view().index() - oldestNeeded(0) + 1));
+        node.record(Metric.STREAMS_OPEN, (long) count + watches.count());
+        node.record(Metric.STREAMS_LAG, Math.max(abandoned.lag(node.nanoTime()), lagFrom(oldestNeeded(0))));
+    }
+
+    private long lagFrom(long nextCommand) {
+        return Math.max(0, applier.view().index() - nextCommand + 1);
     }
 
     /** A stream may wait for the start. */
@@ -159,6 +174,8 @@ public final class CommitStreams {
                     node.signals().report(ofSubscriber);
                 }
             }
+            watches.failAll(why);
+            abandoned.forget();
             measure();
         });
     }
@@ -215,7 +232,9 @@ public final class CommitStreams {
         @Override
         public void closed(Cursor<?> cursor) {
             synchronized (open) {
-                open.remove(cursor);
+                if (open.remove(cursor) && cursor.wasCancelled()) {
+                    abandoned.add(lagFrom(cursor.next(applier.view())), node.nanoTime());
+                }
                 count = open.size();
             }
             needsTick = true;

@@ -79,6 +79,11 @@ final class Cursor<C> implements Subscription {
         return demand.get();
     }
 
+    /** Whether the subscriber has left. {@link #fail} closes the cursor before it marks the end. */
+    boolean wasCancelled() {
+        return isOver;
+    }
+
     /** The index of the next command, which is beyond the view if there is none yet. */
     long next(AppliedView view) {
         return view.effects().next(machine.part(), index);

@@ -1,6 +1,6 @@
 /**
  * Streams of committed commands, and positions in the log. Begin with {@code CommitStreams}. {@code Positions} makes
- * and checks positions.
+ * and checks positions. {@code Watches} runs queries after changes, and {@code Updates} joins reads and commands.
  *
  * <pre>
  * Applier ─ records ─▶ Effects ─ which entries ─▶ Pieces ─ reads and decodes ─▶ Cursor ─▶ subscriber

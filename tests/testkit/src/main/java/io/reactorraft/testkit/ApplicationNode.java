@@ -9,6 +9,7 @@ import io.reactorraft.Session;
 import io.reactorraft.StateMachine;
 import io.reactorraft.stream.Position;
 import io.reactorraft.stream.Positioned;
+import io.reactorraft.stream.Update;
 import io.reactorraft.testkit.internal.cluster.WrappedNode;
 import java.time.Instant;
 import java.util.Map;
@@ -78,6 +79,17 @@ final class ApplicationNode<C, R> extends WrappedNode<C, R> {
     }
 
     @Override
+    public <T> Flux<T> watch(Supplier<? extends @Nullable T> query) {
+        return node.watch(query);
+    }
+
+    @Override
+    public <S extends @Nullable Object> Flux<Update<S, C>> follow(
+            @Nullable Position after, Supplier<? extends S> state) {
+        return node.follow(after, state);
+    }
+
+    @Override
     public Flux<Committed<C>> committed(Position after) {
         return node.committed(after);
     }
@@ -141,6 +153,17 @@ final class ApplicationNode<C, R> extends WrappedNode<C, R> {
         }
 
         @Override
+        public <T> Flux<T> watch(Function<? super S, ? extends @Nullable T> query) {
+            return part.watch(query);
+        }
+
+        @Override
+        public <T extends @Nullable Object> Flux<Update<T, A>> follow(
+                @Nullable Position after, Function<? super S, ? extends T> query) {
+            return part.follow(after, query);
+        }
+
+        @Override
         public Flux<Committed<A>> committed(Position after) {
             return part.committed(after);
         }
@@ -178,6 +201,11 @@ final class ApplicationNode<C, R> extends WrappedNode<C, R> {
         @Override
         public Mono<Applied<B>> propose(A command) {
             return failures.aroundProposal(session.propose(command), node.leadership());
+        }
+
+        @Override
+        public Mono<Positioned<B>> proposeAt(A command) {
+            return failures.aroundProposal(session.proposeAt(command), node.leadership());
         }
 
         @Override

@@ -7,6 +7,7 @@ import io.reactorraft.RaftException;
 import io.reactorraft.StateMachine;
 import io.reactorraft.evolution.VersionedCommands;
 import io.reactorraft.internal.state.Wrapper;
+import io.reactorraft.machine.PureMachine;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -106,7 +107,9 @@ final class SharedResults<C, R> {
         /** Only one member has a state, so there are no hashes to compare. */
         @Override
         public <T> @Nullable T wrapped(Class<T> optional) {
-            return optional == VersionedCommands.class ? Wrapper.find(machine, optional) : null;
+            return optional == VersionedCommands.class || optional == PureMachine.class
+                    ? Wrapper.find(machine, optional)
+                    : null;
         }
 
         @Override

@@ -4,6 +4,7 @@ import io.reactorraft.Applied;
 import io.reactorraft.RaftException;
 import io.reactorraft.Session;
 import io.reactorraft.internal.node.LocalNode;
+import io.reactorraft.stream.Positioned;
 import java.util.concurrent.atomic.AtomicInteger;
 import reactor.core.publisher.Mono;
 
@@ -33,10 +34,18 @@ final class MemberSession<C, R> implements Session<C, R> {
 
     @Override
     public Mono<Applied<R>> propose(C command) {
+        return withinMembership(session.propose(command));
+    }
+
+    @Override
+    public Mono<Positioned<R>> proposeAt(C command) {
+        return withinMembership(session.proposeAt(command));
+    }
+
+    private <T> Mono<T> withinMembership(Mono<T> proposal) {
         // Each subscription is one try of the command. This counts all tries except those that certainly failed.
         AtomicInteger triesInDoubt = new AtomicInteger();
-        return session.propose(command)
-                .doFirst(triesInDoubt::incrementAndGet)
+        return proposal.doFirst(triesInDoubt::incrementAndGet)
                 .doOnError(
                         error -> !(error instanceof RaftException.OutcomeUnknown),
                         error -> triesInDoubt.decrementAndGet())

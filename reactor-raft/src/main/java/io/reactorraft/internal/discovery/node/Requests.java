@@ -7,6 +7,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Scheduler;
 
 /**
  * Forwards the requests of {@link SelfManagedNode} and {@link SelfManagedPart} to the member that serves at the time of
@@ -63,6 +64,10 @@ final class Requests<C, R> {
                 .switchIfEmpty(Mono.error(instance.lifecycle()::why))
                 .flatMapMany(member -> stream.apply(member).onErrorComplete(error -> isEndOf(member, error)))
                 .repeat();
+    }
+
+    Scheduler timers() {
+        return instance.threads().timers();
     }
 
     /** Returns the member that takes requests, or null if there is no such member or the node does not run. */

@@ -25,6 +25,7 @@ import io.reactorraft.internal.state.Machines;
 import io.reactorraft.internal.threads.NodeThreads;
 import io.reactorraft.stream.Position;
 import io.reactorraft.stream.Positioned;
+import io.reactorraft.stream.Update;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
@@ -245,6 +246,17 @@ public final class SelfManagedNode<C, R> implements RaftNode<C, R> {
     @Override
     public Mono<Long> readIndex(Consistency consistency) {
         return requests.mono(member -> member.readIndex(consistency));
+    }
+
+    @Override
+    public <T> Flux<T> watch(Supplier<? extends @Nullable T> query) {
+        return own.watch(machine -> query.get());
+    }
+
+    @Override
+    public <S extends @Nullable Object> Flux<Update<S, C>> follow(
+            @Nullable Position after, Supplier<? extends S> state) {
+        return own.follow(after, machine -> state.get());
     }
 
     @Override

@@ -8,8 +8,10 @@ import io.reactorraft.Session;
 import io.reactorraft.StateMachine;
 import io.reactorraft.internal.context.LastWork;
 import io.reactorraft.internal.node.LocalNode;
+import io.reactorraft.internal.stream.Updates;
 import io.reactorraft.stream.Position;
 import io.reactorraft.stream.Positioned;
+import io.reactorraft.stream.Update;
 import java.time.Instant;
 import java.util.Map;
 import java.util.OptionalInt;
@@ -79,6 +81,17 @@ final class SelfManagedPart<S extends StateMachine<C, R>, C, R> implements RaftP
     @Override
     public <T> Mono<T> read(Consistency consistency, Function<? super S, ? extends @Nullable T> query) {
         return requests.mono(member -> of(member).<T>read(consistency, query));
+    }
+
+    @Override
+    public <T> Flux<T> watch(Function<? super S, ? extends @Nullable T> query) {
+        return requests.acrossMembers(member -> of(member).<T>watch(query)).distinctUntilChanged();
+    }
+
+    @Override
+    public <T extends @Nullable Object> Flux<Update<T, C>> follow(
+            @Nullable Position after, Function<? super S, ? extends T> query) {
+        return new Updates(requests.timers()).follow(after, this.<T>readAt(query), this::committed);
     }
 
     @Override

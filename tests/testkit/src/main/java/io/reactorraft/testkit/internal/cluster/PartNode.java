@@ -12,6 +12,7 @@ import io.reactorraft.StateMachine;
 import io.reactorraft.VirtualNode;
 import io.reactorraft.stream.Position;
 import io.reactorraft.stream.Positioned;
+import io.reactorraft.stream.Update;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -94,6 +95,17 @@ final class PartNode<C, R> extends WrappedNode<C, R> {
     @Override
     public <T> Mono<T> read(Consistency consistency, Supplier<? extends @Nullable T> query) {
         return part.read(consistency, state -> query.get());
+    }
+
+    @Override
+    public <T> Flux<T> watch(Supplier<? extends @Nullable T> query) {
+        return part.watch(state -> query.get());
+    }
+
+    @Override
+    public <T extends @Nullable Object> Flux<Update<T, C>> follow(
+            @Nullable Position after, Supplier<? extends T> query) {
+        return part.follow(after, state -> query.get());
     }
 
     @Override

@@ -1,0 +1,109 @@
+package io.reactorraft.internal.proposal;
+
+import io.reactorraft.Committed;
+import io.reactorraft.Consistency;
+import io.reactorraft.RaftException;
+import io.reactorraft.evolution.VersionedCommands;
+import io.reactorraft.internal.apply.Applier;
+import io.reactorraft.internal.context.NodeContext;
+import io.reactorraft.internal.read.Reader;
+import io.reactorraft.internal.state.AppliedView;
+import io.reactorraft.internal.state.Machine;
+import io.reactorraft.internal.state.Wrapper;
+import io.reactorraft.machine.PureMachine;
+import io.reactorraft.replicated.RuntimeState;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import reactor.core.publisher.Mono;
+
+/**
+ * Keeps a command out of the log if the function of a {@link PureMachine} fails on it. In the log, such a command would be rejected, and
+ * the release that fixes the function would accept it in a replay, and halt.
+ *
+ * <p>A trial guarantees nothing, since other commands may come before this one.
+ *
+ * <p><b>Threads.</b> Any. The first trial runs on the subscriber's thread, so that proposals stay in order.
+ */
+public final class CommandTrial<C> {
+    private static final Logger LOG = LoggerFactory.getLogger(CommandTrial.class);
+
+    private final NodeContext node;
+    private final Machine<C, ?> machine;
+    private final @Nullable PureMachine<?, C, ?> pure;
+    private final Applier<?, ?> applier;
+    private final Reader reader;
+    private final GroupClock clock;
+    private final LongSupplier term;
+
+    @SuppressWarnings("unchecked") // the state machine takes its own commands
+    public CommandTrial(
+            NodeContext node,
+            Machine<C, ?> machine,
+            Applier<?, ?> applier,
+            Reader reader,
+            GroupClock clock,
+            LongSupplier term) {
+        this.node = node;
+        this.machine = machine;
+        this.pure = (PureMachine<?, C, ?>) Wrapper.find(machine.state(), PureMachine.class);
+        this.applier = applier;
+        this.reader = reader;
+        this.clock = clock;
+        this.term = term;
+    }
+
+    /** Subscribes to the proposal unless the command fails, also in a linearizable read: this member's state may have been stale. */
+    <T> Mono<T> before(C command, Mono<T> proposal) {
+        PureMachine<?, C, ?> function = pure;
+        return function == null
+                ? proposal
+                : Mono.defer(() -> failure(function, command) == null
+                        ? proposal
+                        : reader.read(Consistency.LINEARIZABLE, index -> failure(function, command))
+                                .flatMap(failure -> Mono.<T>error(refusal(failure)))
+                                .switchIfEmpty(proposal));
+    }
+
+    private @Nullable Throwable failure(PureMachine<?, C, ?> function, C command) {
+        AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
+        applier.machines().calls().run(() -> {
+            Committed<C> entry = likelyEntry(command);
+            try {
+                if (entry != null) {
+                    function.tryOut(entry);
+                }
+            } catch (Throwable ofFunction) { // nothing has changed, so even an error concerns this command alone
+                failure.set(ofFunction);
+            }
+        });
+        return failure.get();
+    }
+
+    /** Null if the codec or {@code versionOf} fails, which the proposal then reports. */
+    private @Nullable Committed<C> likelyEntry(C command) {
+        AppliedView view = applier.view();
+        VersionedCommands<C> versions = machine.versions();
+        try {
+            int needed = versions == null ? RuntimeState.FIRST_RULES : versions.versionOf(command);
+            int version = Math.max(needed, KnownRules.inForce(view, machine.part()));
+            C decoded =
+                    machine.commands().decode(machine.commands().encode(command).asReadOnlyBuffer());
+            return new Committed<>(term.getAsLong(), view.index() + 1, clock.estimate(), version, decoded);
+        } catch (RuntimeException unusable) {
+            return null;
+        }
+    }
+
+    private RaftException refusal(Throwable failure) {
+        String failed = Machine.describe(machine.part()) + " failed on this command";
+        LOG.error("{}: {}, so the command was not proposed", node.settings().logPrefix(), failed, failure);
+        // The exception's message may tell a stranger about the state.
+        return failure instanceof RaftException.Rejected explained
+                ? explained
+                : RaftException.Rejected.notAppended(
+                        failed + " with " + failure.getClass().getName() + ", and has logged the cause");
+    }
+}

@@ -1,0 +1,251 @@
+package io.reactorraft.internal.stream;
+
+import io.reactorraft.RaftException;
+import io.reactorraft.internal.context.NodeContext;
+import io.reactorraft.stream.GapException;
+import io.reactorraft.stream.Position;
+import io.reactorraft.stream.Positioned;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import reactor.core.Disposable;
+import reactor.core.Disposables;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.FluxSink;
+import reactor.core.publisher.Mono;
+
+/**
+ * The open watches of a node. Each begins with a linearizable read of its own. After that, all share <em>rounds</em>: when more entries
+ * are applied, a few local reads run the queries of all watchers. A pause follows each round, and grows with the work of that round. So an
+ * idle group's watcher is told at once, and a crowd of watchers skips values rather than slow the writes down.
+ *
+ * <p><b>Threads.</b> Any thread subscribes, requests and wakes. The rest runs on the signal thread.
+ */
+final class Watches {
+    /** Watches that a node has open at once. */
+    static final int MAX_OPEN = 65_536;
+
+    /** Queries that one read runs, and so the most that a write or another signal waits for. */
+    static final int MAX_PER_READ = 256;
+
+    static final Duration MIN_PAUSE = Duration.ofMillis(2);
+    static final Duration MAX_PAUSE = Duration.ofSeconds(1);
+
+    /** The pause is this many times as long as the queries and the subscribers took. */
+    private static final int PAUSE_PER_WORK = 19;
+
+    /** Stands for the work that a value causes on other threads, such as a write to a socket. */
+    private static final long PAUSE_PER_VALUE_NANOS = 50_000;
+
+    private static final long PAUSE_PER_WATCHER_NANOS = 500;
+
+    private final NodeContext node;
+    private final Positions positions;
+    private final Updates updates;
+    private final LongSupplier appliedIndex;
+    private final Supplier<@Nullable RaftException> refusal;
+    private final AtomicBoolean wakeWaits = new AtomicBoolean();
+    private final Set<Watcher<?>> beginning = new LinkedHashSet<>();
+    private final Set<Watcher<?>> begun = new LinkedHashSet<>();
+    private volatile int count;
+    private volatile boolean isRoundOrPause;
+    private long searchedAt;
+
+    /** No watcher has seen a later state, so no read may show an earlier one. Null: only a linearizable read can tell. */
+    private @Nullable Position latest;
+
+    private record Answers(List<Watcher<?>.Answer> all, long workNanos) {}
+
+    /** {@code refusal} tells why the node's state may not be shown, or null. */
+    Watches(
+            NodeContext node,
+            Positions positions,
+            LongSupplier appliedIndex,
+            Supplier<@Nullable RaftException> refusal) {
+        this.node = node;
+        this.positions = positions;
+        this.updates = new Updates(node.threads().timers());
+        this.appliedIndex = appliedIndex;
+        this.refusal = refusal;
+    }
+
+    int count() {
+        return count;
+    }
+
+    <T> Flux<T> watch(Supplier<? extends @Nullable T> query) {
+        return Flux.push(
+                sink -> {
+                    Watcher<T> watcher = new Watcher<>(query, sink);
+                    Disposable.Swap firstRead = Disposables.swap();
+                    node.signals().post(() -> open(watcher, firstRead));
+                    sink.onRequest(demand -> wake()).onDispose(() -> {
+                        firstRead.dispose();
+                        node.signals().post(() -> close(watcher));
+                    });
+                },
+                FluxSink.OverflowStrategy.ERROR);
+    }
+
+    private void open(Watcher<?> watcher, Disposable.Swap firstRead) {
+        RaftException refused = count < MAX_OPEN ? refusal.get() : tooMany();
+        if (refused != null) {
+            watcher.fail(refused);
+            return;
+        }
+        beginning.add(watcher);
+        count = beginning.size() + begun.size();
+        Mono<Positioned<Answers>> read = updates.untilAnswered(positions.read(() -> query(List.of(watcher))));
+        firstRead.update(node.lifecycle()
+                .ready()
+                .then(read)
+                .subscribe(
+                        first -> begin(watcher, first),
+                        failure -> node.signals().post(() -> fail(watcher, failure))));
+    }
+
+    private RaftException tooMany() {
+        return new RaftException.Overloaded(
+                MAX_OPEN + " watches are open on this node: cancel some, or ask another member",
+                node.config().electionTimeout());
+    }
+
+    private void begin(Watcher<?> watcher, Positioned<Answers> first) {
+        if (beginning.remove(watcher)) {
+            begun.add(watcher);
+            tell(first);
+            wake();
+        }
+    }
+
+    private void close(Watcher<?> watcher) {
+        beginning.remove(watcher);
+        begun.remove(watcher);
+        count = beginning.size() + begun.size();
+    }
+
+    /** More is applied, a subscriber asks for more, or the node may refuse reads. The end of a pause looks by itself. */
+    void wake() {
+        if (count > 0 && !isRoundOrPause && wakeWaits.compareAndSet(false, true)) {
+            node.signals().post(() -> {
+                wakeWaits.set(false);
+                if (!isRoundOrPause) {
+                    beginRound();
+                }
+            });
+        }
+    }
+
+    private void beginRound() {
+        RaftException refused = refusal.get();
+        if (refused != null) {
+            failAll(refused);
+            return;
+        }
+        long applied = appliedIndex.getAsLong();
+        List<Watcher<?>> due =
+                begun.stream().filter(watcher -> watcher.isDue(applied)).toList();
+        if (!due.isEmpty() || applied != searchedAt) { // the search is work, too, if a crowd has no demand
+            isRoundOrPause = true;
+            searchedAt = applied;
+            continueRound(due, 0, begun.size() * PAUSE_PER_WATCHER_NANOS);
+        }
+    }
+
+    private void continueRound(List<Watcher<?>> due, int from, long pauseNanos) {
+        if (from >= due.size()) {
+            pause(pauseNanos);
+            return;
+        }
+        List<Watcher<?>> some = due.subList(from, Math.min(due.size(), from + MAX_PER_READ));
+        Position atLeast = latest;
+        (atLeast == null ? positions.read(() -> query(some)) : positions.read(atLeast, () -> query(some)))
+                .subscribe(
+                        answers -> continueRound(due, from + MAX_PER_READ, pauseNanos + tell(answers)),
+                        failure -> node.signals().post(() -> endRound(failure)));
+    }
+
+    /** Apply thread. */
+    private Answers query(List<Watcher<?>> watchers) {
+        long began = node.nanoTime();
+        List<Watcher<?>.Answer> answers = new ArrayList<>(watchers.size());
+        for (Watcher<?> watcher : watchers) {
+            answers.add(watcher.query());
+        }
+        return new Answers(answers, node.nanoTime() - began);
+    }
+
+    /** Returns the pause that this work calls for, in nanoseconds. */
+    private long tell(Positioned<Answers> answers) {
+        long began = node.nanoTime();
+        advanceTo(answers.position());
+        int values = 0;
+        for (Watcher<?>.Answer answer : answers.value().all()) {
+            try {
+                values += answer.tell(answers.position().index()) ? 1 : 0;
+            } catch (RuntimeException ofSubscriber) { // it must not silence the other watchers
+                fail(answer.watcher(), ofSubscriber);
+            } catch (Error ofSubscriber) {
+                fail(answer.watcher(), ofSubscriber);
+                node.signals().report(ofSubscriber);
+            }
+        }
+        return (answers.value().workNanos() + node.nanoTime() - began) * PAUSE_PER_WORK
+                + values * PAUSE_PER_VALUE_NANOS;
+    }
+
+    private void advanceTo(Position read) {
+        Position before = latest;
+        if (before == null || !before.history().equals(read.history())) {
+            begun.forEach(Watcher::forgetIndex);
+            latest = read;
+        } else if (read.index() > before.index()) {
+            latest = read;
+        }
+    }
+
+    private void endRound(Throwable failure) {
+        if (failure instanceof GapException) {
+            latest = null;
+        } else if (!RaftException.retryable(failure)) {
+            failAll(failure);
+        }
+        pause(node.config().heartbeatInterval().toNanos());
+    }
+
+    private void pause(long nanos) {
+        Runnable end = () -> node.signals().post(() -> {
+            isRoundOrPause = false;
+            beginRound();
+        });
+        if (node.lifecycle().refusal() == null) {
+            long bounded = Math.min(MAX_PAUSE.toNanos(), Math.max(MIN_PAUSE.toNanos(), nanos));
+            node.threads().timers().schedule(end, bounded, TimeUnit.NANOSECONDS);
+        } else {
+            end.run();
+        }
+    }
+
+    /** Ends all watches. */
+    void failAll(Throwable why) {
+        List<Watcher<?>> all = new ArrayList<>(beginning);
+        all.addAll(begun);
+        all.forEach(watcher -> fail(watcher, why));
+    }
+
+    private void fail(Watcher<?> watcher, Throwable why) {
+        close(watcher);
+        try {
+            watcher.fail(why);
+        } catch (Throwable ofSubscriber) {
+            node.signals().report(ofSubscriber);
+        }
+    }
+}
