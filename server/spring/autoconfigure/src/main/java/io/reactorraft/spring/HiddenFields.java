@@ -102,7 +102,7 @@ final class HiddenFields {
         } else if (differs(field, owners, copies) && differs(field, withCaches(owners), withCaches(copies))) {
             String fix =
                     ", which Jackson does not write. Make the class a record, or annotate the field with @JsonProperty."
-                            + " If the field is no part of the command, make it transient or annotate it with @JsonIgnore.";
+                            + " If the field is no part of the data, make it transient or annotate it with @JsonIgnore.";
             boolean isTotal = suspect.kind() == Kind.ONLY_HIDDEN && isEmptyInAll(field, copies);
             losses.add(new Loss(field, isTotal, loses + fix));
         }

@@ -69,6 +69,14 @@ public final class Jackson2Codecs implements JsonCodecs {
                 Jackson2Format.mapper(names), SingletonSupplier.of(() -> Jackson2Format.fallbacks(names)));
     }
 
+    /** Codecs that also write the type ids of sealed types. The released format has none, so only a {@link JsonMachine} uses them. */
+    Jackson2Codecs withSealedTypes() {
+        return new Jackson2Codecs(
+                Jackson2SealedTypes.addTo(mapper),
+                SingletonSupplier.of(() ->
+                        others.get().stream().map(Jackson2SealedTypes::addTo).toList()));
+    }
+
     @Override
     public <T> Codec<T> of(Class<T> type) {
         return codec(type);

@@ -68,6 +68,14 @@ public final class Jackson3Codecs implements JsonCodecs {
                 Jackson3Format.mapper(names), SingletonSupplier.of(() -> Jackson3Format.fallbacks(names)));
     }
 
+    /** Codecs that also write the type ids of sealed types. The released format has none, so only a {@link JsonMachine} uses them. */
+    Jackson3Codecs withSealedTypes() {
+        return new Jackson3Codecs(
+                Jackson3SealedTypes.addTo(mapper),
+                SingletonSupplier.of(() ->
+                        others.get().stream().map(Jackson3SealedTypes::addTo).toList()));
+    }
+
     @Override
     public <T> Codec<T> of(Class<T> type) {
         return codec(type);

@@ -1,5 +1,6 @@
 package io.reactorraft.spring;
 
+import io.reactorraft.Codec;
 import io.reactorraft.codec.EvolvingCodec;
 import java.lang.reflect.Type;
 import java.nio.ByteBuffer;
@@ -18,6 +19,8 @@ import org.springframework.util.function.SingletonSupplier;
  * <p><b>Threads.</b> Any.
  */
 final class JsonCodec<T> implements EvolvingCodec<T> {
+    static final int MAX_COMPARED_STATE_BYTES = 1024 * 1024;
+
     private final JsonBinding<T> binding;
     private final LazyShape shape;
     private final HiddenFields hiddenFields;
@@ -56,6 +59,20 @@ final class JsonCodec<T> implements EvolvingCodec<T> {
         return new JsonCodec<>(binding, shape, hiddenFields, true);
     }
 
+    /** A codec that refuses a state of which JSON would lose a part. A large state is not compared, since that takes many times its size. */
+    Codec<T> forStates() {
+        JsonCodec<T> strict = strict();
+        return Codec.of(
+                state -> {
+                    ByteBuffer bytes = encode(state);
+                    if (bytes.remaining() <= MAX_COMPARED_STATE_BYTES) {
+                        strict.requireWhole(state, bytes.array(), read(bytes.array()));
+                    }
+                    return bytes;
+                },
+                this::decode);
+    }
+
     @Override
     public boolean isStrict() {
         return isStrict;
@@ -89,13 +106,16 @@ final class JsonCodec<T> implements EvolvingCodec<T> {
     @Override
     public ByteBuffer encodeCommand(T command) {
         byte[] json = binding.write(command);
-        T copy = readCommand(json);
+        requireWhole(command, json, readCommand(json));
+        return ByteBuffer.wrap(json);
+    }
+
+    private void requireWhole(T value, byte[] json, T copy) {
         byte[] again = binding.write(copy);
         if (!Arrays.equals(json, again)) {
             requireAll(json, again);
         }
-        hiddenFields.check(command, copy, isStrict, () -> emptyObjects(binding.readTree(json)));
-        return ByteBuffer.wrap(json);
+        hiddenFields.check(value, copy, isStrict, () -> emptyObjects(binding.readTree(json)));
     }
 
     /** A lenient codec accepts what earlier releases accepted, such as a decimal that an {@code Object} property reads as a double. */

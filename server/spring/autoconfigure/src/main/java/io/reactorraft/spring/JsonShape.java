@@ -195,6 +195,9 @@ record JsonShape(String description, List<Class<?>> code, Set<String> typeIdProp
                     refer(subtype.type());
                 }
             }
+            if (SealedTypes.needsId(part.base())) {
+                typeIdProperties.add(SealedTypes.PROPERTY);
+            }
             // Jackson has no list of the subtypes that it finds by their class names.
             if (part.base().isSealed() && !part.base().isEnum() && !JsonTypes.isOfPlatform(part.base())) {
                 sorted(Stream.of(part.base().getPermittedSubclasses()), Class::getName)

@@ -2,12 +2,14 @@ package io.reactorraft.spring.boot;
 
 import io.reactorraft.spring.boot.internal.web.GuardedHandlers;
 import io.reactorraft.spring.boot.internal.web.RefusalAdvice;
+import io.reactorraft.spring.boot.internal.web.ResponseInContext;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.BeanDefinitionRegistryPostProcessor;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
 import org.springframework.context.annotation.Bean;
 
-/** The beans with which a {@code @LeaderOnly} handler of WebFlux or MVC answers 503 on an instance that does not lead. */
+/** The beans for handlers of WebFlux and MVC. With them, a {@code @LeaderOnly} handler answers 503 on an instance that does not lead. */
 @ConditionalOnClass(name = "org.springframework.web.method.HandlerMethod")
 class WebBeans {
     @Bean
@@ -18,5 +20,11 @@ class WebBeans {
     @Bean
     static BeanDefinitionRegistryPostProcessor raftRefusalAdviceIfNeeded() {
         return RefusalAdvice.definedIfNeeded();
+    }
+
+    @Bean
+    @ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.REACTIVE)
+    static ResponseInContext raftResponseInContext() {
+        return new ResponseInContext();
     }
 }

@@ -27,7 +27,7 @@ public final class LeadershipStreams {
     public <T> Flux<T> failAtTheEnd(Flux<T> commands) {
         return commands.takeUntilOther(commandsEnded.asMono())
                 .concatWith(Mono.error(() -> new RaftException.Stopped(
-                        "the application stops, and ends its streams of committed commands: go on from the same position on"
+                        "the application stops, and ends its watches and its streams of committed commands: continue on"
                                 + " another member",
                         null)));
     }

@@ -16,6 +16,7 @@ import io.reactorraft.StateMachine;
 import io.reactorraft.spring.boot.internal.lifecycle.LeadershipStreams;
 import io.reactorraft.stream.Position;
 import io.reactorraft.stream.Positioned;
+import io.reactorraft.stream.Update;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.Set;
@@ -94,6 +95,17 @@ public class InjectedNode<C, R> implements RaftNode<C, R> {
     @Override
     public Mono<Long> readIndex(Consistency consistency) {
         return unlessStale(consistency, node.readIndex(consistency));
+    }
+
+    @Override
+    public <T> Flux<T> watch(Supplier<? extends @Nullable T> query) {
+        return streams.failAtTheEnd(early.ifBlockedOn(node.<T>watch(query)));
+    }
+
+    @Override
+    public <S extends @Nullable Object> Flux<Update<S, C>> follow(
+            @Nullable Position after, Supplier<? extends S> state) {
+        return streams.failAtTheEnd(early.ifBlockedOn(node.<S>follow(after, state)));
     }
 
     @Override

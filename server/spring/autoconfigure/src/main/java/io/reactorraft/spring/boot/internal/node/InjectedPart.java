@@ -9,6 +9,7 @@ import io.reactorraft.StateMachine;
 import io.reactorraft.spring.boot.internal.lifecycle.LeadershipStreams;
 import io.reactorraft.stream.Position;
 import io.reactorraft.stream.Positioned;
+import io.reactorraft.stream.Update;
 import java.time.Instant;
 import java.util.Map;
 import java.util.OptionalInt;
@@ -32,6 +33,17 @@ final class InjectedPart<S extends StateMachine<C, R>, C, R> implements RaftPart
         this.part = part;
         this.streams = streams;
         this.early = early;
+    }
+
+    @Override
+    public <T> Flux<T> watch(Function<? super S, ? extends @Nullable T> query) {
+        return streams.failAtTheEnd(early.ifBlockedOn(part.<T>watch(query)));
+    }
+
+    @Override
+    public <T extends @Nullable Object> Flux<Update<T, C>> follow(
+            @Nullable Position after, Function<? super S, ? extends T> query) {
+        return streams.failAtTheEnd(early.ifBlockedOn(part.<T>follow(after, query)));
     }
 
     @Override

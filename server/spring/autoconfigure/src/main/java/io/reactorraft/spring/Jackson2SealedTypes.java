@@ -1,0 +1,56 @@
+package io.reactorraft.spring;
+
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.databind.JavaType;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.cfg.MapperConfig;
+import com.fasterxml.jackson.databind.introspect.Annotated;
+import com.fasterxml.jackson.databind.introspect.AnnotatedClass;
+import com.fasterxml.jackson.databind.introspect.NopAnnotationIntrospector;
+import com.fasterxml.jackson.databind.jsontype.NamedType;
+import com.fasterxml.jackson.databind.jsontype.TypeResolverBuilder;
+import com.fasterxml.jackson.databind.jsontype.impl.StdTypeResolverBuilder;
+import com.fasterxml.jackson.databind.module.SimpleModule;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Gives Jackson 2 the type ids of {@link SealedTypes}. */
+final class Jackson2SealedTypes extends NopAnnotationIntrospector {
+    private static final long serialVersionUID = 1;
+
+    static ObjectMapper addTo(ObjectMapper mapper) {
+        return mapper.copy().registerModule(new SimpleModule(Jackson2SealedTypes.class.getName()) {
+            @Override
+            public void setupModule(SetupContext context) {
+                context.appendAnnotationIntrospector(new Jackson2SealedTypes());
+            }
+        });
+    }
+
+    @Override
+    public @Nullable TypeResolverBuilder<?> findTypeResolver(
+            MapperConfig<?> config, AnnotatedClass type, JavaType base) {
+        return needsId(type)
+                ? new StdTypeResolverBuilder()
+                        .init(JsonTypeInfo.Id.NAME, null)
+                        .inclusion(JsonTypeInfo.As.PROPERTY)
+                        .typeProperty(SealedTypes.PROPERTY)
+                : null;
+    }
+
+    @Override
+    public @Nullable List<NamedType> findSubtypes(Annotated type) {
+        return needsId(type)
+                ? SealedTypes.byId(type.getRawType()).entrySet().stream()
+                        .map(each -> new NamedType(each.getValue(), each.getKey()))
+                        .toList()
+                : null;
+    }
+
+    /** A mix-in's annotation shows only here. */
+    private static boolean needsId(Annotated type) {
+        return type instanceof AnnotatedClass
+                && !type.hasAnnotation(JsonTypeInfo.class)
+                && SealedTypes.needsId(type.getRawType());
+    }
+}

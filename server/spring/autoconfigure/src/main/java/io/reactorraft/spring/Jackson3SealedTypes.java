@@ -1,0 +1,49 @@
+package io.reactorraft.spring;
+
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.cfg.MapperConfig;
+import tools.jackson.databind.introspect.Annotated;
+import tools.jackson.databind.introspect.AnnotatedClass;
+import tools.jackson.databind.introspect.AnnotationIntrospectorPair;
+import tools.jackson.databind.introspect.NopAnnotationIntrospector;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.jsontype.NamedType;
+
+/** Gives Jackson 3 the type ids of {@link SealedTypes}. */
+final class Jackson3SealedTypes extends NopAnnotationIntrospector {
+    private static final long serialVersionUID = 1;
+
+    @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = SealedTypes.PROPERTY)
+    private interface WithId {}
+
+    /** Comes before Jackson's own search for the subtypes of a sealed type, which gives them other names. */
+    static JsonMapper addTo(JsonMapper mapper) {
+        JsonMapper.Builder builder = mapper.rebuild();
+        return builder.annotationIntrospector(
+                        AnnotationIntrospectorPair.create(new Jackson3SealedTypes(), builder.annotationIntrospector()))
+                .build();
+    }
+
+    @Override
+    public JsonTypeInfo.@Nullable Value findPolymorphicTypeInfo(MapperConfig<?> config, Annotated type) {
+        return needsId(type) ? JsonTypeInfo.Value.from(WithId.class.getAnnotation(JsonTypeInfo.class)) : null;
+    }
+
+    @Override
+    public @Nullable List<NamedType> findSubtypes(MapperConfig<?> config, Annotated type) {
+        return needsId(type)
+                ? SealedTypes.byId(type.getRawType()).entrySet().stream()
+                        .map(each -> new NamedType(each.getValue(), each.getKey()))
+                        .toList()
+                : null;
+    }
+
+    /** A mix-in's annotation shows only here. */
+    private static boolean needsId(Annotated type) {
+        return type instanceof AnnotatedClass
+                && !type.hasAnnotation(JsonTypeInfo.class)
+                && SealedTypes.needsId(type.getRawType());
+    }
+}

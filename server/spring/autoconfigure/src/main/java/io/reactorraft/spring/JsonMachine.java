@@ -1,0 +1,131 @@
+package io.reactorraft.spring;
+
+import io.reactorraft.Codec;
+import io.reactorraft.machine.PureMachine;
+import java.lang.reflect.Type;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.springframework.core.ParameterizedTypeReference;
+import org.springframework.core.ResolvableType;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.function.SingletonSupplier;
+
+/**
+ * A {@link PureMachine} whose state, commands and results are written as JSON. The codecs follow from the type arguments of the subclass:
+ *
+ * <pre>{@code
+ * @Component
+ * class Counter extends JsonMachine<Long, Long, Long> {
+ *     Counter() {
+ *         super(0L);
+ *     }
+ *
+ *     public Step<Long, Long> apply(Long total, Committed<Long> entry) {
+ *         return new Step<>(total + entry.command(), total);
+ *     }
+ * }
+ * }</pre>
+ *
+ * <p>Commands have a {@linkplain JsonCodecs#strict(Class) strict} codec. A sealed interface or abstract class needs no annotations: the
+ * property {@code @type} holds the simple name of the value's class. Logs and snapshots keep that name, so a renamed class needs
+ * {@code @JsonTypeName} with its former name. A test can make the state machine with {@code new}, without a Spring context.
+ *
+ * @param <S> the state, which nobody changes once it is made
+ * @param <C> commands
+ * @param <R> results
+ */
+public abstract class JsonMachine<S, C, R> extends PureMachine<S, C, R> {
+    private static final Supplier<JsonCodecs> DEFAULTS = SingletonSupplier.of(() -> withSealedTypes(defaults()));
+
+    private final Codec<S> states;
+    private final Codec<C> commands;
+    private final Codec<R> results;
+
+    /**
+     * Writes the starter's own JSON format, on which no setting and no bean of the application has any effect.
+     *
+     * @param first the state before the first command. It is one of the rules, so every release must pass the same state
+     * @throws IllegalArgumentException if that state cannot be read back from JSON
+     */
+    protected JsonMachine(S first) {
+        this(first, DEFAULTS);
+    }
+
+    /** Writes JSON as these codecs do, for instance with the modules of your own mapper. */
+    protected JsonMachine(S first, JsonCodecs json) {
+        this(first, SingletonSupplier.of(withSealedTypes(json)));
+    }
+
+    private JsonMachine(S first, Supplier<JsonCodecs> codecs) {
+        super(first);
+        JsonCodecs json = codecs.get();
+        Codec<S> lenient = json.of(typeArgument(getClass(), 0));
+        this.states = lenient instanceof JsonCodec<S> own ? own.forStates() : lenient;
+        this.commands = json.strict(typeArgument(getClass(), 1));
+        this.results = json.of(typeArgument(getClass(), 2));
+        try {
+            states.decode(states.encode(first));
+        } catch (IllegalArgumentException unfit) {
+            throw new IllegalArgumentException(
+                    "a snapshot could not hold the first state of " + getClass().getName() + ": " + unfit.getMessage(),
+                    unfit);
+        }
+    }
+
+    private static JsonCodecs defaults() {
+        ClassLoader loader = JsonMachine.class.getClassLoader();
+        if (ClassUtils.isPresent("tools.jackson.databind.json.JsonMapper", loader)) {
+            return new Jackson3Codecs();
+        }
+        if (ClassUtils.isPresent("com.fasterxml.jackson.databind.ObjectMapper", loader)) {
+            return new Jackson2Codecs();
+        }
+        throw new IllegalStateException(
+                "A JsonMachine needs Jackson, which is not on the class path. Add spring-boot-starter-json.");
+    }
+
+    private static JsonCodecs withSealedTypes(JsonCodecs json) {
+        if (json instanceof Jackson3Codecs codecs) {
+            return codecs.withSealedTypes();
+        }
+        return json instanceof Jackson2Codecs codecs ? codecs.withSealedTypes() : json;
+    }
+
+    private static <T> ParameterizedTypeReference<T> typeArgument(Class<?> machine, int place) {
+        ResolvableType argument =
+                ResolvableType.forClass(machine).as(JsonMachine.class).getGeneric(place);
+        Type type = resolved(argument, machine).getType();
+        return ParameterizedTypeReference.forType(type);
+    }
+
+    /** The same type without variables, which a class between the two may have declared. */
+    private static ResolvableType resolved(ResolvableType type, Class<?> machine) {
+        Class<?> raw = type.resolve();
+        if (raw == null) {
+            throw new IllegalStateException(machine.getName()
+                    + " must name its types in full, as in: extends JsonMachine<Hall, Request, List<String>>");
+        }
+        return type.hasGenerics()
+                ? ResolvableType.forClassWithGenerics(
+                        raw,
+                        Stream.of(type.getGenerics())
+                                .map(each -> resolved(each, machine))
+                                .toArray(ResolvableType[]::new))
+                : ResolvableType.forClass(raw);
+    }
+
+    @Override
+    public Codec<S> stateCodec() {
+        return states;
+    }
+
+    @Override
+    public Codec<C> commandCodec() {
+        return commands;
+    }
+
+    @Override
+    public Codec<R> resultCodec() {
+        return results;
+    }
+}

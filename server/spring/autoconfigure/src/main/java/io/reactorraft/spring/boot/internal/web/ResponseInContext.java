@@ -1,0 +1,16 @@
+package io.reactorraft.spring.boot.internal.web;
+
+import org.springframework.http.server.reactive.ServerHttpResponse;
+import org.springframework.web.server.ServerWebExchange;
+import org.springframework.web.server.WebFilter;
+import org.springframework.web.server.WebFilterChain;
+import reactor.core.publisher.Mono;
+
+/** Puts the response into Reactor's context. {@code RaftEvents} finds it there, and sets a header on its own streams alone. */
+public final class ResponseInContext implements WebFilter {
+    @Override
+    public Mono<Void> filter(ServerWebExchange exchange, WebFilterChain chain) {
+        return chain.filter(exchange)
+                .contextWrite(context -> context.put(ServerHttpResponse.class, exchange.getResponse()));
+    }
+}
