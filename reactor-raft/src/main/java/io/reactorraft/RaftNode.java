@@ -355,7 +355,7 @@ public interface RaftNode<C, R> {
      * result that equals the last value. So the query must return a value that never changes.
      *
      * <p>The stream skips values if writes come quickly, and always arrives at the latest value. While the subscriber has no demand, the
-     * query does not run. The stream waits for a leader at first, is silent while this member is cut off, and never completes.
+     * query does not run. A slow query runs less often, but at least about once a second. The stream waits for a leader at first, is silent while this member is cut off, and never completes.
      *
      * <p>Errors: that of the query; otherwise the same {@link RaftException}s as {@link #committed}.
      */

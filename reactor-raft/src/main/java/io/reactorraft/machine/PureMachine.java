@@ -34,13 +34,12 @@ public abstract class PureMachine<S, C, R> implements StateMachine<C, R> {
     private static final Logger LOG = LoggerFactory.getLogger(PureMachine.class);
 
     private final S first;
-    private final SmallCopy<S> smallCopy;
+    private final EarlyChecks checks = new EarlyChecks();
     private volatile S state;
 
     /** {@code first} is the state before the first command. It is one of the rules, so every release must pass the same state. */
     protected PureMachine(S first) {
         this.first = Objects.requireNonNull(first, "the first state must not be null");
-        this.smallCopy = new SmallCopy<>(first);
         this.state = first;
     }
 
@@ -76,10 +75,11 @@ public abstract class PureMachine<S, C, R> implements StateMachine<C, R> {
 
     /**
      * Decides one command. The function must depend on its arguments alone, change neither of them, have no other effect, and not block.
-     * It runs on any thread, and more than once for a command: see {@link #tryOut}.
+     * It runs on any thread, and more than once for a command: see {@link #tryOut}. So a function that changes the state in place damages
+     * the member that proposes.
      *
      * @throws RaftException.Rejected to refuse the command with a message for its proposer. Any other exception is logged, and also
-     *     rejects the command
+     *     rejects the command. An error of the JVM, such as a stack overflow, may not recur on other members, and halts this one
      */
     public abstract Step<S, R> apply(S state, Committed<C> entry);
 
@@ -101,7 +101,7 @@ public abstract class PureMachine<S, C, R> implements StateMachine<C, R> {
             step = step(state, entry);
         } catch (RaftException.Rejected rejected) {
             throw rejected;
-        } catch (Exception | AssertionError | StackOverflowError failure) {
+        } catch (Exception | AssertionError failure) {
             LOG.error(
                     "{} failed on the command at index {}, which is rejected. A fix changes the rules, so raise"
                             + " version(), and still reject such commands of the old version",
@@ -113,6 +113,7 @@ public abstract class PureMachine<S, C, R> implements StateMachine<C, R> {
                     + failure.getClass().getName() + ", and has logged the cause");
         }
         state = step.state();
+        checks.applied();
         return step.result();
     }
 
@@ -123,16 +124,18 @@ public abstract class PureMachine<S, C, R> implements StateMachine<C, R> {
     /**
      * Calls the function on this member's state, discards the step, and throws what the function throws, except a rejection. The node calls
      * this before it proposes a command. So a command on which the function fails rarely enters the log, and the function can be fixed
-     * without a new {@link #version}. The commands of {@code proposeAll} are not tried out, because they depend on each other.
+     * without a new {@link #version}. The state lacks the commands that are still under way. So propose a command that depends on another
+     * after that one's result, or use {@code proposeAll}, whose commands are not tried out.
      *
-     * <p>The first commands of a process are also applied to a small copy of the state, to find two mistakes early.
+     * <p>While the state is young and small, the function gets a decoded copy of it, to find two mistakes early.
      *
      * @throws RaftException.Rejected if the function has changed that copy, or its new state cannot be encoded and decoded
      */
     public void tryOut(Committed<C> entry) {
-        smallCopy.check(stateCodec(), copy -> step(copy, entry).state());
         try {
-            step(state, entry);
+            checks.tryOut(stateCodec(), state, before -> step(before, entry).state());
+        } catch (EarlyChecks.Mistake mistake) {
+            throw mistake.asRefusal();
         } catch (RaftException.Rejected rejected) {
             LOG.trace("The log decides on this command, since other commands may come before it", rejected);
         }
@@ -168,6 +171,7 @@ public abstract class PureMachine<S, C, R> implements StateMachine<C, R> {
     @Override
     public Mono<Void> restore(Flux<ByteBuffer> snapshot) {
         return StateBytes.join(snapshot)
+                .doOnNext(checks::measured)
                 .map(bytes -> stateCodec().decode(bytes))
                 .defaultIfEmpty(first)
                 .doOnNext(restored -> state = restored)

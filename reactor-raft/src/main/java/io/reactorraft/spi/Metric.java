@@ -102,9 +102,12 @@ public enum Metric {
     STORE_CALL_DURATION(Kind.TIMER),
     /** With a store: calls of this instance that failed, or got no answer in time. */
     STORE_CALL_FAILURES(Kind.COUNTER),
-    /** Subscriptions to the committed commands. */
+    /** Subscriptions to the committed commands, and watches. */
     STREAMS_OPEN(Kind.GAUGE),
-    /** Applied entries that the slowest of these subscriptions has yet to pass, counted from its next command. */
+    /**
+     * Applied entries that the slowest subscription to the commands has yet to pass, counted from its next command. One that was cancelled
+     * counts for 30 s more.
+     */
     STREAMS_LAG(Kind.GAUGE);
 
     private final Kind kind;

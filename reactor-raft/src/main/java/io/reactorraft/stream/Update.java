@@ -24,5 +24,11 @@ public sealed interface Update<S extends @Nullable Object, C> {
      * @param version as in {@code Committed}
      */
     record Next<S extends @Nullable Object, C>(Position position, C command, Instant time, int version)
-            implements Update<S, C> {}
+            implements Update<S, C> {
+
+        /** The simple name of the command's class. JSON shows it as {@code type}, so a browser can tell commands of a sealed type apart. */
+        public String getType() {
+            return command.getClass().getSimpleName();
+        }
+    }
 }

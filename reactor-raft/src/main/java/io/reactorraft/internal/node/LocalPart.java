@@ -116,7 +116,7 @@ final class LocalPart<S extends StateMachine<C, R>, C, R> implements RaftPart<S,
     @Override
     public <T extends @Nullable Object> Flux<Update<T, C>> follow(
             @Nullable Position after, Function<? super S, ? extends T> query) {
-        return new Updates(node.threads().timers()).follow(after, this.<T>readAt(query), this::committed);
+        return new Updates(node.threads().timers()).follow(this, after, query);
     }
 
     @Override

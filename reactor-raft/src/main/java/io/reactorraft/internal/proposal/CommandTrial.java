@@ -25,7 +25,7 @@ import reactor.core.publisher.Mono;
  *
  * <p>A trial guarantees nothing, since other commands may come before this one.
  *
- * <p><b>Threads.</b> Any. The first trial runs on the subscriber's thread, so that proposals stay in order.
+ * <p><b>Threads.</b> Any. The first trial runs on the subscriber's thread, so that a command which passes it is not overtaken.
  */
 public final class CommandTrial<C> {
     private static final Logger LOG = LoggerFactory.getLogger(CommandTrial.class);
@@ -55,16 +55,20 @@ public final class CommandTrial<C> {
         this.term = term;
     }
 
-    /** Subscribes to the proposal unless the command fails, also in a linearizable read: this member's state may have been stale. */
+    /** Subscribes to the proposal unless the command is refused. */
     <T> Mono<T> before(C command, Mono<T> proposal) {
-        PureMachine<?, C, ?> function = pure;
-        return function == null
+        return pure == null
                 ? proposal
-                : Mono.defer(() -> failure(function, command) == null
-                        ? proposal
-                        : reader.read(Consistency.LINEARIZABLE, index -> failure(function, command))
-                                .flatMap(failure -> Mono.<T>error(refusal(failure)))
-                                .switchIfEmpty(proposal));
+                : refusalOf(command).flatMap(Mono::<T>error).switchIfEmpty(proposal);
+    }
+
+    /** Emits a refusal if the command fails twice. The second trial is a linearizable read, since this member's state may be stale. */
+    Mono<RaftException.Rejected> refusalOf(C command) {
+        PureMachine<?, C, ?> function = pure;
+        return Mono.defer(() -> function == null || failure(function, command) == null
+                ? Mono.empty()
+                : reader.<Throwable>read(Consistency.LINEARIZABLE, index -> failure(function, command))
+                        .map(this::refusal));
     }
 
     private @Nullable Throwable failure(PureMachine<?, C, ?> function, C command) {
@@ -97,7 +101,7 @@ public final class CommandTrial<C> {
         }
     }
 
-    private RaftException refusal(Throwable failure) {
+    private RaftException.Rejected refusal(Throwable failure) {
         String failed = Machine.describe(machine.part()) + " failed on this command";
         LOG.error("{}: {}, so the command was not proposed", node.settings().logPrefix(), failed, failure);
         // The exception's message may tell a stranger about the state.

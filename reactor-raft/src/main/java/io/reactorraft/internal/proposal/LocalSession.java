@@ -111,12 +111,20 @@ public final class LocalSession<C, R> implements Session<C, R> {
     public Mono<Applied<R>> propose(C command) {
         Numbered numbered = new Numbered();
         Mono<Applied<R>> attempt = Mono.create(sink -> attempt(command, numbered, sink));
+        Mono<?> trial = proposer.trial().refusalOf(command).doOnNext(refusal -> refuse(numbered, refusal));
         // The state may have the effect of an earlier try already, so a trial of a later try would prove nothing.
-        return Mono.defer(() -> isUntried(numbered) ? proposer.afterTrial(command, attempt) : attempt);
+        return Mono.defer(() -> isUntried(numbered) ? trial.then(attempt) : attempt);
     }
 
     private synchronized boolean isUntried(Numbered numbered) {
-        return numbered.sequence == 0;
+        return numbered.sequence == 0 && numbered.rejected == null;
+    }
+
+    /** Makes the refusal the command's outcome, unless another try has begun meanwhile. */
+    private synchronized void refuse(Numbered numbered, RaftException.Rejected refusal) {
+        if (isUntried(numbered)) {
+            numbered.rejected = refusal;
+        }
     }
 
     @Override

@@ -117,7 +117,7 @@ public final class Proposer<C, R> {
 
     /** Each subscription proposes one entry. */
     public Mono<Applied<R>> propose(C command) {
-        return afterTrial(command, Mono.create(sink -> {
+        return trial.before(command, Mono.create(sink -> {
             Payload draft;
             try {
                 draft = draft(command);
@@ -129,9 +129,8 @@ public final class Proposer<C, R> {
         }));
     }
 
-    /** See {@link CommandTrial}. */
-    <T> Mono<T> afterTrial(C command, Mono<T> proposal) {
-        return trial.before(command, proposal);
+    CommandTrial<C> trial() {
+        return trial;
     }
 
     /** Has the group pass over the entry at which its appliers halted. */

@@ -2,6 +2,8 @@ package io.reactorraft.internal.stream;
 
 import io.reactorraft.Committed;
 import io.reactorraft.RaftException;
+import io.reactorraft.RaftPart;
+import io.reactorraft.StateMachine;
 import io.reactorraft.stream.GapException;
 import io.reactorraft.stream.Position;
 import io.reactorraft.stream.Positioned;
@@ -10,6 +12,7 @@ import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -18,13 +21,24 @@ import reactor.util.retry.Retry;
 
 /** Makes the stream of {@code RaftNode.follow} of reads and committed commands. Any thread. */
 public record Updates(Scheduler timers) {
-    /** The pause before the second read in a row. It doubles with each further read. */
+    /** The first retry comes at once, and the second after this pause, which then doubles. */
     static final Duration FIRST_PAUSE = Duration.ofMillis(50);
 
     static final Duration MAX_PAUSE = Duration.ofSeconds(1);
 
-    /** {@code read} is linearizable. */
-    public <S extends @Nullable Object, C> Flux<Update<S, C>> follow(
+    /** See {@code RaftPart.follow}. */
+    public <M extends StateMachine<C, ?>, S extends @Nullable Object, C> Flux<Update<S, C>> follow(
+            RaftPart<M, C, ?> part, @Nullable Position after, Function<? super M, ? extends S> query) {
+        // A watch waits for the node's start and for a leader, and fails only if waiting is of no use.
+        Mono<?> answers = part.watch(machine -> true).next();
+        Mono<Positioned<S>> read = retry(
+                Mono.defer(() -> part.<S>readAt(query)),
+                error -> RaftException.retryable(error) || error instanceof RaftException.Stopped,
+                answers);
+        return follow(after, read, part::committed);
+    }
+
+    <S extends @Nullable Object, C> Flux<Update<S, C>> follow(
             @Nullable Position after, Mono<Positioned<S>> read, Function<Position, Flux<Committed<C>>> committed) {
         return Flux.defer(() -> {
             AtomicInteger gapsInARow = new AtomicInteger();
@@ -33,9 +47,8 @@ public record Updates(Scheduler timers) {
                         gapsInARow.set(0);
                         return new Update.Next<>(from.at(next.index()), next.command(), next.time(), next.version());
                     });
-            Flux<Update<S, C>> reset = untilAnswered(read)
-                    .flatMapMany(now -> commands.apply(now.position())
-                            .startWith(Mono.just(new Update.Reset<S, C>(now.position(), now.value()))));
+            Flux<Update<S, C>> reset = read.flatMapMany(now -> commands.apply(now.position())
+                    .startWith(Mono.just(new Update.Reset<S, C>(now.position(), now.value()))));
             AtomicReference<Flux<Update<S, C>>> next =
                     new AtomicReference<>(after == null ? reset : commands.apply(after));
             return Flux.defer(() -> next.getAndSet(reset))
@@ -48,10 +61,13 @@ public record Updates(Scheduler timers) {
 
     /** Repeats a read for as long as the group has no leader, or the node has no room for it. */
     <T> Mono<T> untilAnswered(Mono<T> read) {
-        return read.retryWhen(Retry.from(
-                failures -> failures.concatMap(failure -> RaftException.retryable(failure.failure())
-                        ? pause(failure.totalRetries() + 1)
-                        : Mono.error(failure.failure()))));
+        return retry(read, RaftException::retryable, Mono.empty());
+    }
+
+    private <T> Mono<T> retry(Mono<T> read, Predicate<Throwable> mayPass, Mono<?> beforeRetry) {
+        return read.retryWhen(Retry.from(failures -> failures.concatMap(failure -> mayPass.test(failure.failure())
+                ? beforeRetry.then(pause(failure.totalRetries()))
+                : Mono.error(failure.failure()))));
     }
 
     private Mono<Long> pause(long triesInARow) {

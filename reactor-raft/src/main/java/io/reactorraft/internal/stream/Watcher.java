@@ -1,6 +1,7 @@
 package io.reactorraft.internal.stream;
 
 import java.util.Objects;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.FluxSink;
@@ -18,6 +19,10 @@ final class Watcher<T> {
     /** The index of the state that the subscriber knows; -1 before it knows any. */
     private long index = -1;
 
+    private long lastWorkNanos;
+    private long toldAtNanos;
+    private long restNanos;
+
     Watcher(Supplier<? extends @Nullable T> query, FluxSink<T> sink) {
         this.query = query;
         this.sink = sink;
@@ -28,8 +33,24 @@ final class Watcher<T> {
     }
 
     /** Whether the subscriber asks for a value, and may not know the state at this index. */
-    boolean isDue(long appliedIndex) {
-        return index < appliedIndex && hasDemand();
+    boolean isDue(long appliedIndex, long nowNanos) {
+        return index < appliedIndex && hasDemand() && (restNanos == 0 || nowNanos - toldAtNanos >= restNanos);
+    }
+
+    /**
+     * Returns what a turn of this watcher usually takes. That is the shorter of its last two turns, since a pause of the collector, or
+     * classes that are loaded, may have made one turn long.
+     */
+    long usualWork(long workNanos) {
+        long usual = Math.min(workNanos, lastWorkNanos);
+        lastWorkNanos = workNanos;
+        return usual;
+    }
+
+    /** The watcher is not due for this long. */
+    void rest(long nowNanos, long nanos) {
+        toldAtNanos = nowNanos;
+        restNanos = nanos;
     }
 
     /** The group has another history, so the subscriber's index says nothing. */
@@ -38,11 +59,12 @@ final class Watcher<T> {
     }
 
     /** Runs the query, whose failure concerns this subscriber alone. */
-    Answer query() {
+    Answer query(LongSupplier nanoTime) {
+        long began = nanoTime.getAsLong();
         try {
-            return new Answer(query.get(), null);
+            return new Answer(query.get(), null, nanoTime.getAsLong() - began);
         } catch (Throwable ofQuery) {
-            return new Answer(null, ofQuery);
+            return new Answer(null, ofQuery, 0);
         }
     }
 
@@ -56,8 +78,10 @@ final class Watcher<T> {
     final class Answer {
         private final @Nullable T value;
         private final @Nullable Throwable failure;
+        private final long queryNanos;
 
-        private Answer(@Nullable T value, @Nullable Throwable failure) {
+        private Answer(@Nullable T value, @Nullable Throwable failure, long queryNanos) {
+            this.queryNanos = queryNanos;
             this.value = value;
             this.failure = failure;
         }
@@ -78,6 +102,10 @@ final class Watcher<T> {
             emitted = value;
             sink.next(value);
             return true;
+        }
+
+        long queryNanos() {
+            return queryNanos;
         }
 
         Watcher<T> watcher() {

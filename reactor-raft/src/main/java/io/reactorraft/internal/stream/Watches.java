@@ -24,7 +24,8 @@ import reactor.core.publisher.Mono;
 /**
  * The open watches of a node. Each begins with a linearizable read of its own. After that, all share <em>rounds</em>: when more entries
  * are applied, a few local reads run the queries of all watchers. A pause follows each round, and grows with the work of that round. So an
- * idle group's watcher is told at once, and a crowd of watchers skips values rather than slow the writes down.
+ * idle group's watcher is told at once, and a crowd of watchers skips values rather than slow the writes down. An expensive
+ * watcher rests by itself, so that it does not lengthen the pause of the others.
  *
  * <p><b>Threads.</b> Any thread subscribes, requests and wakes. The rest runs on the signal thread.
  */
@@ -40,6 +41,9 @@ final class Watches {
 
     /** The pause is this many times as long as the queries and the subscribers took. */
     private static final int PAUSE_PER_WORK = 19;
+
+    /** A watcher that usually takes longer rests by itself. The node's next tick ends the rest, unless a round comes before. */
+    private static final long MAX_SHARED_WORK_NANOS = 1_000_000;
 
     /** Stands for the work that a value causes on other threads, such as a write to a socket. */
     private static final long PAUSE_PER_VALUE_NANOS = 50_000;
@@ -61,8 +65,6 @@ final class Watches {
     /** No watcher has seen a later state, so no read may show an earlier one. Null: only a linearizable read can tell. */
     private @Nullable Position latest;
 
-    private record Answers(List<Watcher<?>.Answer> all, long workNanos) {}
-
     /** {@code refusal} tells why the node's state may not be shown, or null. */
     Watches(
             NodeContext node,
@@ -81,7 +83,7 @@ final class Watches {
     }
 
     <T> Flux<T> watch(Supplier<? extends @Nullable T> query) {
-        return Flux.push(
+        return Flux.create(
                 sink -> {
                     Watcher<T> watcher = new Watcher<>(query, sink);
                     Disposable.Swap firstRead = Disposables.swap();
@@ -102,7 +104,8 @@ final class Watches {
         }
         beginning.add(watcher);
         count = beginning.size() + begun.size();
-        Mono<Positioned<Answers>> read = updates.untilAnswered(positions.read(() -> query(List.of(watcher))));
+        Mono<Positioned<List<Watcher<?>.Answer>>> read =
+                updates.untilAnswered(positions.read(() -> query(List.of(watcher))));
         firstRead.update(node.lifecycle()
                 .ready()
                 .then(read)
@@ -117,7 +120,7 @@ final class Watches {
                 node.config().electionTimeout());
     }
 
-    private void begin(Watcher<?> watcher, Positioned<Answers> first) {
+    private void begin(Watcher<?> watcher, Positioned<List<Watcher<?>.Answer>> first) {
         if (beginning.remove(watcher)) {
             begun.add(watcher);
             tell(first);
@@ -150,8 +153,9 @@ final class Watches {
             return;
         }
         long applied = appliedIndex.getAsLong();
+        long now = node.nanoTime();
         List<Watcher<?>> due =
-                begun.stream().filter(watcher -> watcher.isDue(applied)).toList();
+                begun.stream().filter(watcher -> watcher.isDue(applied, now)).toList();
         if (!due.isEmpty() || applied != searchedAt) { // the search is work, too, if a crowd has no demand
             isRoundOrPause = true;
             searchedAt = applied;
@@ -173,32 +177,42 @@ final class Watches {
     }
 
     /** Apply thread. */
-    private Answers query(List<Watcher<?>> watchers) {
-        long began = node.nanoTime();
+    private List<Watcher<?>.Answer> query(List<Watcher<?>> watchers) {
         List<Watcher<?>.Answer> answers = new ArrayList<>(watchers.size());
         for (Watcher<?> watcher : watchers) {
-            answers.add(watcher.query());
+            answers.add(watcher.query(node.threads().nanoTime()));
         }
-        return new Answers(answers, node.nanoTime() - began);
+        return answers;
     }
 
     /** Returns the pause that this work calls for, in nanoseconds. */
-    private long tell(Positioned<Answers> answers) {
-        long began = node.nanoTime();
+    private long tell(Positioned<List<Watcher<?>.Answer>> answers) {
         advanceTo(answers.position());
-        int values = 0;
-        for (Watcher<?>.Answer answer : answers.value().all()) {
-            try {
-                values += answer.tell(answers.position().index()) ? 1 : 0;
-            } catch (RuntimeException ofSubscriber) { // it must not silence the other watchers
-                fail(answer.watcher(), ofSubscriber);
-            } catch (Error ofSubscriber) {
-                fail(answer.watcher(), ofSubscriber);
-                node.signals().report(ofSubscriber);
-            }
+        long pause = 0;
+        long now = node.nanoTime();
+        for (Watcher<?>.Answer answer : answers.value()) {
+            long began = now;
+            pause += tell(answer, answers.position().index()) ? PAUSE_PER_VALUE_NANOS : 0;
+            now = node.nanoTime();
+            long work = answer.watcher().usualWork(answer.queryNanos() + now - began);
+            long rest = work > MAX_SHARED_WORK_NANOS ? Math.min(MAX_PAUSE.toNanos(), work * PAUSE_PER_WORK) : 0;
+            answer.watcher().rest(now, rest);
+            pause += Math.min(work, MAX_SHARED_WORK_NANOS) * PAUSE_PER_WORK;
         }
-        return (answers.value().workNanos() + node.nanoTime() - began) * PAUSE_PER_WORK
-                + values * PAUSE_PER_VALUE_NANOS;
+        return pause;
+    }
+
+    /** A subscriber that throws must not silence the other watchers. */
+    private boolean tell(Watcher<?>.Answer answer, long index) {
+        try {
+            return answer.tell(index);
+        } catch (RuntimeException ofSubscriber) {
+            fail(answer.watcher(), ofSubscriber);
+        } catch (Error ofSubscriber) {
+            fail(answer.watcher(), ofSubscriber);
+            node.signals().report(ofSubscriber);
+        }
+        return false;
     }
 
     private void advanceTo(Position read) {

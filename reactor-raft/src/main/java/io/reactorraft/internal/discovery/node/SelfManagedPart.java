@@ -91,7 +91,7 @@ final class SelfManagedPart<S extends StateMachine<C, R>, C, R> implements RaftP
     @Override
     public <T extends @Nullable Object> Flux<Update<T, C>> follow(
             @Nullable Position after, Function<? super S, ? extends T> query) {
-        return new Updates(requests.timers()).follow(after, this.<T>readAt(query), this::committed);
+        return new Updates(requests.timers()).follow(this, after, query);
     }
 
     @Override

@@ -24,10 +24,12 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.reactivestreams.Subscription;
+import reactor.core.Disposable;
 import reactor.core.publisher.BaseSubscriber;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
+import reactor.util.retry.Retry;
 
 /** A subscriber gets exactly the commands that took effect, or is told of a gap. */
 class CommitStreamsTest {
@@ -168,11 +170,32 @@ class CommitStreamsTest {
         cluster.pass(SECOND);
         assertThat(meters()).containsExactly(2L, 2L);
 
+        slow.request(2);
+        cluster.pass(SECOND);
         slow.cancel();
         cluster.pass(SECOND);
         assertThat(meters()).containsExactly(1L, 0L);
 
         ClusterSteps.stop(cluster, follower);
+        assertThat(meters()).containsExactly(0L, 0L);
+    }
+
+    @Test
+    void theLagShowsASubscriberThatFailsAndTriesAgain() {
+        write("a", "b", "c", "d");
+        Disposable failing = cluster.node(follower)
+                .committed(begin)
+                .concatMap(command -> Mono.error(new IllegalStateException("the target is down")))
+                .retryWhen(
+                        Retry.fixedDelay(Long.MAX_VALUE, Duration.ofSeconds(10)).scheduler(cluster.time))
+                .subscribe();
+        for (int second = 0; second < 2 * AbandonedLag.MAX_AGE.toSeconds(); second++) {
+            cluster.pass(SECOND);
+            assertThat(meters().get(1)).isGreaterThanOrEqualTo(3);
+        }
+
+        failing.dispose();
+        cluster.pass(AbandonedLag.MAX_AGE.plus(SECOND));
         assertThat(meters()).containsExactly(0L, 0L);
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import com.google.protobuf.ByteString;
 import io.reactorraft.ClusterSteps;
+import io.reactorraft.Committed;
 import io.reactorraft.RaftException;
 import io.reactorraft.RaftNode;
 import io.reactorraft.Told;
@@ -23,6 +24,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.test.StepVerifier;
 
@@ -102,6 +104,22 @@ class PositionsTest {
         Told<?> never = read(cluster, follower, later.at(1_000_000));
         cluster.pass(VirtualCluster.CONFIG.requestTimeout().plusSeconds(1));
         assertThat(never.error()).isInstanceOf(RaftException.Overloaded.class);
+    }
+
+    @Test
+    void eachTryOfASessionHasThePositionOfTheOneEntry() {
+        VirtualCluster cluster = new VirtualCluster(3, 3).started();
+        String follower = cluster.follower();
+        Mono<Positioned<Long>> write =
+                Told.of(cluster.node(follower).session()).after(cluster).value().proposeAt("a");
+        Positioned<Long> written = Told.of(write).after(cluster).value();
+
+        assertThat(Told.of(write).after(cluster).value()).isEqualTo(written);
+        assertThat(read(cluster, follower, written.position()).value().value()).containsExactly("a");
+        Flux<Committed<String>> fromJustBefore = cluster.node(follower)
+                .committed(written.position().at(written.position().index() - 1));
+        assertThat(Told.of(fromJustBefore.next()).after(cluster).value().command())
+                .isEqualTo("a");
     }
 
     @Test

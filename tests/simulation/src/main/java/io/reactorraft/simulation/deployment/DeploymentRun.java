@@ -72,6 +72,8 @@ public final class DeploymentRun {
         int largest = seed % 200 == 199 ? 50 : seed % 50 == 49 ? 15 : world.percent(25) ? 7 : 4;
         Subscribers subscribers = new Subscribers(stage, checks.writes());
         subscribers.begin();
+        Watchers watchers = new Watchers(stage);
+        watchers.begin();
         sendRequests();
         if (Races.isIn(seed)) {
             new Races(stage, controller, list, faults).run(seed);
@@ -108,6 +110,7 @@ public final class DeploymentRun {
         }
         if (!world.hasEnded()) {
             subscribers.expectEverything();
+            watchers.expectEverything();
         }
     }
 

@@ -6,7 +6,7 @@
  *   <li>An {@code Instance} is a process with a node, a {@code Ledger} and a {@code Job}. {@code Clients} write and read.
  *   <li>The {@code Controller} starts and stops instances, and keeps the {@code AddressList}. {@code Faults}, {@code Races} and {@code
  *       Lies} are what goes wrong.
- *   <li>{@code Groups}, {@code Writes}, {@code Subscribers}, {@code Holders} and {@code Recovery} check.
+ *   <li>{@code Groups}, {@code Writes}, {@code Subscribers}, {@code Watchers}, {@code Holders} and {@code Recovery} check.
  *   <li>{@code StoreRun} plays one seed of instances that meet in a {@code SimulatedStore}, with the parts above in a {@code StoreScene}.
  *       {@code StoreSteps}, {@code StoreTimes}, {@code StoreRaces}, {@code StateRaces} and {@code StoreMishaps} are what happens there.
  *       {@code StoredRecords}, {@code Succession} and {@code Firings} check.

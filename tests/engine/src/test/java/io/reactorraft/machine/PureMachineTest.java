@@ -1,0 +1,289 @@
+package io.reactorraft.machine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.reactorraft.Applied;
+import io.reactorraft.Codec;
+import io.reactorraft.Committed;
+import io.reactorraft.RaftException;
+import io.reactorraft.RaftNode;
+import io.reactorraft.Told;
+import io.reactorraft.VirtualCluster;
+import io.reactorraft.internal.state.Machines;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.BiFunction;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+
+/** A function and an immutable state make a whole state machine, and a failing command concerns only its proposer. */
+class PureMachineTest {
+    private static final List<String> ALL = List.of("n1", "n2", "n3");
+
+    private final VirtualCluster cluster = new VirtualCluster(7, 3);
+    private final Map<String, PureMachine<String, String, String>> machines = new HashMap<>();
+    private final Map<String, RaftNode<String, String>> nodes = new HashMap<>();
+
+    /** Appends each command, except that "undo" removes a letter, and fails on an empty text. */
+    private static Step<String, String> edit(String text, Committed<String> entry) {
+        String next = switch (entry.command()) {
+            case "no" -> throw new RaftException.Rejected("the rules say no");
+            case "assert" -> throw new AssertionError("a secret");
+            case "recurse" -> edit(text, entry).state();
+            case "undo" -> text.substring(0, text.length() - 1);
+            default -> text + entry.command();
+        };
+        return new Step<>(next, next);
+    }
+
+    private static PureMachine<String, String, String> of(
+            String first, BiFunction<String, Committed<String>, Step<String, String>> function) {
+        return PureMachine.of(first, Codec.utf8(), Codec.utf8(), Codec.utf8(), function);
+    }
+
+    private static Committed<String> entry(String command) {
+        return new Committed<>(1, 1, Instant.EPOCH, 1, command);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"undo", "assert", "recurse"})
+    void aFailingCommandStaysOutOfTheLog(String command) {
+        start(PureMachineTest::edit);
+        long last = cluster.log("n1").lastIndex();
+        assertThat(told(node("n2").propose(command)).error())
+                .isInstanceOfSatisfying(
+                        RaftException.Rejected.class,
+                        rejected -> assertThat(rejected.isNotAppended()).isTrue())
+                .hasMessageStartingWith("the state machine failed on this command with java.lang.")
+                .hasMessageNotContaining("secret");
+        assertThat(cluster.log("n1").lastIndex()).isEqualTo(last);
+
+        assertThat(told(node("n2").session().flatMap(session -> session.propose(command)))
+                        .error())
+                .matches(error -> error instanceof RaftException.Rejected rejected && rejected.isNotAppended());
+    }
+
+    @Test
+    void theLogDecidesOnARejection() {
+        start(PureMachineTest::edit);
+        assertThat(told(node("n2").propose("no")).error())
+                .hasMessage("the rules say no")
+                .matches(error -> error instanceof RaftException.Rejected rejected && !rejected.isNotAppended());
+    }
+
+    @Test
+    void aFailureThatNoTrialFindsHaltsNobodyAlsoInAReplay() {
+        start(PureMachineTest::edit);
+        told(node("n1").propose("a")).value();
+        List<Told<Applied<String>>> both =
+                List.of(Told.of(node("n2").propose("undo")), Told.of(node("n2").propose("undo")));
+        cluster.pass(Duration.ofSeconds(3));
+        assertThat(both.get(0).value().result()).isEmpty();
+        assertThat(both.get(1).error())
+                .hasMessageContaining("StringIndexOutOfBoundsException")
+                .matches(error -> error instanceof RaftException.Rejected rejected && !rejected.isNotAppended());
+        told(node("n3").propose("b")).value();
+
+        ALL.forEach(id -> told(node(id).stop()));
+        start(PureMachineTest::edit);
+        assertThat(machines.values()).extracting(PureMachine::state).containsOnly("b");
+        assertThat(nodes.values()).allMatch(node -> node.status().alarms().isEmpty());
+    }
+
+    @Test
+    void aStaleFollowerDoesNotRefuseAValidCommand() {
+        start(PureMachineTest::edit);
+        String leader = Objects.requireNonNull(node("n1").status().leadership().leaderId());
+        String stale = leader.equals("n1") ? "n2" : "n1";
+        cluster.network.isolate(stale);
+        told(node(leader).propose("ab")).value();
+        Told<Applied<String>> undo = Told.of(node(stale).propose("undo"));
+        cluster.network.heal();
+        cluster.pass(Duration.ofSeconds(4));
+
+        assertThat(undo.value().result()).isEqualTo("a");
+    }
+
+    @Test
+    void aSessionsRetryGetsItsOutcomeThoughTheCommandWouldFailNow() {
+        start(PureMachineTest::edit);
+        told(node("n1").propose("a")).value();
+        Mono<Applied<String>> undo = told(node("n2").session()).value().propose("undo");
+
+        assertThat(told(undo).value()).isEqualTo(told(undo).value());
+    }
+
+    @Test
+    void aSessionKeepsTheRefusalOfATrial() {
+        start(PureMachineTest::edit);
+        Mono<Applied<String>> undo = told(node("n2").session()).value().propose("undo");
+        Throwable refusal = told(undo).error();
+        told(node("n2").propose("a")).value();
+
+        assertThat(told(undo).error()).isSameAs(refusal);
+    }
+
+    @Test
+    void anAssertionIsARejectionButAnErrorOfTheJvmIsNot() {
+        PureMachine<String, String, String> machine = of("a", PureMachineTest::edit);
+        assertThatThrownBy(() -> machine.apply(entry("assert"))).isInstanceOf(RaftException.Rejected.class);
+        assertThatThrownBy(() -> machine.apply(entry("recurse"))).isInstanceOf(StackOverflowError.class);
+        assertThat(machine.state()).isEqualTo("a");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, StateBytes.BUFFER_BYTES, 3 * StateBytes.BUFFER_BYTES + 1})
+    void aSnapshotHasTheStateOfItsCallAndOutlastsARestart(int bytes) {
+        String text = "x".repeat(bytes);
+        PureMachine<String, String, String> machine = of(text, PureMachineTest::edit);
+        Flux<ByteBuffer> snapshot = machine.snapshot();
+        machine.apply(entry("later"));
+        assertThat(snapshot.toIterable()).allMatch(buffer -> buffer.remaining() <= StateBytes.BUFFER_BYTES);
+        machine.restore(snapshot).block();
+        assertThat(machine.state()).isEqualTo(text);
+
+        BiFunction<String, Committed<String>, Step<String, String>> replace =
+                (before, entry) -> new Step<>(entry.command(), "");
+        start("first", replace);
+        told(node("n1").propose(text)).value();
+        told(node("n1").snapshot()).value();
+        ALL.forEach(id -> told(node(id).stop()));
+        start("first", replace);
+        assertThat(machines.values()).extracting(PureMachine::state).containsOnly(text);
+    }
+
+    @Test
+    void aSnapshotWithoutBuffersIsTheFirstState() {
+        PureMachine<String, String, String> machine = of("first", PureMachineTest::edit);
+        machine.apply(entry("a"));
+        machine.restore(Flux.empty()).block();
+
+        assertThat(machine.state()).isEqualTo("first");
+    }
+
+    @Test
+    void aStateThatCannotBeReadBackIsRefusedEarlyAndNeverSaved() {
+        Codec<String> numbers = Codec.of(
+                Codec.utf8()::encode,
+                bytes -> Long.toString(Long.parseLong(Codec.utf8().decode(bytes))));
+        var machine = PureMachine.of("1", numbers, Codec.utf8(), Codec.utf8(), PureMachineTest::edit);
+        assertThatThrownBy(() -> machine.tryOut(entry("x")))
+                .hasMessageContaining("a snapshot could not hold the state")
+                .hasMessageNotContaining("1x")
+                .hasStackTraceContaining("1x");
+
+        machine.apply(entry("x"));
+        assertThatThrownBy(() -> machine.snapshot().blockLast()).isInstanceOf(NumberFormatException.class);
+    }
+
+    @Test
+    void aFunctionThatChangesItsArgumentIsFoundBeforeItDoesHarm() {
+        PureMachine<List<String>, String, String> machine = changing(new ArrayList<>());
+        for (String command : List.of("change", "change and reject")) {
+            assertThatThrownBy(() -> machine.tryOut(entry(command)))
+                    .isInstanceOf(RaftException.Rejected.class)
+                    .hasMessageContaining("changes the state that it is given");
+        }
+        assertThat(machine.state()).isEmpty();
+    }
+
+    @Test
+    void theEarlyChecksHaveTheirLimits() {
+        var used = changing(new ArrayList<>());
+        for (int round = 0; round < EarlyChecks.MAX_COMMANDS; round++) {
+            used.apply(entry("keep"));
+        }
+        var large = changing(new ArrayList<>(List.of("x".repeat(EarlyChecks.MAX_BYTES + 1))));
+
+        assertThat(List.of(used, large))
+                .allSatisfy(machine ->
+                        assertThatCode(() -> machine.tryOut(entry("change"))).doesNotThrowAnyException());
+    }
+
+    @Test
+    void aNewBeginningAndATimeThatIsSetBackMakeNewStates() {
+        var machine = new PureMachine<String, String, String>("") {
+            @Override
+            public Step<String, String> apply(String state, Committed<String> entry) {
+                return edit(state, entry);
+            }
+
+            @Override
+            protected String begunAnew(String state, int version) {
+                return state + "version " + version;
+            }
+
+            @Override
+            protected String timeSetBack(String state, Instant time) {
+                return state + " at " + time.getEpochSecond();
+            }
+
+            @Override
+            public Codec<String> stateCodec() {
+                return Codec.utf8();
+            }
+
+            @Override
+            public Codec<String> commandCodec() {
+                return Codec.utf8();
+            }
+
+            @Override
+            public Codec<String> resultCodec() {
+                return Codec.utf8();
+            }
+        };
+        machine.begunAnew(2);
+        machine.timeSetBack(Instant.ofEpochSecond(5));
+
+        assertThat(machine.state()).isEqualTo("version 2 at 5");
+    }
+
+    private static PureMachine<List<String>, String, String> changing(List<String> first) {
+        Codec<List<String>> lines = Codec.of(
+                list -> Codec.utf8().encode(String.join("\n", list)),
+                bytes -> new ArrayList<>(Codec.utf8().decode(bytes).lines().toList()));
+        return PureMachine.of(first, lines, Codec.utf8(), Codec.utf8(), (list, entry) -> {
+            if (entry.command().startsWith("change")) {
+                list.add("changed");
+            }
+            if (entry.command().endsWith("reject")) {
+                throw new RaftException.Rejected("too late");
+            }
+            return new Step<>(list, "");
+        });
+    }
+
+    private void start(BiFunction<String, Committed<String>, Step<String, String>> function) {
+        start("", function);
+    }
+
+    private void start(String first, BiFunction<String, Committed<String>, Step<String, String>> function) {
+        for (String id : ALL) {
+            PureMachine<String, String, String> machine = of(first, function);
+            machines.put(id, machine);
+            nodes.put(id, cluster.create(id, Machines.of(machine)));
+            Told.of(node(id).start());
+        }
+        cluster.pass(Duration.ofSeconds(10));
+    }
+
+    private RaftNode<String, String> node(String id) {
+        return Objects.requireNonNull(nodes.get(id));
+    }
+
+    private <T> Told<T> told(Mono<T> request) {
+        return Told.of(request).after(cluster);
+    }
+}
