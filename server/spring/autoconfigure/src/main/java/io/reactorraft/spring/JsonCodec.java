@@ -66,7 +66,9 @@ final class JsonCodec<T> implements EvolvingCodec<T> {
                 state -> {
                     ByteBuffer bytes = encode(state);
                     if (bytes.remaining() <= MAX_COMPARED_STATE_BYTES) {
-                        strict.requireWhole(state, bytes.array(), read(bytes.array()));
+                        T copy = read(bytes.array());
+                        strict.requireWhole(state, bytes.array(), copy);
+                        StateTraits.requireSame(state, copy);
                     }
                     return bytes;
                 },

@@ -13,6 +13,7 @@ import org.springframework.http.codec.ServerSentEvent;
 import org.springframework.http.server.reactive.ServerHttpResponse;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Schedulers;
 
 /**
  * Turns a stream of a node into server-sent events that outlast proxies and restarts:
@@ -45,12 +46,14 @@ public final class RaftEvents {
      *       last id in the header {@code Last-Event-ID} when it connects again.
      *   <li>A comment comes at once and every five seconds, so that no proxy takes a quiet stream for dead. In WebFlux, the starter also
      *       sets the header that keeps nginx from buffering the events.
-     *   <li>The stream completes with the values, and also if they fail with a {@link RaftException} or a {@link GapException}. A browser
-     *       then connects again after a second.
+     *   <li>The stream completes with the values, and also if the node fails them, for instance when the application stops. A browser
+     *       then connects again after a second. The failure of a query is passed on.
      * </ul>
      */
     public static <T> Flux<ServerSentEvent<T>> sse(Flux<T> values) {
-        Flux<Optional<ServerSentEvent<T>>> events = values.map(value -> Optional.of(event(value)))
+        // Spring writes the JSON for each browser on the thread that emits, which must not be the node's signal thread.
+        Flux<Optional<ServerSentEvent<T>>> events = values.publishOn(Schedulers.parallel(), 1)
+                .map(value -> Optional.of(event(value)))
                 .doOnError(RaftEvents::isOrderlyEnd, end -> LOG.debug("A stream of events ends: {}", end.getMessage()))
                 .onErrorComplete(RaftEvents::isOrderlyEnd)
                 .concatWithValues(Optional.empty());
@@ -85,8 +88,10 @@ public final class RaftEvents {
         return sse(values).takeUntilOther(cutOff);
     }
 
+    /** A rejection is the query's own, and would come again on every connection. */
     private static boolean isOrderlyEnd(Throwable error) {
-        return error instanceof RaftException || error instanceof GapException;
+        return (error instanceof RaftException && !(error instanceof RaftException.Rejected))
+                || error instanceof GapException;
     }
 
     private static <T> ServerSentEvent.Builder<T> heartbeat() {

@@ -182,6 +182,35 @@ class CommitsTest {
         });
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"standalone", "fixed"})
+    void watchesAndUpdatesWaitForTheStartAndFailWhenTheApplicationStops(String form) {
+        List<Object> seen = new CopyOnWriteArrayList<>();
+        application(form)
+                .withBean("watches", BeanFactoryAware.class, () -> beans -> {
+                    Total total = beans.getBean(Total.class);
+                    RaftPart<Echo, String, String> part = node(beans).part(Echo.class);
+                    List.of(
+                                    node(beans).watch(total::value),
+                                    node(beans).follow(null, total::value),
+                                    part.watch(echo -> "state"),
+                                    part.follow(null, echo -> "state"))
+                            .forEach(stream -> stream.subscribe(seen::add, seen::add));
+                })
+                .run(context -> {
+                    Soon.until("each stream has its first value", () -> seen.size() == 4);
+                    assertThat(seen).contains(0L, "state").doesNotHaveAnyElementsOfTypes(Throwable.class);
+                    seen.clear();
+                    CompletableFuture<List<Object>> atTheWebServersStop = new CompletableFuture<>();
+                    webServer.atStop = () -> atTheWebServersStop.complete(List.copyOf(seen));
+                    context.close();
+
+                    assertThat(atTheWebServersStop.getNow(List.of()))
+                            .hasSize(4)
+                            .hasOnlyElementsOfType(RaftException.Stopped.class);
+                });
+    }
+
     /** So an outbox logs no failure at a shutdown, and does not try again. */
     @Test
     void leaderOnlyWorkIsCancelledBeforeItsStreamFails() {

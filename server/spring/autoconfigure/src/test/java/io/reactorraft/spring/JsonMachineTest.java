@@ -1,0 +1,231 @@
+package io.reactorraft.spring;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.annotation.JsonSubTypes;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.annotation.JsonTypeName;
+import io.reactorraft.Codec;
+import io.reactorraft.Committed;
+import io.reactorraft.RaftException;
+import io.reactorraft.codec.EvolvingCodec;
+import io.reactorraft.machine.Step;
+import java.nio.ByteBuffer;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.time.ZonedDateTime;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** The codecs of a state machine follow from its types, and both versions of Jackson write the same. */
+class JsonMachineTest {
+    sealed interface Request {}
+
+    record Bid(String name, Instant at) implements Request {}
+
+    record Close() implements Request {}
+
+    sealed interface OfAdmin extends Request {}
+
+    @JsonTypeName("Ban")
+    record Block(String name) implements OfAdmin {}
+
+    enum Switch implements Request {
+        PAUSE
+    }
+
+    record Auction(List<Request> all, Map<Integer, Request> byNumber, Optional<Request> last, List<Bid> bids) {}
+
+    static final Bid BID = new Bid("a", Instant.EPOCH);
+    static final Auction SOME =
+            new Auction(List.of(BID, new Close()), Map.of(1, new Block("b")), Optional.of(BID), List.of(BID));
+
+    /** Keeps each command as its state. */
+    abstract static class Keeping<S> extends JsonMachine<S, S, List<S>> {
+        Keeping(S first, JsonCodecs json) {
+            super(first, json);
+        }
+
+        @Override
+        public Step<S, List<S>> apply(S state, Committed<S> entry) {
+            return new Step<>(entry.command(), List.of(state));
+        }
+    }
+
+    static Stream<JsonCodecs> codecs() {
+        return Stream.of(new Jackson2Codecs(), new Jackson3Codecs());
+    }
+
+    private static <T> String written(Codec<T> codec, T value) {
+        ByteBuffer bytes = codec.encodeCommand(value);
+        assertThat(codec.decode(bytes.asReadOnlyBuffer())).isEqualTo(value);
+        return UTF_8.decode(bytes).toString().replace('"', '\'');
+    }
+
+    /** Logs and snapshots keep these bytes. */
+    @ParameterizedTest
+    @MethodSource("codecs")
+    void aSealedTypeIsWrittenWithTheNameOfItsClass(JsonCodecs json) {
+        Keeping<Request> machine = new Keeping<>(new Close(), json) {};
+        String bid = "'at':'1970-01-01T00:00:00Z','name':'a'}";
+
+        assertThat(written(machine.commandCodec(), BID)).isEqualTo("{'@type':'Bid'," + bid);
+        assertThat(written(machine.commandCodec(), new Close())).isEqualTo("{'@type':'Close'}");
+        assertThat(written(machine.commandCodec(), new Block("b"))).isEqualTo("{'@type':'Ban','name':'b'}");
+        assertThat(written(machine.commandCodec(), Switch.PAUSE)).isEqualTo("['Switch','PAUSE']");
+        assertThat(written(machine.resultCodec(), List.of(new Close()))).isEqualTo("[{'@type':'Close'}]");
+        assertThat(written(new Keeping<>(SOME, json) {}.stateCodec(), SOME))
+                .isEqualTo("{'all':[{'@type':'Bid'," + bid + ",{'@type':'Close'}],'bids':[{" + bid
+                        + "],'byNumber':{'1':{'@type':'Ban','name':'b'}},'last':{'@type':'Bid'," + bid + "}");
+    }
+
+    @ParameterizedTest
+    @MethodSource("codecs")
+    void aCommandOfANewerReleaseIsNoticed(JsonCodecs json) {
+        var commands = (EvolvingCodec<Request>) new Keeping<Request>(BID, json) {}.commandCodec();
+
+        assertThat(commands.isStrict()).isTrue();
+        assertThat(commands.unknownProperties(commands.encodeCommand(BID))).isEmpty();
+        assertThat(commands.unknownProperties(UTF_8.encode("{\"@type\":\"Close\",\"why\":\"late\"}")))
+                .containsExactly("why");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> commands.decode(UTF_8.encode("{\"@type\":\"Reopen\"}")))
+                .withMessageContaining("Reopen");
+    }
+
+    @ParameterizedTest
+    @MethodSource("codecs")
+    void theReleasedFormatStaysWithoutTypeIds(JsonCodecs json) {
+        assertThat(new Keeping<Request>(BID, json) {}.state()).isEqualTo(BID);
+        assertThat(UTF_8.decode(json.of(Request.class).encode(BID)).toString()).doesNotContain("@type");
+    }
+
+    @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "kind")
+    @JsonSubTypes(@JsonSubTypes.Type(value = Annotated.Stop.class, name = "stop"))
+    sealed interface Annotated {
+        record Stop() implements Annotated {}
+    }
+
+    @ParameterizedTest
+    @MethodSource("codecs")
+    void annotationsComeFirst(JsonCodecs json) {
+        var commands = new Keeping<Annotated>(new Annotated.Stop(), json) {}.commandCodec();
+        assertThat(written(commands, new Annotated.Stop())).isEqualTo("{'kind':'stop'}");
+    }
+
+    sealed interface Twins {
+        interface Left {
+            record Go() implements Twins {}
+        }
+
+        record Go() implements Twins {}
+    }
+
+    @ParameterizedTest
+    @MethodSource("codecs")
+    void twoClassesOfOneNameFailTheStart(JsonCodecs json) {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> new Keeping<Twins>(new Twins.Go(), json) {})
+                .withMessageContaining("both have the name 'Go' in JSON");
+    }
+
+    record Seat(int row, int number) {}
+
+    record BySeat(Map<Seat, String> guests) {}
+
+    @ParameterizedTest
+    @MethodSource("codecs")
+    void aStateThatJsonCannotHoldFailsTheStart(JsonCodecs json) {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> new Keeping<>(new BySeat(Map.of()), json) {})
+                .withMessageContainingAll("a snapshot could not hold the first state", "Key");
+    }
+
+    static final class Tally {
+        private int count;
+
+        Tally plus(int more) {
+            Tally next = new Tally();
+            next.count = count + more;
+            return next;
+        }
+    }
+
+    @Test
+    void aStateThatWouldLoseAFieldIsRefusedAtTheFirstCommand() {
+        var machine = new JsonMachine<Tally, Integer, Void>(new Tally()) {
+            @Override
+            public Step<Tally, Void> apply(Tally tally, Committed<Integer> entry) {
+                return new Step<>(tally.plus(entry.command()), null);
+            }
+        };
+        assertThatThrownBy(() -> machine.tryOut(new Committed<>(1, 1, Instant.EPOCH, 1, 5)))
+                .isInstanceOf(RaftException.Rejected.class)
+                .hasStackTraceContaining("loses its field count");
+    }
+
+    record Bids(NavigableMap<Integer, String> byAmount, Map<Integer, String> inOrder) {}
+
+    record End(ZonedDateTime at) {}
+
+    record Notes(Map<String, Object> byName) {}
+
+    @ParameterizedTest
+    @MethodSource("codecs")
+    void aStateThatWouldBehaveOtherwiseAfterARestoreIsRefused(JsonCodecs json) {
+        NavigableMap<Integer, String> reversed = new TreeMap<>(Comparator.reverseOrder());
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> new Keeping<>(new Bids(reversed, Map.of()), json) {})
+                .withMessageContaining("Bids.byAmount has a comparator");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> new Keeping<>(new End(Instant.EPOCH.atZone(ZoneId.of("Europe/Berlin"))), json) {})
+                .withMessageContaining("End.at has the zone Europe/Berlin");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> new Keeping<>(new Notes(Map.of("a", 5L)), json) {})
+                .withMessageContaining("Notes.byName has the class java.lang.Long");
+
+        assertThat(List.of(
+                        new Keeping<>(new Bids(new TreeMap<>(), reversed), json) {},
+                        new Keeping<>(new End(Instant.EPOCH.atZone(ZoneId.of("UTC"))), json) {},
+                        new Keeping<>(new Notes(Map.of("a", "text")), json) {}))
+                .allSatisfy(
+                        machine -> assertThat(machine.snapshot().blockLast()).isNotNull());
+    }
+
+    record Padded(String text, Tally tally) {}
+
+    @ParameterizedTest
+    @MethodSource("codecs")
+    void onlyASmallStateIsComparedWithItsCopy(JsonCodecs json) {
+        Codec<Padded> states = new Keeping<>(new Padded("", new Tally()), json) {}.stateCodec();
+        Tally one = new Tally().plus(1);
+
+        assertThatIllegalArgumentException().isThrownBy(() -> states.encode(new Padded("", one)));
+        assertThat(states.encode(new Padded("x".repeat(JsonCodec.MAX_COMPARED_STATE_BYTES), one))
+                        .remaining())
+                .isGreaterThan(JsonCodec.MAX_COMPARED_STATE_BYTES);
+    }
+
+    private static <S> Keeping<S> ofAnyType(S first) {
+        return new Keeping<>(first, new Jackson3Codecs()) {};
+    }
+
+    @Test
+    void aTypeVariableIsRefused() {
+        assertThatIllegalStateException()
+                .isThrownBy(() -> ofAnyType("first"))
+                .withMessageContaining("must name its types in full");
+    }
+}
