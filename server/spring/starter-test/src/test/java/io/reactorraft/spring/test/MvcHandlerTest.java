@@ -6,6 +6,7 @@ import static org.springframework.test.web.servlet.result.MockMvcResultMatchers.
 import static org.springframework.test.web.servlet.result.MockMvcResultMatchers.header;
 import static org.springframework.test.web.servlet.result.MockMvcResultMatchers.status;
 
+import io.reactorraft.RaftException;
 import io.reactorraft.spring.LeaderOnly;
 import io.reactorraft.testkit.TestRaft;
 import org.junit.jupiter.api.Test;
@@ -21,8 +22,8 @@ import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.context.WebApplicationContext;
 import org.springframework.web.servlet.config.annotation.EnableWebMvc;
 
-/** A guarded handler of MVC. */
-@SpringBootTest
+/** A guarded handler and a problem response of MVC. */
+@SpringBootTest(properties = "reactor-raft.web.problems=true")
 @AutoConfigureTestRaft
 class MvcHandlerTest {
     @Configuration(proxyBeanMethods = false)
@@ -35,6 +36,11 @@ class MvcHandlerTest {
         String add() {
             return "done";
         }
+
+        @PostMapping("/seats")
+        String reserve() {
+            throw new RaftException.Rejected("the seat is taken");
+        }
     }
 
     @LeaderOnly
@@ -45,6 +51,17 @@ class MvcHandlerTest {
 
         @ExceptionHandler
         public void ignore(Exception failure) {}
+    }
+
+    @Test
+    void aRejectionBecomesAProblemDocument(@Autowired WebApplicationContext context) throws Exception {
+        MockMvcBuilders.webAppContextSetup(context)
+                .build()
+                .perform(post("/seats").accept("text/event-stream"))
+                .andExpectAll(
+                        status().isConflict(),
+                        content().contentType("application/problem+json"),
+                        content().json("{'detail':'the seat is taken'}"));
     }
 
     @Test

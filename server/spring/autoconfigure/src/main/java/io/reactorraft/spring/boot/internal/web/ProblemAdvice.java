@@ -1,0 +1,110 @@
+package io.reactorraft.spring.boot.internal.web;
+
+import io.reactorraft.RaftException;
+import io.reactorraft.stream.GapException;
+import java.net.URI;
+import java.time.Duration;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.support.BeanDefinitionRegistryPostProcessor;
+import org.springframework.beans.factory.support.RootBeanDefinition;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.core.Ordered;
+import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.core.annotation.Order;
+import org.springframework.core.env.Environment;
+import org.springframework.http.HttpHeaders;
+import org.springframework.http.HttpStatus;
+import org.springframework.http.MediaType;
+import org.springframework.http.ProblemDetail;
+import org.springframework.http.ResponseEntity;
+import org.springframework.web.ErrorResponse;
+import org.springframework.web.bind.annotation.ControllerAdvice;
+import org.springframework.web.bind.annotation.ExceptionHandler;
+import org.springframework.web.bind.annotation.ResponseStatus;
+
+/**
+ * Answers a request that failed in the group with a problem document, unless the application has a handler for the failure.
+ *
+ * <p>Only the message of a rejection is written for the caller. Other messages name members, addresses and files, so they go to the log.
+ * No answer says that the request had no effect, because an earlier command of the same handler may have succeeded.
+ */
+@ControllerAdvice
+@Order(Ordered.LOWEST_PRECEDENCE)
+public final class ProblemAdvice {
+    private static final String BEAN = "raftProblemAdvice";
+    private static final Logger LOG = LoggerFactory.getLogger(ProblemAdvice.class);
+
+    /**
+     * Unlike a condition, this also runs at each start of an application that was processed ahead of time, so the property stays free.
+     * The definition comes after the application's, whose advices therefore win a tie of the order.
+     */
+    public static BeanDefinitionRegistryPostProcessor definedIfWanted(Environment environment) {
+        return registry -> {
+            if (registry.containsBeanDefinition(BEAN)) {
+                registry.removeBeanDefinition(BEAN);
+            }
+            if (Binder.get(environment)
+                    .bindOrCreate(ProblemProperties.PREFIX, ProblemProperties.class)
+                    .problems()) {
+                registry.registerBeanDefinition(BEAN, new RootBeanDefinition(ProblemAdvice.class));
+            }
+        };
+    }
+
+    /** @param thrown is the failure, or has it among its causes */
+    @ExceptionHandler(RaftException.class)
+    ResponseEntity<ProblemDetail> answer(Throwable thrown, RaftException failure) throws Throwable {
+        rethrowIfItHasAStatus(thrown);
+        if (failure instanceof RaftException.Rejected) {
+            return problem(HttpStatus.CONFLICT, "rejected", String.valueOf(failure.getMessage()), new HttpHeaders());
+        }
+        if (failure instanceof RaftException.OutcomeUnknown) {
+            LOG.warn("A request is answered with 500, because its outcome is unknown: {}", failure.getMessage());
+            return problem(
+                    HttpStatus.INTERNAL_SERVER_ERROR,
+                    "outcome-unknown",
+                    "The request may have had an effect, or may still have one. Check before you repeat it.",
+                    new HttpHeaders());
+        }
+        LOG.warn("A request is answered with 503: {}", failure.getMessage());
+        Duration wait = failure instanceof RaftException.Overloaded full ? full.retryAfter() : Duration.ZERO;
+        HttpHeaders headers = new HttpHeaders();
+        headers.set(HttpHeaders.RETRY_AFTER, Long.toString(Math.max(1, (wait.toMillis() + 999) / 1000)));
+        return problem(
+                HttpStatus.SERVICE_UNAVAILABLE,
+                "unavailable",
+                "The service is not available at the moment. Try again later.",
+                headers);
+    }
+
+    @ExceptionHandler(GapException.class)
+    ResponseEntity<ProblemDetail> answer(Throwable thrown, GapException gap) throws Throwable {
+        rethrowIfItHasAStatus(thrown);
+        LOG.info("A request is answered with 410: {}", gap.getMessage());
+        return problem(
+                HttpStatus.GONE,
+                "gap",
+                "The position is no longer valid. Read the state again without a position.",
+                new HttpHeaders());
+    }
+
+    /** Spring also matches causes, but an application that wraps the failure in a status has made its choice. */
+    private static void rethrowIfItHasAStatus(Throwable thrown) throws Throwable {
+        if (thrown instanceof ErrorResponse
+                || AnnotatedElementUtils.hasAnnotation(thrown.getClass(), ResponseStatus.class)) {
+            throw thrown;
+        }
+    }
+
+    /** With a content type of its own, the document also reaches a client that accepts only events. */
+    private static ResponseEntity<ProblemDetail> problem(
+            HttpStatus status, String type, String detail, HttpHeaders headers) {
+        ProblemDetail problem = ProblemDetail.forStatusAndDetail(status, detail);
+        problem.setType(URI.create("urn:reactor-raft:problem:" + type));
+        return ResponseEntity.status(status)
+                .headers(headers)
+                .contentType(MediaType.APPLICATION_PROBLEM_JSON)
+                .body(problem);
+    }
+}
