@@ -1,5 +1,8 @@
 server:
   shutdown: graceful
+# Failures of the group, and those of Spring, are answered with problem documents.
+reactor-raft.web.problems: true
+spring.webflux.problemdetails.enabled: true
 management:
   endpoint:
     health:

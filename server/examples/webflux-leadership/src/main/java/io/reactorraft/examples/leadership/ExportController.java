@@ -2,10 +2,13 @@ package io.reactorraft.examples.leadership;
 
 import io.reactorraft.coordination.Coordination;
 import java.time.Duration;
+import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.http.HttpStatus;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RestController;
+import org.springframework.web.server.ResponseStatusException;
 import reactor.core.publisher.Mono;
 
 /** Work under a lock. Every instance takes requests, and one export runs at a time. */
@@ -16,10 +19,11 @@ record ExportController(Coordination raft) {
     /** A finished export. Each export has a higher token than the export before. */
     record Export(long fencingToken) {}
 
-    /** Fails with a {@code TimeoutException} if the lock is not acquired in time. The work has not begun then. */
+    /** Answers 503 if the lock is not acquired in time. The work has not begun then. */
     @PostMapping("/exports")
     Mono<Export> export() {
-        return raft.lock("export").within(Duration.ofSeconds(10)).hold(grant -> write(grant.fence()));
+        return raft.lock("export").within(Duration.ofSeconds(10)).hold(grant -> write(grant.fence()))
+                .onErrorMap(TimeoutException.class, late -> new ResponseStatusException(HttpStatus.SERVICE_UNAVAILABLE, "The lock was not acquired in time."));
     }
 
     /** A real export would hand the token to the system that it writes to, and that system would refuse a lower token. */

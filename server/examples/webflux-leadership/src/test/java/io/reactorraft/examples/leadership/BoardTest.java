@@ -15,7 +15,7 @@ class BoardTest {
         for (int i = 1; i <= Board.MAX_MESSAGES + 2; i++) {
             board.apply(new Committed<>(1, i, Instant.EPOCH, 1, "message " + i));
         }
-        assertThat(board.messages())
+        assertThat(board.state())
                 .hasSize(Board.MAX_MESSAGES)
                 .startsWith("message 3")
                 .endsWith("message 52");

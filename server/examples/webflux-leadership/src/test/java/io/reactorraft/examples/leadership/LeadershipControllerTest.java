@@ -22,7 +22,7 @@ import reactor.test.StepVerifier;
 @SpringBootTest(
         webEnvironment = WebEnvironment.RANDOM_PORT,
         properties = "reactor-raft.jobs.memory=false",
-        classes = {LeadershipController.class, MemberController.class, Failures.class, Counter.class, LeaderJob.class})
+        classes = {LeadershipController.class, MemberController.class, Counter.class, LeaderJob.class})
 @EnableAutoConfiguration
 @AutoConfigureTestRaft
 class LeadershipControllerTest {
@@ -62,11 +62,11 @@ class LeadershipControllerTest {
 
     @Test
     void aFailureSaysWhatTheCallerCanDo() {
-        assertThat(add(-1)).startsWith("422 ").contains("the counter only grows");
+        assertThat(add(-1)).startsWith("409 ").contains("the counter only grows");
         raft.failNext(new RaftException.Overloaded("busy", Duration.ofMillis(10)));
         assertThat(add(1)).startsWith("503 ");
         raft.loseNextAnswer();
-        assertThat(add(1)).startsWith("504 ");
+        assertThat(add(1)).startsWith("500 ").contains("outcome-unknown");
         raft.loseLeadership();
         assertThat(add(1)).startsWith("503 ");
     }

@@ -14,10 +14,17 @@ import reactor.core.publisher.Mono;
 /** Calls the board of one instance as a browser does. */
 record BoardClient(WebClient http) {
 
-    /** The text is the event's name and its messages, such as {@code message [hello]}. */
+    /** The text is the event's name and its messages, such as {@code next [hello]}. */
     record Event(String id, String text) {}
 
-    /** Without the heartbeats. */
+    /** A reset has the state, and each other update a command. */
+    record Data(@Nullable List<String> state, @Nullable String command) {
+        List<String> messages() {
+            return state == null ? List.of(requireNonNull(command)) : state;
+        }
+    }
+
+    /** Without the heartbeats and the cluster. */
     Flux<Event> events(@Nullable String lastEventId) {
         return http.get()
                 .uri("/board/events")
@@ -28,9 +35,11 @@ record BoardClient(WebClient http) {
                     }
                 })
                 .retrieve()
-                .bodyToFlux(new ParameterizedTypeReference<ServerSentEvent<List<String>>>() {})
+                .bodyToFlux(new ParameterizedTypeReference<ServerSentEvent<Data>>() {})
                 .filter(event -> event.id() != null)
-                .map(event -> new Event(requireNonNull(event.id()), event.event() + " " + event.data()));
+                .map(event -> new Event(
+                        requireNonNull(event.id()),
+                        event.event() + " " + requireNonNull(event.data()).messages()));
     }
 
     /** Emits the position. */

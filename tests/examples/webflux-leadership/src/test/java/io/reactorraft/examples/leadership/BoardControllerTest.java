@@ -28,7 +28,7 @@ import reactor.test.StepVerifier;
 @SpringBootTest(
         webEnvironment = WebEnvironment.RANDOM_PORT,
         properties = "reactor-raft.jobs.memory=false",
-        classes = {BoardController.class, BoardInTestRaft.class, Failures.class})
+        classes = {BoardController.class, BoardInTestRaft.class})
 @EnableAutoConfiguration
 @AutoConfigureTestRaft
 class BoardControllerTest {
@@ -54,11 +54,11 @@ class BoardControllerTest {
         board.events(null)
                 .as(StepVerifier::create)
                 .assertNext(
-                        whole -> assertThat(whole.text()).startsWith("board [").endsWith("earlier]"))
+                        whole -> assertThat(whole.text()).startsWith("reset [").endsWith("earlier]"))
                 .then(() -> {
-                    assertThat(answer(board.posting(" "))).startsWith("422 ").contains("1 to 280 characters");
+                    assertThat(answer(board.posting(" "))).startsWith("409 ").contains("1 to 280 characters");
                     assertThat(answer(board.posting("x".repeat(Board.MAX_CHARACTERS + 1))))
-                            .startsWith("422 ");
+                            .startsWith("409 ");
                     raft.moveLeadershipTo("n2");
                     position[0] = post(" two\n\nid: lines ü");
                 })
@@ -67,11 +67,11 @@ class BoardControllerTest {
                 .verify(SOON);
 
         // The event may arrive before the answer to its post, so the two are compared at the end.
-        assertThat(received[0]).isEqualTo(new BoardClient.Event(position[0], "message [ two\n\nid: lines ü]"));
+        assertThat(received[0]).isEqualTo(new BoardClient.Event(position[0], "next [ two\n\nid: lines ü]"));
     }
 
     @Test
-    void aStreamGoesOnAfterTheLastEventId() {
+    void aStreamContinuesAfterTheLastEventId() {
         String seen = post("seen");
         post("missed");
         post("missed, too");
@@ -80,7 +80,7 @@ class BoardControllerTest {
                         .map(BoardClient.Event::text)
                         .collectList()
                         .block(SOON))
-                .containsExactly("message [missed]", "message [missed, too]");
+                .containsExactly("next [missed]", "next [missed, too]");
     }
 
     @Test
@@ -88,7 +88,7 @@ class BoardControllerTest {
         post("latest");
         assertThat(requireNonNull(board.events("0123456789abcdef-1").blockFirst(SOON))
                         .text())
-                .startsWith("board [")
+                .startsWith("reset [")
                 .endsWith("latest]");
     }
 
@@ -102,9 +102,12 @@ class BoardControllerTest {
 
     /** After any other status a browser would give up for good. */
     @Test
-    void withoutALeaderTheStreamEndsInOrder() {
+    void withoutALeaderTheStreamSaysSoAndEndsInOrder() {
         raft.loseLeadership();
-        assertThat(answer(events(""))).startsWith("200 ").doesNotContain("data:");
+        assertThat(answer(events("")))
+                .startsWith("200 ")
+                .contains("\"noMajority\":true")
+                .doesNotContain("event:");
     }
 
     private WebClient.RequestHeadersSpec<?> events(String query) {

@@ -43,7 +43,7 @@ class BoardInBrowserTest {
 
     /** With {@code -Draft.picture=FILE}, a picture of the page that has moved is written there. */
     @Test
-    void thePageOfAKilledInstanceGoesOnElsewhereWithoutAGapOrADouble(@TempDir Path profile) throws IOException {
+    void thePageOfAKilledInstanceContinuesElsewhereWithoutAGapOrADouble(@TempDir Path profile) throws IOException {
         try (Chromium chromium = Chromium.start(profile)) {
             instances.addAll(Instance.startThree(directory));
             for (Instance each : instances) {
@@ -67,24 +67,70 @@ class BoardInBrowserTest {
                     .orElseThrow();
             List<Window> others =
                     windows.stream().filter(each -> !each.equals(moved)).toList();
+            eachPageShowsTheCluster(windows, moved.first);
             killWhileOthersPost(moved, others.get(0));
             awaitAllMessagesIn(windows);
             assertThat(moved.is("kept.isConnected"))
                     .as("the board was not loaded again")
                     .isTrue();
-            assertThat(moved.text("#status")).startsWith("Connected to http://").doesNotEndWith(moved.first.url());
+            assertThat(moved.text("#status")).startsWith("Connected to n").doesNotEndWith(moved.first.url());
+            eachPageShowsANewLeaderAndTheLoss(windows, moved.first);
             post(moved, "Hello from the page that has moved");
             awaitAllMessagesIn(windows);
             moved.savePicture();
 
             aGapLoadsTheBoardAgain(moved);
             thePageKeepsTheLatestMessages(windows);
-            for (Window each : others) {
-                assertThat(each.first.terminate()).as(each.first::said).isLessThan(Instance.HELD_UP.dividedBy(2));
-            }
+            stop(others.get(0).first);
+            eachPageSaysThatThereIsNoMajority(windows, others.get(1).first);
+            stop(others.get(1).first);
+            await("the page claims no more", () -> moved.text("#verdict").equals("Not connected"));
+            assertThat(moved.text("#members")).isEmpty();
             moved.type("Nobody listens");
             await("the page tells of the failure", () -> moved.text("#failure").startsWith("No answer came"));
         }
+    }
+
+    private void eachPageShowsTheCluster(List<Window> windows, Instance leader) {
+        for (Window each : windows) {
+            await("the leader is shown", () -> each.text("#verdict").equals(verdictOf(leader)));
+            await(
+                    "all members are shown",
+                    () -> each.is("memberList.children.length === 3 && panel.className === 'well'"));
+            assertThat(each.text("#members .leader")).startsWith(leader.id());
+            assertThat(each.text("#members")).containsPattern(each.first.id() + "\\w+ · serves this page");
+        }
+    }
+
+    private void eachPageShowsANewLeaderAndTheLoss(List<Window> windows, Instance killed) {
+        for (Window each : windows) {
+            await(
+                    "the new leader is shown",
+                    () -> instances.stream()
+                            .filter(instance -> !instance.equals(killed) && instance.leads())
+                            .anyMatch(leader -> each.text("#verdict").equals(verdictOf(leader))));
+            await("the loss is shown", () -> each.text("#reason").endsWith("cannot reach " + killed.id() + "."));
+            assertThat(each.text("#members .unreachable")).startsWith(killed.id());
+        }
+    }
+
+    private static String verdictOf(Instance leader) {
+        return leader.id() + " leads in term "
+                + leader.shown().get(leader.shown().size() - 1).term();
+    }
+
+    private void eachPageSaysThatThereIsNoMajority(List<Window> windows, Instance last) {
+        for (Window each : windows) {
+            await("no majority is shown", () -> each.is("verdict.textContent === 'No majority' && button.disabled"));
+            assertThat(each.messages()).isEqualTo(posted);
+        }
+        Window fresh = Window.at(windows.get(0).chromium, last);
+        await("a new page shows it, too", () -> fresh.is("verdict.textContent === 'No majority'"));
+        assertThat(fresh.evaluate("list.dataset.empty").asString()).contains("not loaded");
+    }
+
+    private static void stop(Instance instance) {
+        assertThat(instance.terminate()).as(instance::said).isLessThan(Instance.HELD_UP.dividedBy(2));
     }
 
     /** The page's next try waits until messages were posted, so the page is sure to have missed some. */

@@ -55,13 +55,13 @@ class LeadershipApplicationTest {
         assertThatExceptionOfType(WebClientResponseException.class)
                 .isThrownBy(() -> soon(() -> any.add(-1)))
                 .satisfies(
-                        refused -> assertThat(refused.getStatusCode().value()).isEqualTo(422));
+                        refused -> assertThat(refused.getStatusCode().value()).isEqualTo(409));
 
         Instance first = settled(instances);
         long term = first.job().term();
         post(first, "before the kill");
         BoardClient.Event last = requireNonNull(first.board().events(null).blockFirst(SOON));
-        assertThat(last.text()).isEqualTo("board [before the kill]");
+        assertThat(last.text()).isEqualTo("reset [before the kill]");
         first.kill();
         List<Instance> left = instances.stream().filter(each -> each != first).toList();
         Instance second = settled(left);
@@ -87,7 +87,7 @@ class LeadershipApplicationTest {
             await("the board goes on at " + each.id(), () -> !shown.isEmpty());
             shutsDownQuickly(each);
             assertThat(end).as("an orderly end of the board's stream").succeedsWithin(SOON);
-            assertThat(shown).containsExactly("message [after the kill]");
+            assertThat(shown).containsExactly("next [after the kill]");
         }
     }
 
@@ -116,7 +116,7 @@ class LeadershipApplicationTest {
         }
     }
 
-    /** Adds to the counter exactly once, though an election may be under way: after 503 it tries again, after 504 it looks. */
+    /** Adds to the counter exactly once, though an election may be under way: after 503 it tries again, after 500 it looks. */
     private void counted(Instance at, long amount, long total) {
         long[] counted = new long[1];
         await("the counter at " + total, () -> {
@@ -126,7 +126,7 @@ class LeadershipApplicationTest {
                 assertThat(written.term()).isPositive();
                 counted[0] = written.result();
             } catch (WebClientResponseException notNow) {
-                assertThat(notNow.getStatusCode().value()).isIn(503, 504);
+                assertThat(notNow.getStatusCode().value()).isIn(503, 500);
                 counted[0] = notNow.getStatusCode().value() == 503 ? 0 : soon(at::counter);
             }
             return counted[0] >= total;
@@ -142,7 +142,7 @@ class LeadershipApplicationTest {
                 return asked.get();
             } catch (WebClientResponseException answer) {
                 boolean notNow = answer.getStatusCode().value() == 503
-                        || answer.getStatusCode().value() == 504;
+                        || answer.getStatusCode().value() == 500;
                 if (!notNow || System.nanoTime() > end) {
                     throw answer;
                 }
