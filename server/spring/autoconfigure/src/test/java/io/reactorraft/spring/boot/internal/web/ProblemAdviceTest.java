@@ -47,16 +47,15 @@ import reactor.core.publisher.Mono;
 class ProblemAdviceTest {
     private static final String ON = "reactor-raft.web.problems=true";
     private static final String INTERNAL = "n2 at 10.0.0.2:7001";
-    private static final RaftException TAKEN = new RaftException.Rejected("the seat is taken");
     private static final Map<String, RuntimeException> FAILURES = Map.of(
-            "rejected", TAKEN,
+            "rejected", taken(),
             "unknown", new RaftException.OutcomeUnknown(INTERNAL + " is silent"),
             "no-leader", new RaftException.NotLeader(INTERNAL + " does not lead", null),
             "stopped", new RaftException.Stopped(INTERNAL + " has stopped", null),
             "overloaded", new RaftException.Overloaded(INTERNAL + " is full", Duration.ofMillis(2100)),
             "gap", new GapException(GapException.Kind.OTHER_HISTORY, INTERNAL + " has another log"),
-            "wrapped", new IllegalStateException("retries exhausted", TAKEN),
-            "with-status", new ResponseStatusException(HttpStatus.NOT_FOUND, "no such seat", TAKEN));
+            "wrapped", new IllegalStateException("retries exhausted", taken()),
+            "with-status", new ResponseStatusException(HttpStatus.NOT_FOUND, "no such seat", taken()));
 
     @Configuration(proxyBeanMethods = false)
     @EnableWebFlux
@@ -64,13 +63,13 @@ class ProblemAdviceTest {
     static class Seats {
         @GetMapping("/{failure}")
         Flux<String> fail(@PathVariable("failure") String failure) {
-            return Flux.error(FAILURES.getOrDefault(failure, TAKEN));
+            return Flux.error(FAILURES.getOrDefault(failure, taken()));
         }
 
         @Bean
         RouterFunction<ServerResponse> routes() {
             return RouterFunctions.route()
-                    .GET("/route/rejected", request -> Mono.error(TAKEN))
+                    .GET("/route/rejected", request -> Mono.error(taken()))
                     .build();
         }
     }
@@ -86,6 +85,10 @@ class ProblemAdviceTest {
     @ControllerAdvice
     @Order(0)
     static class ProblemDetailsOfSpring extends ResponseEntityExceptionHandler {}
+
+    private static RaftException taken() {
+        return new RaftException.Rejected("the seat is taken");
+    }
 
     private static ApplicationContextRunner application() {
         return TestMember.application().withUserConfiguration(Seats.class);
