@@ -1,5 +1,6 @@
 package io.reactorraft.internal.proposal;
 
+import io.reactorraft.Codec;
 import io.reactorraft.Committed;
 import io.reactorraft.Consistency;
 import io.reactorraft.RaftException;
@@ -74,7 +75,7 @@ public final class CommandTrial<C> {
     private @Nullable Throwable failure(PureMachine<?, C, ?> function, C command) {
         AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
         applier.machines().calls().run(() -> {
-            Committed<C> entry = likelyEntry(command);
+            Committed<C> entry = likelyEntry(function.commandCodec(), command);
             try {
                 if (entry != null) {
                     function.tryOut(entry);
@@ -87,14 +88,13 @@ public final class CommandTrial<C> {
     }
 
     /** Null if the codec or {@code versionOf} fails, which the proposal then reports. */
-    private @Nullable Committed<C> likelyEntry(C command) {
+    private @Nullable Committed<C> likelyEntry(Codec<C> codec, C command) {
         AppliedView view = applier.view();
         VersionedCommands<C> versions = machine.versions();
         try {
             int needed = versions == null ? RuntimeState.FIRST_RULES : versions.versionOf(command);
             int version = Math.max(needed, KnownRules.inForce(view, machine.part()));
-            C decoded =
-                    machine.commands().decode(machine.commands().encode(command).asReadOnlyBuffer());
+            C decoded = codec.decode(codec.encode(command).asReadOnlyBuffer());
             return new Committed<>(term.getAsLong(), view.index() + 1, clock.estimate(), version, decoded);
         } catch (RuntimeException unusable) {
             return null;

@@ -193,6 +193,7 @@ final class HouseRules {
     static final ArchRule SPRING_KNOWS_THE_LIBRARIES_FROM_OUTSIDE = usesOnly(
             "spring",
             "codec",
+            "machine",
             "stream",
             "spi",
             "proto",

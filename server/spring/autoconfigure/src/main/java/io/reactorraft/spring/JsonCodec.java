@@ -66,8 +66,9 @@ final class JsonCodec<T> implements EvolvingCodec<T> {
                 state -> {
                     ByteBuffer bytes = encode(state);
                     if (bytes.remaining() <= MAX_COMPARED_STATE_BYTES) {
-                        T copy = read(bytes.array());
-                        strict.requireWhole(state, bytes.array(), copy);
+                        byte[] json = bytes(bytes.duplicate());
+                        T copy = read(json);
+                        strict.requireWhole(state, json, copy);
                         StateTraits.requireSame(state, copy);
                     }
                     return bytes;
