@@ -79,6 +79,20 @@ class RealClusterTest {
 
     @Test
     @FullCampaign
+    void watchersAreMeasuredBesideWritesAndInAnIdleGroup() {
+        run("compare watches --loads write-64,leaderwatch-64,followeridle-1000 --warm 0 --turns 1 --seconds 0.1"
+                .split(" ", -1));
+
+        assertThat(resultLines())
+                .extracting(line -> line.text("op") + "-" + line.text("conc"))
+                .containsExactly("write-64", "leaderwatch-64", "followeridle-1000");
+        assertThat(said())
+                .contains("reactor-raft, leaderwatch-64 : write-64: ops/s ", "values a second for a watcher ")
+                .contains("reactor-raft, followeridle-1000: ms from the start of a write p50 ");
+    }
+
+    @Test
+    @FullCampaign
     void writesInManyGroupsAreMeasured() {
         run("compare groups --contenders reactor-raft --groups 4 --warm 0 --turns 1 --idle 0.1".split(" ", -1));
 

@@ -9,10 +9,12 @@ import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.OptionalLong;
 
 /**
  * When the first member applied each of the latest entries, in a file that all members map. That member is the leader, nearly always, and
  * it applies an entry as soon as the entry is committed. On Linux, {@link System#nanoTime} is one clock for all processes.
+ * {@link RaftWatches} notes in such a file when its watchers saw each value.
  */
 final class CommitTimes {
     private static final VarHandle LONGS = MethodHandles.byteBufferViewVarHandle(long[].class, ByteOrder.nativeOrder());
@@ -39,11 +41,16 @@ final class CommitTimes {
 
     /** Called for an entry that this member has applied. */
     long nanosSince(long index) {
-        if (indexInSlotOf(index) != index) {
-            throw new IllegalStateException("the subscriber is more than " + ENTRIES + " entries behind the leader");
-        }
-        long applied = (long) LONGS.get(slots, slot(index) + Long.BYTES);
+        long applied = timeOf(index)
+                .orElseThrow(() -> new IllegalStateException(
+                        "the subscriber is more than " + ENTRIES + " entries behind the leader"));
         return Math.max(0, System.nanoTime() - applied);
+    }
+
+    OptionalLong timeOf(long index) {
+        return indexInSlotOf(index) == index
+                ? OptionalLong.of((long) LONGS.get(slots, slot(index) + Long.BYTES))
+                : OptionalLong.empty();
     }
 
     private long indexInSlotOf(long index) {

@@ -10,6 +10,9 @@ import java.util.regex.Pattern;
  * @param callers operations in flight, threads, or subscribers
  */
 record Load(String kind, int callers) {
+    /** The watchers under a load whose number counts the writes in flight. */
+    private static final int CROWD = 1_000;
+
     private static final Pattern TEXT = Pattern.compile("([a-z]+)-([1-9]\\d{0,3})");
 
     /** @throws IllegalArgumentException unless the text is like {@code write-64} */
@@ -22,7 +25,20 @@ record Load(String kind, int callers) {
     }
 
     boolean isOnLeader() {
-        return Set.of("write", "read", "stream", "replay").contains(kind);
+        return Set.of("write", "read", "stream", "replay", "rare", "leaderwatch", "leaderidle")
+                .contains(kind);
+    }
+
+    int watchers() {
+        if (kind.endsWith("idle")) {
+            return callers;
+        }
+        return kind.endsWith("watch") ? CROWD : 0;
+    }
+
+    /** What the leader does beside the {@link #watchers}. */
+    Load writes() {
+        return kind.endsWith("idle") ? new Load("rare", 1) : new Load("write", callers);
     }
 
     int processes() {

@@ -11,6 +11,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Prints the turns of a comparison: for each kind of load and each delay a table of medians, then the ratios. */
 final class Report {
@@ -69,18 +71,41 @@ final class Report {
         }));
     }
 
-    /** Compares the turns with subscribers with the same cluster's turns without them. */
+    /** Compares the turns with subscribers with the same cluster's turns without them, and says how soon watchers see a write. */
     private static void costOfStreams(List<ResultLine> turns, String name, PrintStream out) {
         List<ResultLine> own =
                 turns.stream().filter(line -> line.text("peer").equals(name)).toList();
         Map<String, List<ResultLine>> loads = by(own, line -> line.text("op") + "-" + line.text("conc"));
-        String plain = "write-" + ContenderMain.WRITES_BESIDE_STREAMS;
-        List<ResultLine> without = loads.getOrDefault(plain, List.of());
-        loads.forEach((load, with) -> {
-            if (load.startsWith("stream-") && !without.isEmpty()) {
-                out.println(name + ", " + load + " : " + plain + ": ops/s " + Ratios.of(with, without, "opsPerSec"));
+        loads.forEach((text, with) -> {
+            Load load = Load.parse(text);
+            boolean isStream = load.kind().equals("stream");
+            String plain = "write-" + (isStream ? ContenderMain.WRITES_BESIDE_STREAMS : load.callers());
+            String title = name + ", " + text;
+            if (with.get(0).pairs().containsKey("fromStart")) {
+                out.println(title + ": ms from the start of a write " + percentiles(with, "fromStart")
+                        + "; from its acknowledgement " + percentiles(with, "fromAcknowledgement"));
+            } else if ((isStream || load.watchers() > 0) && loads.containsKey(plain)) {
+                String values = isStream
+                        ? ""
+                        : ", values a second for a watcher "
+                                + Ratios.summary(with.stream().mapToDouble(line -> line.number("valuesPerSec")));
+                out.println(
+                        title + " : " + plain + ": ops/s " + Ratios.of(with, loads.get(plain), "opsPerSec") + values);
             }
         });
+    }
+
+    /** Of the microseconds that all these turns list under the key. */
+    private static String percentiles(List<ResultLine> turns, String key) {
+        double[] millis = turns.stream()
+                .flatMap(line -> Stream.of(line.text(key).split(",", -1)))
+                .mapToDouble(micros -> Long.parseLong(micros) / 1e3)
+                .sorted()
+                .toArray();
+        return IntStream.of(50, 99, 100)
+                .mapToObj(percent ->
+                        "p" + percent + " " + ResultTable.decimals(millis[(millis.length * percent + 99) / 100 - 1], 2))
+                .collect(Collectors.joining(", ", "", " of " + millis.length));
     }
 
     private static Map<String, List<ResultLine>> by(List<ResultLine> lines, Function<ResultLine, String> key) {

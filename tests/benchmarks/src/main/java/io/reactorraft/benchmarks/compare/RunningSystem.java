@@ -137,6 +137,9 @@ final class RunningSystem {
 
     /** One turn; empty if the system lacks this kind of load. */
     Optional<ResultLine> turn(Load load, Duration window) throws InterruptedException {
+        if (load.watchers() > 0) {
+            return watchedTurn(load, window);
+        }
         List<NodeProcess> users = users(load).subList(0, load.processes());
         for (NodeProcess user : users) {
             user.send("role"); // a client answers once its server has started
@@ -168,6 +171,17 @@ final class RunningSystem {
         }
         return Optional.of(
                 heading(load.kind()).with("conc", load.callers()).with(measurement.line(result, before, after)));
+    }
+
+    private Optional<ResultLine> watchedTurn(Load load, Duration window) throws InterruptedException {
+        NodeProcess watching = users(load).get(0);
+        watching.send("watch " + load.watchers());
+        await(watching, "watching", Duration.ZERO);
+        Optional<ResultLine> writes = turn(load.writes(), window);
+        watching.send("unwatch");
+        double values = Double.parseDouble(await(watching, "watched", Duration.ZERO));
+        return writes.map(line ->
+                line.with("op", load.kind()).with("conc", load.callers()).with("valuesPerSec", values, 1));
     }
 
     private List<NodeProcess> users(Load load) throws InterruptedException {

@@ -26,6 +26,14 @@ enum Subject {
             "write-64,stream-100,follow-1,follow-64,replay-1",
             Entrant.ours("reactor-raft", RaftCommits.class),
             Entrant.peer("sofa-jraft", "SofaJRaftCommits", 0)),
+    /**
+     * Watches of a cheap query. Under {@code leaderwatch-N} and {@code followerwatch-N}, that member has 1,000 watchers beside N writes in
+     * flight. Under {@code leaderidle-N} and {@code followeridle-N}, it has N watchers, and the leader writes now and then.
+     */
+    WATCHES(
+            "leaderwatch-64,write-64,followerwatch-64,leaderwatch-1,write-1,followerwatch-1,"
+                    + "leaderidle-1,leaderidle-1000,followeridle-1,followeridle-1000",
+            Entrant.ours("reactor-raft", RaftWatches.class)),
     /** Random keys of a state in RocksDB. After the turns of writes, followers restart, and new members join. */
     DISK(
             "write-64,write-1024",

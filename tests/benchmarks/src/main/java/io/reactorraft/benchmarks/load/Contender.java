@@ -1,6 +1,8 @@
 package io.reactorraft.benchmarks.load;
 
 import java.time.Duration;
+import java.util.OptionalLong;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.locks.Lock;
 import java.util.function.LongConsumer;
@@ -52,6 +54,21 @@ public interface Contender {
         Subscribers subscribe(int subscribers, LongConsumer onCommand);
 
         long nanosSinceCommit(long index);
+    }
+
+    /** A system whose number of commands can be watched. */
+    interface Watched extends Writes {
+        /** The number of commands, by a linearizable read. */
+        long value();
+
+        /**
+         * Returns once each watcher has its first value. The result ends the watches, and tells how many values a watcher got a second. It
+         * throws unless every watcher arrives at the last value.
+         */
+        Callable<Double> watch(int watchers) throws InterruptedException;
+
+        /** The {@link System#nanoTime} at which the last watcher saw this value, in whichever process. */
+        OptionalLong seenByAllAt(long value);
     }
 
     /** Subscriptions that end together. */

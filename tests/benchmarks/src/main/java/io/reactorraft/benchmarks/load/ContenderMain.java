@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@code first}: takes a lock once, {@code @locked NANOS} by {@link System#nanoTime}, which on Linux is one clock for all processes
  *   <li>{@code groups WORD}: {@code @groups …}, see {@link GroupOrders}
  *   <li>{@code store WORD}: {@code @store …}, see {@link StoreOrders}
+ *   <li>{@code watch N}: opens N watches, {@code @watching N}. {@code unwatch} ends them: {@code @watched VALUES_A_SECOND}
  *   <li>{@code KIND CALLERS MILLIS}: {@code @measuring} when the window begins, then {@code @result …}. {@code @result} is empty if the
  *       system lacks the kind of load
  * </ul>
@@ -44,6 +45,7 @@ public final class ContenderMain {
     private final byte[][] commands = new byte[COMMANDS][COMMAND_BYTES];
     private final @Nullable GroupOrders groups;
     private final @Nullable StoreOrders store;
+    private @Nullable Callable<Double> unwatch;
     private int next;
 
     ContenderMain(Contender contender, Place place, PrintStream answers) {
@@ -87,6 +89,12 @@ public final class ContenderMain {
                 answers.println("@groups " + Objects.requireNonNull(groups).obey(words[1]));
             case "store" ->
                 answers.println("@store " + Objects.requireNonNull(store).obey(words));
+            case "watch" -> {
+                unwatch = ((Contender.Watched) contender).watch(Integer.parseInt(words[1]));
+                answers.println("@watching " + words[1]);
+            }
+            case "unwatch" ->
+                answers.println("@watched " + Objects.requireNonNull(unwatch).call());
             case "first" -> {
                 Contender.Mutex mutex = ((Contender.Locks) contender).mutex("first-" + place.index());
                 mutex.lock().run();
@@ -120,6 +128,10 @@ public final class ContenderMain {
         }
         if (kind.equals("follow") && contender instanceof Contender.Streams system) {
             return CommitLoads.follow(system, settle, window, onMeasure);
+        }
+        if (kind.equals("rare") && contender instanceof Contender.Watched system) {
+            onMeasure.run();
+            return WatchLoads.writeRarely(system, () -> system.write(command()), window);
         }
         if (kind.equals("replay") && contender instanceof Contender.Replays system) {
             return CommitLoads.replay(system, window, onMeasure);
