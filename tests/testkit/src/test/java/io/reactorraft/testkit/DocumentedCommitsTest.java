@@ -32,7 +32,7 @@ import reactor.core.publisher.Mono;
 import reactor.test.StepVerifier;
 import reactor.test.scheduler.VirtualTimeScheduler;
 
-/** The view and the outbox of the page on committed commands, compiled from its text, in a simulated cluster. */
+/** The view and the projection of the page on commits, compiled from its text, in a simulated cluster. */
 class DocumentedCommitsTest {
     private static final Path PAGES = Path.of("../../server/docs/embedding");
     private static final Duration STEP = Duration.ofMillis(100);
@@ -52,7 +52,7 @@ class DocumentedCommitsTest {
     @BeforeAll
     static void compileThePage(@TempDir Path directory) throws IOException {
         compile(directory, "Counter", programNamed("Counter", PAGES.resolve("state-machines.md")));
-        for (String name : List.of("LiveTotal", "Outbox")) {
+        for (String name : List.of("LiveTotal", "Projection")) {
             compile(directory, name, programNamed(name, PAGES.resolve("commits.md")));
         }
         shown = new URLClassLoader(new URL[] {directory.toUri().toURL()}, DocumentedCommitsTest.class.getClassLoader());
@@ -69,7 +69,7 @@ class DocumentedCommitsTest {
     }
 
     @Test
-    void theViewMendsItselfAfterAGapAndWithoutALeader() throws Exception {
+    void theViewOutlastsAGapAndATimeWithoutALeader() throws Exception {
         String follower = aFollower();
         List<Long> totals = new ArrayList<>();
         cluster.isolate(follower);
@@ -90,7 +90,12 @@ class DocumentedCommitsTest {
         cluster.heal();
         pass(15);
         add(3);
-        assertThat(totals).containsExactly(0L, 5L, 7L, 107L, 110L);
+        assertThat(totals)
+                .as("with or without the total of the leader's snapshot")
+                .startsWith(0L, 5L, 7L)
+                .endsWith(107L, 110L)
+                .isSorted()
+                .doesNotHaveDuplicates();
         assertThat(end).isNotDone();
     }
 
@@ -111,10 +116,10 @@ class DocumentedCommitsTest {
     }
 
     @Test
-    void theOutboxSendsEachCommandOnceThroughFailuresAndTheWholeStateAfterAGap() throws Exception {
+    void theProjectionSendsEachCommandOnceThroughFailuresAndTheWholeStateAfterAGap() throws Exception {
         Target target = new Target();
         for (String id : cluster.members()) {
-            call("Outbox", cluster.node(id), cluster.stateMachine(id), target.asOfThePage())
+            call("Projection", cluster.node(id), cluster.stateMachine(id), target.asOfThePage())
                     .subscribe(nothing -> {}, error -> target.log.add("ended by " + error));
         }
         pass(5);
@@ -151,7 +156,7 @@ class DocumentedCommitsTest {
         Object asOfThePage() throws ClassNotFoundException {
             return Proxy.newProxyInstance(
                     shown,
-                    new Class<?>[] {shown.loadClass("Outbox$Target")},
+                    new Class<?>[] {shown.loadClass("Projection$Target")},
                     (proxy, method, arguments) -> Mono.fromCallable(() -> answer(method.getName(), arguments)));
         }
 

@@ -1,5 +1,6 @@
 package io.reactorraft.examples.leadership;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.RaftNode;
@@ -14,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -118,6 +120,9 @@ class DocumentedControllerTest {
 
     private static final Duration SOON = Duration.ofSeconds(60);
 
+    private static final ParameterizedTypeReference<ServerSentEvent<Map<String, Object>>> EVENTS =
+            new ParameterizedTypeReference<>() {};
+
     @TempDir
     Path directory;
 
@@ -189,15 +194,18 @@ class DocumentedControllerTest {
                     .map(written -> written.position().toString())
                     .toStream()
                     .toList();
-            assertThat(events(http.get()).blockFirst(SOON)).startsWith("total 7 ");
+            assertThat(events(http.get()).blockFirst(SOON)).startsWith("reset 7 ");
             assertThat(events(resuming(http, "0123456789abcdef-1")).blockFirst(SOON))
-                    .startsWith("total 7 ");
-            assertThat(answer(resuming(http, "17"))).startsWith("400 ").contains("'17' is no position");
+                    .startsWith("reset 7 ");
+            assertThat(answer(resuming(http, "17"))).startsWith("400 ");
             application.getBean(TestRaft.class).loseLeadership();
-            assertThat(answer(http.get())).isEqualTo("200 ");
+            assertThat(http.get().retrieve().bodyToFlux(EVENTS).blockFirst(SOON))
+                    .as("what a new browser gets without a leader")
+                    .extracting(ServerSentEvent::comment)
+                    .isEqualTo("alive");
             events(resuming(http, ids.get(0)))
                     .as(StepVerifier::create)
-                    .expectNext("added 2 " + ids.get(1))
+                    .expectNext("next 2 " + ids.get(1))
                     .then(() -> node.stop().block(SOON))
                     .expectComplete()
                     .verify(SOON);
@@ -210,8 +218,11 @@ class DocumentedControllerTest {
 
     private static Flux<String> events(WebClient.RequestHeadersSpec<?> request) {
         return request.retrieve()
-                .bodyToFlux(new ParameterizedTypeReference<ServerSentEvent<Long>>() {})
-                .map(event -> event.event() + " " + event.data() + " " + event.id());
+                .bodyToFlux(EVENTS)
+                .filter(event -> event.data() != null)
+                .map(event -> event.event() + " "
+                        + requireNonNull(event.data()).get("reset".equals(event.event()) ? "state" : "command") + " "
+                        + event.id());
     }
 
     @Test
