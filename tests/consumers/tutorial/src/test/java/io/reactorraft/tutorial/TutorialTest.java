@@ -1,0 +1,274 @@
+package io.reactorraft.tutorial;
+
+import static io.reactorraft.tutorial.Laptop.await;
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.reactorraft.harness.Campaigns;
+import io.reactorraft.harness.Chromium;
+import io.reactorraft.tutorial.Laptop.Terminal;
+import io.reactorraft.tutorial.Page.Command;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.locks.LockSupport;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Follows the tutorial with the page's own files and commands, while Chromium shows the application behind nginx. The window must survive
+ * a quiet time, a killed instance, a lost majority and a rolling restart without a reload. Run {@code mvn -Dquick install} first.
+ */
+class TutorialTest {
+    private static final Duration QUIET = Duration.ofSeconds(Campaigns.share(180, 20));
+    private static final Pattern LEADS = Pattern.compile("INFO (\\d+) .*/n(\\d) is leader in term (\\d+)");
+    private static final String MARKUP = "<img src=x onerror=alert(1)>&<b>WWWWWWWW";
+
+    private final Map<Integer, Terminal> running = new TreeMap<>();
+    private Page page;
+    private Laptop laptop;
+
+    @BeforeEach
+    void openThePage(@TempDir Path folder) throws IOException {
+        page = new Page();
+        laptop = new Laptop(folder);
+    }
+
+    @AfterEach
+    void endAllProcesses() {
+        laptop.close();
+    }
+
+    @Test
+    void aReaderFollowsThePage(@TempDir Path profile) throws IOException {
+        Laptop.assumeNginx();
+        try (Chromium chromium = Chromium.start(profile)) {
+            List<String> firstRelease = buildTheFirstRelease();
+            startAll(firstRelease);
+            page.takeCommands("Write and read").forEach(this::check);
+
+            Terminal nginx = laptop.startNginx(page.take("Add a load balancer", "nginx"));
+            await("nginx answers", () -> answers(0));
+            Window window = new Window(chromium);
+            openAtTheLeader(window);
+            watchWithCurlAndReserveInThe(window);
+
+            List<String> secondRelease = buildTheSecondReleaseWhileNothingHappensIn(window);
+            killTheLeaderWhichServes(window);
+            loseTheMajority(window);
+            restartAll(firstRelease, window);
+            rollOut(secondRelease, window);
+            if (Campaigns.areFull()) {
+                aSilentConnectionIsNoticed(nginx, window);
+            }
+            assertThat(page.left()).as("the blocks that were not used").isEmpty();
+        }
+    }
+
+    private List<String> buildTheFirstRelease() throws IOException {
+        for (String section : List.of(
+                "Make a project",
+                "Write the rules",
+                "Write the endpoints",
+                "Write the page",
+                "Start three instances")) {
+            laptop.save(page.takeFiles(section));
+        }
+        return build("Start three instances");
+    }
+
+    /** Runs the section's first command, and answers the three others, which start the instances. */
+    private List<String> build(String section) {
+        List<String> commands = page.take(section, "sh").lines().toList();
+        assertThat(commands).hasSize(4);
+        assertThat(laptop.run(commands.get(0))).contains("BUILD SUCCESS");
+        return commands.subList(1, 4);
+    }
+
+    private void startAll(List<String> release) {
+        for (int instance = 1; instance <= 3; instance++) {
+            running.put(instance, laptop.start(release.get(instance - 1)));
+        }
+        awaitAllAnswers();
+    }
+
+    private void watchWithCurlAndReserveInThe(Window window) throws IOException {
+        Command watch = page.takeCommands("Watch").get(0);
+        Terminal curl = laptop.start(watch.line());
+        await(
+                "curl shows the hall",
+                () -> watch.expected().matcher(curl.output()).find());
+
+        window.reserve(MARKUP);
+        window.awaitText("2 · " + MARKUP);
+        await("curl shows the change", () -> curl.output().contains(MARKUP));
+        curl.stop();
+        assertThat(window.is("document.querySelector('img, b')")).isFalse();
+        window.reserve(" ");
+        window.awaitText("a name has 1 to 40 characters");
+        window.checkWidths("live");
+        window.click(2);
+        window.awaitText("2 · free");
+    }
+
+    /** The builds only use the time. */
+    private List<String> buildTheSecondReleaseWhileNothingHappensIn(Window window) throws IOException {
+        Instant end = Instant.now().plus(QUIET);
+        int streams = window.streams();
+
+        laptop.save(page.takeFiles("Test it"));
+        assertThat(laptop.run(page.take("Test it", "sh").strip()))
+                .contains("Tests run: 2, Failures: 0, Errors: 0, Skipped: 0", "BUILD SUCCESS");
+        laptop.save(page.takeFiles("Ship a second release"));
+        List<String> release = build("Ship a second release");
+        while (Instant.now().isBefore(end)) {
+            LockSupport.parkUntil(end.toEpochMilli());
+        }
+
+        assertThat(window.streams()).as("streams after the quiet time").isEqualTo(streams);
+        window.awaitLive();
+        return release;
+    }
+
+    private void killTheLeaderWhichServes(Window window) {
+        openAtTheLeader(window);
+        int streams = window.streams();
+        MatchResult leader = leader();
+        laptop.run("kill -9 " + leader.group(1));
+        requireNonNull(running.remove(Integer.valueOf(leader.group(2)))).awaitEnd();
+        awaitAllAnswers();
+
+        checkAtASurvivor("Kill the leader");
+        window.awaitText("2 · Grace");
+        window.awaitLive();
+        assertThat(window.streams()).isGreaterThan(streams);
+    }
+
+    /** The window's own instance stays, so only that instance can end the stream. */
+    private void loseTheMajority(Window window) throws IOException {
+        int other = running.keySet().stream()
+                .filter(each -> !window.isServedBy(address(each)))
+                .findFirst()
+                .orElseThrow();
+        int streams = window.streams();
+        requireNonNull(running.remove(other)).stop();
+        window.awaitText("Not live");
+        window.checkWidths("not-live");
+
+        int timesLive = window.timesLive();
+        checkAtASurvivor("Lose the majority");
+        await(
+                "the page has a new stream",
+                () -> window.streams() > streams && window.is("streams.at(-1).status === 200"));
+        assertThat(window.timesLive())
+                .as("a stream without a state is not live")
+                .isEqualTo(timesLive);
+    }
+
+    private void restartAll(List<String> release, Window window) {
+        running.values().forEach(Terminal::stop);
+        await("nginx has no instance", () -> window.is("streams.at(-1).status === 502"));
+        startAll(release);
+        window.awaitLive();
+        window.awaitText("1 · Ada");
+        window.awaitText("2 · Grace");
+    }
+
+    private void rollOut(List<String> release, Window window) {
+        for (int instance = 1; instance <= 3; instance++) {
+            requireNonNull(running.get(instance)).stop();
+            running.put(instance, laptop.start(release.get(instance - 1)));
+            if (instance == 1) {
+                // The old rules still hold, and later instances must apply these requests as the old release did.
+                List.of("3", "4").forEach(seat -> check(reserve(2, "Grace", seat)));
+            }
+            awaitAllAnswers();
+        }
+        await("version 2 is in force", this::graceGetsNoMoreSeats);
+        check(new Command("curl -X DELETE localhost:8081/seats/3", "3"));
+        page.takeCommands("Ship a second release").forEach(this::check);
+        window.awaitText("3 · Ada");
+        window.awaitText("4 · Grace");
+        window.awaitLive();
+    }
+
+    private boolean graceGetsNoMoreSeats() {
+        String answer = laptop.run(reserve(1, "Grace", "").line());
+        if (answer.matches("\\d+")) {
+            check(new Command("curl -X DELETE localhost:8081/seats/" + answer, answer));
+        }
+        return answer.contains("Grace has two seats already");
+    }
+
+    /** A frozen nginx closes no connection, as when a cable is pulled. */
+    private void aSilentConnectionIsNoticed(Terminal nginx, Window window) {
+        laptop.run("kill -STOP " + nginx.process().pid());
+        window.awaitText("Not live");
+        laptop.run("kill -CONT " + nginx.process().pid());
+        window.awaitLive();
+    }
+
+    private static Command reserve(int instance, String name, String seat) {
+        return new Command("curl -X POST 'localhost:808" + instance + "/seats?name=" + name + "'", seat);
+    }
+
+    private void checkAtASurvivor(String section) {
+        String port = ":808" + running.keySet().iterator().next();
+        page.takeCommands(section)
+                .forEach(each -> check(new Command(each.line().replace(":8082", port), each.output())));
+    }
+
+    /** Tries again after a 503, as the page says, since a busy machine may be between two leaders. */
+    private void check(Command command) {
+        await(command.line() + " is not refused", () -> {
+            String output = laptop.run(command.line());
+            if (output.contains("\"status\":503") && !command.output().contains("503")) {
+                return false;
+            }
+            assertThat(output).as(command.line()).matches(command.expected());
+            return true;
+        });
+    }
+
+    /** nginx takes the instances in turn. */
+    private void openAtTheLeader(Window window) {
+        await("the leader serves the page", () -> {
+            window.open(laptop.withFreePorts("http://127.0.0.1:8080/"));
+            window.awaitLive();
+            return window.isServedBy(address(Integer.parseInt(leader().group(2))));
+        });
+    }
+
+    /** The line of the latest leader's log, with its process id, its number and its term. */
+    private MatchResult leader() {
+        return running.values().stream()
+                .flatMap(each -> LEADS.matcher(each.output()).results())
+                .max(Comparator.comparing(line -> Integer.valueOf(line.group(3))))
+                .orElseThrow();
+    }
+
+    private void awaitAllAnswers() {
+        running.forEach((instance, terminal) -> await("instance " + instance + " answers", () -> {
+            assertThat(terminal.process().isAlive()).as(terminal::output).isTrue();
+            return answers(instance);
+        }));
+    }
+
+    /** Instance 0 is nginx. */
+    private boolean answers(int instance) {
+        return laptop.run("curl 127.0.0.1:808" + instance + "/seats").contains("\"guests\"");
+    }
+
+    private String address(int instance) {
+        return laptop.withFreePorts("127.0.0.1:808" + instance);
+    }
+}

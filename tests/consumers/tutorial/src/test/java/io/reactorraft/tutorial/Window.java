@@ -1,0 +1,118 @@
+package io.reactorraft.tutorial;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.reactorraft.harness.Chromium;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+
+/** The tutorial's page in Chromium. */
+final class Window {
+    private static final ObjectMapper JSON = new ObjectMapper();
+
+    /** Notes the status and the instance of each stream that the page opens, and how often the page says that it is live. */
+    private static final String OBSERVER = """
+            const realFetch = fetch;
+            window.streams = [];
+            window.fetch = async (url, options) => {
+              const response = await realFetch(url, options);
+              if (url.endsWith('live')) streams.push({status: response.status, instance: response.headers.get('X-Instance')});
+              return response;
+            };
+            window.timesLive = 0;
+            new MutationObserver(changes => timesLive += changes.filter(each => each.target.id === 'connection'
+                && each.addedNodes[0]?.data.startsWith('Live')).length).observe(document, {subtree: true, childList: true});
+            """;
+
+    private final Chromium chromium;
+    private final String session;
+
+    Window(Chromium chromium) {
+        this.chromium = chromium;
+        this.session = chromium.openWindow();
+        send("Page.enable", Map.of());
+        send("Page.addScriptToEvaluateOnNewDocument", Map.of("source", OBSERVER));
+    }
+
+    void open(String url) {
+        evaluate("window.isOld = true");
+        send("Page.navigate", Map.of("url", url));
+        Laptop.await("the page has loaded", () -> is("!window.isOld && document.readyState === 'complete'"));
+    }
+
+    boolean is(String condition) {
+        return evaluate("Boolean(" + condition + ")").asBoolean();
+    }
+
+    void awaitText(String text) {
+        Laptop.await(
+                "the page shows '" + text + "'",
+                () -> evaluate("document.body.innerText").asText().contains(text));
+    }
+
+    void awaitLive() {
+        awaitText("Live.");
+    }
+
+    int streams() {
+        return evaluate("streams.length").asInt();
+    }
+
+    /** How often the page has said that it is live. */
+    int timesLive() {
+        return evaluate("timesLive").asInt();
+    }
+
+    /** nginx lists every address that it has tried, and the last one has answered. */
+    boolean isServedBy(String address) {
+        return evaluate("streams.at(-1).instance").asText().endsWith(address);
+    }
+
+    void reserve(String name) {
+        evaluate("guest.value = " + JSON.valueToTree(name) + ", form.requestSubmit()");
+    }
+
+    void click(int seat) {
+        evaluate("seats.children[" + (seat - 1) + "].click()");
+    }
+
+    /** With {@code -Dtutorial.pictures=FOLDER}, pictures of both widths are written there. */
+    void checkWidths(String name) throws IOException {
+        for (int width : List.of(375, 1280)) {
+            send(
+                    "Emulation.setDeviceMetricsOverride",
+                    Map.of("width", width, "height", 760, "deviceScaleFactor", 1, "mobile", width < 500));
+            assertThat(evaluate("document.documentElement.scrollWidth").asInt()).isLessThanOrEqualTo(width);
+            String pictures = System.getProperty("tutorial.pictures");
+            if (pictures != null) {
+                String png =
+                        send("Page.captureScreenshot", Map.of()).path("data").asText();
+                Files.write(
+                        Path.of(pictures, name + "-" + width + ".png"),
+                        Base64.getDecoder().decode(png));
+            }
+        }
+    }
+
+    private JsonNode evaluate(String expression) {
+        JsonNode answer = send("Runtime.evaluate", Map.of("expression", expression, "returnByValue", true));
+        assertThat(answer.has("exceptionDetails")).as("%s", answer).isFalse();
+        return answer.at("/result/value");
+    }
+
+    private JsonNode send(String method, Map<String, ?> parameters) {
+        try {
+            return JSON.readTree(chromium.send(session, method, JSON.writeValueAsString(parameters)))
+                    .path("result");
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        }
+    }
+}
