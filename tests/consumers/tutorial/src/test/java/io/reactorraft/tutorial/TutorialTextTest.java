@@ -16,7 +16,8 @@ class TutorialTextTest {
                         .filter(each -> each.file().matches("src/main/.*\\.(java|properties)"))
                         .toList();
         assertThat(application)
-                .allSatisfy(each -> assertThat(each.text()).doesNotContainPattern("(?i:snapshot|restore|position)|gap|Gap"));
+                .allSatisfy(each ->
+                        assertThat(each.text()).doesNotContainPattern("(?i:snapshot|restore|position)|gap|Gap"));
         assertThat(application.stream()
                         .filter(each -> !each.file().matches(".*/(Hall|Seats)\\.java"))
                         .flatMap(each -> each.text().lines())
