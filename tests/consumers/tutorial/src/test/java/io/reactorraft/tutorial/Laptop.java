@@ -109,7 +109,9 @@ final class Laptop implements AutoCloseable {
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile());
         shell.environment().put("PATH", Java.home().resolve("bin") + File.pathSeparator + path());
-        shell.environment().put("JDK_JAVA_OPTIONS", "-XX:+UseSerialGC -XX:TieredStopAtLevel=1");
+        // Maven may inherit a collector in MAVEN_OPTS, and a JVM refuses two.
+        String collector = command.startsWith("java ") ? "-XX:+UseSerialGC " : "";
+        shell.environment().put("JDK_JAVA_OPTIONS", collector + "-XX:TieredStopAtLevel=1");
         shell.environment().put("CURL_HOME", folder.toString());
         try {
             terminals.add(new Terminal(shell.start(), log));
