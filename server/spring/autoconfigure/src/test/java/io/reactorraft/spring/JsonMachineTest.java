@@ -165,10 +165,10 @@ class JsonMachineTest {
 
     @Test
     void aStateThatWouldLoseAFieldIsRefusedAtTheFirstCommand() {
-        var machine = new JsonMachine<Tally, Integer, Void>(new Tally()) {
+        var machine = new JsonMachine<Tally, Integer, String>(new Tally()) {
             @Override
-            public Step<Tally, Void> apply(Tally tally, Committed<Integer> entry) {
-                return new Step<>(tally.plus(entry.command()), null);
+            public Step<Tally, String> apply(Tally tally, Committed<Integer> entry) {
+                return new Step<>(tally.plus(entry.command()), "counted");
             }
         };
         assertThatThrownBy(() -> machine.tryOut(new Committed<>(1, 1, Instant.EPOCH, 1, 5)))

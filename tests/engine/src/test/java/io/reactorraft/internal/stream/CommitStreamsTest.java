@@ -23,9 +23,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
-import org.reactivestreams.Subscription;
 import reactor.core.Disposable;
-import reactor.core.publisher.BaseSubscriber;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
@@ -379,30 +377,9 @@ class CommitStreamsTest {
         return follow;
     }
 
-    private static final class Follow extends BaseSubscriber<Committed<String>> {
-        private final List<Committed<String>> seen = new ArrayList<>();
-        private final long firstDemand;
-        private @Nullable Throwable error;
-
+    private static final class Follow extends Received<Committed<String>> {
         Follow(long firstDemand) {
-            this.firstDemand = firstDemand;
-        }
-
-        @Override
-        protected void hookOnSubscribe(Subscription subscription) {
-            if (firstDemand > 0) {
-                request(firstDemand);
-            }
-        }
-
-        @Override
-        protected void hookOnNext(Committed<String> command) {
-            seen.add(command);
-        }
-
-        @Override
-        protected void hookOnError(Throwable failure) {
-            error = failure;
+            super(firstDemand);
         }
 
         List<String> commands() {

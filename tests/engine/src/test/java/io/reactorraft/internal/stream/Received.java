@@ -9,10 +9,12 @@ import org.reactivestreams.Subscription;
 import reactor.core.publisher.BaseSubscriber;
 
 /** A subscriber that requests only what the test says. */
-final class Received<T> extends BaseSubscriber<T> {
-    private final List<T> values = new ArrayList<>();
+class Received<T> extends BaseSubscriber<T> {
+    final List<T> seen = new ArrayList<>();
     private final long firstDemand;
-    private @Nullable Throwable error;
+
+    @Nullable
+    Throwable error;
 
     Received(long firstDemand) {
         this.firstDemand = firstDemand;
@@ -27,7 +29,7 @@ final class Received<T> extends BaseSubscriber<T> {
 
     @Override
     protected void hookOnNext(T value) {
-        values.add(value);
+        seen.add(value);
     }
 
     @Override
@@ -39,11 +41,6 @@ final class Received<T> extends BaseSubscriber<T> {
     List<T> values() {
         assertThat(error).isNull();
         assertThat(isDisposed()).isFalse();
-        return values;
-    }
-
-    @Nullable
-    Throwable error() {
-        return error;
+        return seen;
     }
 }

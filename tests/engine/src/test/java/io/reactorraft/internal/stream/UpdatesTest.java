@@ -70,7 +70,7 @@ class UpdatesTest {
         assertThat(shown(waiting)).containsExactly("state a");
 
         ClusterSteps.stop(cluster, follower);
-        assertThat(waiting.error()).isInstanceOf(RaftException.Stopped.class);
+        assertThat(waiting.error).isInstanceOf(RaftException.Stopped.class);
     }
 
     @Test
@@ -87,7 +87,7 @@ class UpdatesTest {
         cluster.pass(Duration.ofSeconds(10));
 
         assertThat(shown(early.get(0))).containsExactly("state a");
-        assertThat(early.get(1).error()).isInstanceOf(RaftException.Stopped.class);
+        assertThat(early.get(1).error).isInstanceOf(RaftException.Stopped.class);
     }
 
     @Test

@@ -164,7 +164,7 @@ class WatchesTest {
         write("a", "b");
         cluster.pass(SECOND);
 
-        assertThat(failing.error()).isInstanceOf(ArithmeticException.class);
+        assertThat(failing.error).isInstanceOf(ArithmeticException.class);
         assertThat(sound.values()).containsExactly("", "a", "ab");
         assertThat(cluster.measured(follower, Metric.STREAMS_OPEN, null)).isEqualTo(1);
     }
@@ -192,7 +192,7 @@ class WatchesTest {
         ClusterSteps.stop(cluster, follower);
 
         assertThat(List.of(slow, waiting, watch(() -> "late")))
-                .allSatisfy(each -> assertThat(each.error()).isInstanceOf(RaftException.Stopped.class));
+                .allSatisfy(each -> assertThat(each.error).isInstanceOf(RaftException.Stopped.class));
     }
 
     @Test
@@ -215,7 +215,7 @@ class WatchesTest {
         List<Received<String>> open = IntStream.range(0, Watches.MAX_OPEN)
                 .mapToObj(each -> stream.subscribeWith(new Received<>(1)))
                 .toList();
-        assertThat(watch(() -> "value").error()).isInstanceOf(RaftException.Overloaded.class);
+        assertThat(watch(() -> "value").error).isInstanceOf(RaftException.Overloaded.class);
 
         open.get(0).cancel();
         Received<String> last = watch(() -> "value");

@@ -40,7 +40,8 @@ class BoardController {
         this.node = node;
         this.board = node.part(Board.class);
         // All pages share it, so a new page learns at once that a leader is overdue. A slow page delays no other.
-        this.cluster = Flux.defer(() -> Cluster.changes(node.id(), node.leadership(), node.membership().peers()))
+        this.cluster = Flux.defer(() -> Cluster.changes(
+                        node.id(), node.leadership(), node.membership().peers()))
                 .cache(1)
                 .onBackpressureLatest();
     }
@@ -82,6 +83,7 @@ class BoardController {
     @ExceptionHandler
     ProblemDetail describe(TypeMismatchException bad) {
         String reason = bad.getMostSpecificCause().getMessage();
-        return ProblemDetail.forStatusAndDetail(HttpStatus.BAD_REQUEST, "Last-Event-ID, or the parameter 'after': " + reason);
+        return ProblemDetail.forStatusAndDetail(
+                HttpStatus.BAD_REQUEST, "Last-Event-ID, or the parameter 'after': " + reason);
     }
 }

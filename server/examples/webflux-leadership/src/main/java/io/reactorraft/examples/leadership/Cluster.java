@@ -26,8 +26,15 @@ record Cluster(String self, long term, @Nullable String leader, boolean noMajori
 
     /** Members come and go under one leader, too, so it takes both streams. */
     static Flux<Cluster> changes(String self, Flux<Leadership> leadership, Flux<List<Peer>> peers) {
-        Flux<Cluster> now = Flux.combineLatest(leadership, peers, (seen, all) -> new Cluster(
-                self, seen.term(), seen.leaderId(), false, all.stream().map(Member::of).toList()));
+        Flux<Cluster> now = Flux.combineLatest(
+                leadership,
+                peers,
+                (seen, all) -> new Cluster(
+                        self,
+                        seen.term(),
+                        seen.leaderId(),
+                        false,
+                        all.stream().map(Member::of).toList()));
         Flux<Boolean> overdue = leadership
                 .map(seen -> seen.leaderId() != null)
                 .distinctUntilChanged()

@@ -22,8 +22,13 @@ record ExportController(Coordination raft) {
     /** Answers 503 if the lock is not acquired in time. The work has not begun then. */
     @PostMapping("/exports")
     Mono<Export> export() {
-        return raft.lock("export").within(Duration.ofSeconds(10)).hold(grant -> write(grant.fence()))
-                .onErrorMap(TimeoutException.class, late -> new ResponseStatusException(HttpStatus.SERVICE_UNAVAILABLE, "The lock was not acquired in time."));
+        return raft.lock("export")
+                .within(Duration.ofSeconds(10))
+                .hold(grant -> write(grant.fence()))
+                .onErrorMap(
+                        TimeoutException.class,
+                        late -> new ResponseStatusException(
+                                HttpStatus.SERVICE_UNAVAILABLE, "The lock was not acquired in time."));
     }
 
     /** A real export would hand the token to the system that it writes to, and that system would refuse a lower token. */

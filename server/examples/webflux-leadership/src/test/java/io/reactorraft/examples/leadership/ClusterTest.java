@@ -22,11 +22,16 @@ class ClusterTest {
     private final Sinks.Many<List<Peer>> peers = Sinks.many().replay().latest();
 
     private void leader(long term, @Nullable String id) {
-        leadership.tryEmitNext(new Leadership("default", term, Role.FOLLOWER, id)).orThrow();
+        leadership
+                .tryEmitNext(new Leadership("default", term, Role.FOLLOWER, id))
+                .orThrow();
     }
 
     private void members(String... ids) {
-        peers.tryEmitNext(Stream.of(ids).map(id -> new Peer(Member.voter(id, id + ":7001"), false, null)).toList()).orThrow();
+        peers.tryEmitNext(Stream.of(ids)
+                        .map(id -> new Peer(Member.voter(id, id + ":7001"), false, null))
+                        .toList())
+                .orThrow();
     }
 
     private StepVerifier.Step<Cluster> clusterLedByN2() {
@@ -69,7 +74,8 @@ class ClusterTest {
     void membersChangeUnderOneLeader() {
         clusterLedByN2()
                 .then(() -> members("n1", "n2", "n4"))
-                .assertNext(now -> assertThat(now.members()).extracting(Cluster.Member::id).containsExactly("n1", "n2", "n4"))
+                .assertNext(now ->
+                        assertThat(now.members()).extracting(Cluster.Member::id).containsExactly("n1", "n2", "n4"))
                 .thenCancel()
                 .verify(SOON);
     }
