@@ -104,6 +104,7 @@ public abstract sealed class RaftException extends RuntimeException {
     /** Refused because of what it asks for: change the request. */
     public static final class Rejected extends RaftException {
         private static final long serialVersionUID = 1;
+        private static final String FAILURE = "the state machine failed on this command: ";
         private final boolean sessionExpired;
         private final boolean notAppended;
         private final @Nullable MembershipRefusal refusal;
@@ -128,6 +129,19 @@ public abstract sealed class RaftException extends RuntimeException {
         /** Whether the request was refused before it reached the log. */
         public boolean isNotAppended() {
             return notAppended;
+        }
+
+        /** The function of a {@code PureMachine} has a bug, which this command has met. */
+        public static Rejected failure(String what, boolean notAppended) {
+            return new Rejected(FAILURE + what, false, notAppended, null);
+        }
+
+        /**
+         * Whether no rule has refused the command, but the function of a {@code PureMachine} has failed on it. The message tells, since
+         * sessions and other members pass only the message on.
+         */
+        public boolean isFailure() {
+            return String.valueOf(getMessage()).startsWith(FAILURE);
         }
 
         /** A change of the members is refused. */

@@ -4,6 +4,7 @@ import io.reactorraft.Codec;
 import io.reactorraft.RaftException;
 import java.nio.ByteBuffer;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Threads.</b> Any.
  */
 final class EarlyChecks {
-    /** The checks end once this process has applied so many commands, since nobody knows how large they have made the state. */
+    /** The checks end once this process has tried or applied so many commands, since nobody knows how large the state is by then. */
     static final int MAX_COMMANDS = 1_000;
 
     /** The checks also end once the encoded state is larger. */
@@ -23,7 +24,7 @@ final class EarlyChecks {
 
     private final AtomicInteger commandsLeft = new AtomicInteger(MAX_COMMANDS);
 
-    void applied() {
+    void countCommand() {
         if (commandsLeft.get() > 0) {
             commandsLeft.decrementAndGet();
         }
@@ -35,11 +36,14 @@ final class EarlyChecks {
         }
     }
 
-    /** Applies the command, to a copy if the checks still run, and throws what the command throws. */
-    <S> void tryOut(Codec<S> codec, S state, UnaryOperator<S> command) {
+    /**
+     * Applies the command to a copy, if the checks still run, and throws what the command throws.
+     *
+     * @param saving throws if a snapshot would not hold that state whole
+     */
+    <S> void check(Codec<S> codec, S state, UnaryOperator<S> command, Consumer<S> saving) {
         S copy = commandsLeft.get() > 0 ? copyIfSmall(codec, state) : null;
         if (copy == null) {
-            var unused = command.apply(state);
             return;
         }
         ByteBuffer before = codec.encode(copy);
@@ -48,23 +52,33 @@ final class EarlyChecks {
             next = command.apply(copy);
         } finally {
             requireUnchanged(codec, copy, before);
+            countCommand();
         }
-        try {
-            StateBytes.encode(codec, next);
-        } catch (RuntimeException failure) {
+        RuntimeException failure = failureOf(saving, next);
+        // A command is not to blame for a state that was unfit before, and may be the cure.
+        if (failure != null && failureOf(saving, state) == null) {
             Mistake mistake = new Mistake("a snapshot could not hold the state after this command");
             mistake.initCause(failure);
             throw mistake;
         }
     }
 
-    /** Null also if the state cannot be saved as it is. A command is not to blame for that, and may be the cure. */
+    private static <S> @Nullable RuntimeException failureOf(Consumer<S> saving, S state) {
+        try {
+            saving.accept(state);
+            return null;
+        } catch (RuntimeException failure) {
+            return failure;
+        }
+    }
+
     private <S> @Nullable S copyIfSmall(Codec<S> codec, S state) {
         try {
             ByteBuffer bytes = codec.encode(state);
             measured(bytes);
             return commandsLeft.get() > 0 ? codec.decode(bytes.asReadOnlyBuffer()) : null;
-        } catch (RuntimeException unsaved) {
+        } catch (RuntimeException unfit) {
+            countCommand();
             return null;
         }
     }
@@ -87,8 +101,7 @@ final class EarlyChecks {
         }
 
         RaftException.Rejected asRefusal() {
-            RaftException.Rejected refusal =
-                    RaftException.Rejected.notAppended("the command was not proposed: " + getMessage());
+            RaftException.Rejected refusal = RaftException.Rejected.failure(String.valueOf(getMessage()), true);
             refusal.addSuppressed(this);
             return refusal;
         }

@@ -31,6 +31,9 @@ import reactor.core.publisher.Mono;
  * @param <R> results
  */
 public abstract class PureMachine<S, C, R> implements StateMachine<C, R> {
+    /** A comparison of a state with its decoded copy takes many times the state's memory. */
+    static final int MAX_COMPARED_BYTES = 1024 * 1024;
+
     private static final Logger LOG = LoggerFactory.getLogger(PureMachine.class);
 
     private final S first;
@@ -109,11 +112,10 @@ public abstract class PureMachine<S, C, R> implements StateMachine<C, R> {
                     entry.index(),
                     failure);
             // Sessions keep this text in the replicated state. The exception's message may differ between JVMs.
-            throw new RaftException.Rejected("the state machine failed on this command with "
-                    + failure.getClass().getName() + ", and has logged the cause");
+            throw RaftException.Rejected.failure(failure.getClass().getName(), false);
         }
         state = step.state();
-        checks.applied();
+        checks.countCommand();
         return step.result();
     }
 
@@ -127,19 +129,30 @@ public abstract class PureMachine<S, C, R> implements StateMachine<C, R> {
      * without a new {@link #version}. The state lacks the commands that are still under way. So propose a command that depends on another
      * after that one's result, or use {@code proposeAll}, whose commands are not tried out.
      *
-     * <p>While the state is young and small, the function gets a decoded copy of it, to find two mistakes early.
+     * <p>While the state is young and small, the function first gets a decoded copy of it, to find two mistakes early.
      *
      * @throws RaftException.Rejected if the function has changed that copy, or its new state cannot be encoded and decoded
      */
     public void tryOut(Committed<C> entry) {
         try {
-            checks.tryOut(stateCodec(), state, before -> step(before, entry).state());
+            S now = state;
+            checks.check(stateCodec(), now, copy -> step(copy, entry).state(), next -> {
+                StateBytes.encode(stateCodec(), next);
+                requireSavedWhole(next);
+            });
+            step(now, entry);
         } catch (EarlyChecks.Mistake mistake) {
             throw mistake.asRefusal();
         } catch (RaftException.Rejected rejected) {
             LOG.trace("The log decides on this command, since other commands may come before it", rejected);
         }
     }
+
+    /**
+     * Throws if the codec can write and read this state, but would lose a part of it. A trial then refuses the command. A snapshot logs the
+     * failure and is taken all the same, since a group without snapshots can lose more. Not called for a state above 1 MiB.
+     */
+    protected void requireSavedWhole(S state) {}
 
     /** The state after {@link StateMachine#begunAnew}. By default it stays as it is. */
     protected S begunAnew(S state, int version) {
@@ -165,7 +178,24 @@ public abstract class PureMachine<S, C, R> implements StateMachine<C, R> {
     @Override
     public Flux<ByteBuffer> snapshot() {
         S captured = state;
-        return Flux.defer(() -> StateBytes.split(StateBytes.encode(stateCodec(), captured)));
+        return Flux.defer(() -> {
+            ByteBuffer bytes = StateBytes.encode(stateCodec(), captured);
+            if (bytes.remaining() <= MAX_COMPARED_BYTES) {
+                logIfNotWhole(captured);
+            }
+            return StateBytes.split(bytes);
+        });
+    }
+
+    private void logIfNotWhole(S saved) {
+        try {
+            requireSavedWhole(saved);
+        } catch (RuntimeException loss) {
+            LOG.error(
+                    "The snapshot of {} lacks a part of the state, so a member that loads it may differ from the others",
+                    getClass().getName(),
+                    loss);
+        }
     }
 
     @Override

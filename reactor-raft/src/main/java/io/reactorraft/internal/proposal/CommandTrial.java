@@ -104,10 +104,13 @@ public final class CommandTrial<C> {
     private RaftException.Rejected refusal(Throwable failure) {
         String failed = Machine.describe(machine.part()) + " failed on this command";
         LOG.error("{}: {}, so the command was not proposed", node.settings().logPrefix(), failed, failure);
-        // The exception's message may tell a stranger about the state.
-        return failure instanceof RaftException.Rejected explained
-                ? explained
-                : RaftException.Rejected.notAppended(
-                        failed + " with " + failure.getClass().getName() + ", and has logged the cause");
+        if (failure instanceof RaftException.Rejected explained) {
+            return explained;
+        }
+        // The exception's message may quote the state, so it stays out of the text that clients may be shown.
+        RaftException.Rejected refusal =
+                RaftException.Rejected.failure(failure.getClass().getName(), true);
+        refusal.addSuppressed(failure);
+        return refusal;
     }
 }

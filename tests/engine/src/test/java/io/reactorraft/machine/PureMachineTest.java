@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.reactorraft.Applied;
 import io.reactorraft.Codec;
 import io.reactorraft.Committed;
+import io.reactorraft.LogLines;
 import io.reactorraft.RaftException;
 import io.reactorraft.RaftNode;
 import io.reactorraft.Told;
@@ -30,6 +31,9 @@ import reactor.core.publisher.Mono;
 /** A function and an immutable state make a whole state machine, and a failing command concerns only its proposer. */
 class PureMachineTest {
     private static final List<String> ALL = List.of("n1", "n2", "n3");
+    private static final Codec<List<String>> LINES = Codec.of(
+            list -> Codec.utf8().encode(String.join("\n", list)),
+            bytes -> new ArrayList<>(Codec.utf8().decode(bytes).lines().toList()));
 
     private final VirtualCluster cluster = new VirtualCluster(7, 3);
     private final Map<String, PureMachine<String, String, String>> machines = new HashMap<>();
@@ -65,7 +69,7 @@ class PureMachineTest {
                 .isInstanceOfSatisfying(
                         RaftException.Rejected.class,
                         rejected -> assertThat(rejected.isNotAppended()).isTrue())
-                .hasMessageStartingWith("the state machine failed on this command with java.lang.")
+                .hasMessageStartingWith("the state machine failed on this command: java.lang.")
                 .hasMessageNotContaining("secret");
         assertThat(cluster.log("n1").lastIndex()).isEqualTo(last);
 
@@ -92,7 +96,9 @@ class PureMachineTest {
         assertThat(both.get(0).value().result()).isEmpty();
         assertThat(both.get(1).error())
                 .hasMessageContaining("StringIndexOutOfBoundsException")
-                .matches(error -> error instanceof RaftException.Rejected rejected && !rejected.isNotAppended());
+                .matches(error -> error instanceof RaftException.Rejected rejected
+                        && !rejected.isNotAppended()
+                        && rejected.isFailure());
         told(node("n3").propose("b")).value();
 
         ALL.forEach(id -> told(node(id).stop()));
@@ -204,57 +210,99 @@ class PureMachineTest {
         for (int round = 0; round < EarlyChecks.MAX_COMMANDS; round++) {
             used.apply(entry("keep"));
         }
+        var tried = changing(new ArrayList<>());
+        for (int round = 0; round < EarlyChecks.MAX_COMMANDS; round++) {
+            tried.tryOut(entry("reject"));
+        }
         var large = changing(new ArrayList<>(List.of("x".repeat(EarlyChecks.MAX_BYTES + 1))));
 
-        assertThat(List.of(used, large))
+        assertThat(List.of(used, tried, large))
                 .allSatisfy(machine ->
                         assertThatCode(() -> machine.tryOut(entry("change"))).doesNotThrowAnyException());
     }
 
     @Test
     void aNewBeginningAndATimeThatIsSetBackMakeNewStates() {
-        var machine = new PureMachine<String, String, String>("") {
-            @Override
-            public Step<String, String> apply(String state, Committed<String> entry) {
-                return edit(state, entry);
-            }
-
-            @Override
-            protected String begunAnew(String state, int version) {
-                return state + "version " + version;
-            }
-
-            @Override
-            protected String timeSetBack(String state, Instant time) {
-                return state + " at " + time.getEpochSecond();
-            }
-
-            @Override
-            public Codec<String> stateCodec() {
-                return Codec.utf8();
-            }
-
-            @Override
-            public Codec<String> commandCodec() {
-                return Codec.utf8();
-            }
-
-            @Override
-            public Codec<String> resultCodec() {
-                return Codec.utf8();
-            }
-        };
+        Subclass machine = new Subclass("");
         machine.begunAnew(2);
         machine.timeSetBack(Instant.ofEpochSecond(5));
 
         assertThat(machine.state()).isEqualTo("version 2 at 5");
     }
 
+    @Test
+    void aLossRefusesOnlyTheCommandThatCausesItAndNeverStopsASnapshot() {
+        Subclass machine = new Subclass("");
+        assertThatThrownBy(() -> machine.tryOut(entry("lost"))).hasMessageContaining("a snapshot could not hold");
+
+        machine.apply(entry("lost"));
+        machine.tryOut(entry("more"));
+        assertThat(LogLines.of(PureMachine.class, () -> machine.snapshot().blockLast()))
+                .singleElement()
+                .matches(line -> line.getFormattedMessage().contains("lacks a part of the state"));
+
+        machine.apply(entry("x".repeat(PureMachine.MAX_COMPARED_BYTES)));
+        assertThat(LogLines.of(PureMachine.class, () -> machine.snapshot().blockLast()))
+                .isEmpty();
+    }
+
+    @Test
+    void aFailureOfTheRealStateIsFoundThoughItsCopyPasses() {
+        var machine = PureMachine.<List<String>, String, String>of(
+                List.of("a"),
+                LINES,
+                Codec.utf8(),
+                Codec.utf8(),
+                (list, entry) -> new Step<>(list, "" + list.indexOf(null)));
+
+        assertThatThrownBy(() -> machine.tryOut(entry("search"))).isInstanceOf(NullPointerException.class);
+    }
+
+    private static final class Subclass extends PureMachine<String, String, String> {
+        Subclass(String first) {
+            super(first);
+        }
+
+        @Override
+        public Step<String, String> apply(String state, Committed<String> entry) {
+            return edit(state, entry);
+        }
+
+        @Override
+        protected String begunAnew(String state, int version) {
+            return state + "version " + version;
+        }
+
+        @Override
+        protected String timeSetBack(String state, Instant time) {
+            return state + " at " + time.getEpochSecond();
+        }
+
+        @Override
+        protected void requireSavedWhole(String state) {
+            if (state.contains("lost")) {
+                throw new IllegalArgumentException("a part is lost");
+            }
+        }
+
+        @Override
+        public Codec<String> stateCodec() {
+            return Codec.utf8();
+        }
+
+        @Override
+        public Codec<String> commandCodec() {
+            return Codec.utf8();
+        }
+
+        @Override
+        public Codec<String> resultCodec() {
+            return Codec.utf8();
+        }
+    }
+
     private static PureMachine<List<String>, String, String> changing(List<String> first) {
-        Codec<List<String>> lines = Codec.of(
-                list -> Codec.utf8().encode(String.join("\n", list)),
-                bytes -> new ArrayList<>(Codec.utf8().decode(bytes).lines().toList()));
-        return PureMachine.of(first, lines, Codec.utf8(), Codec.utf8(), (list, entry) -> {
+        return PureMachine.of(first, LINES, Codec.utf8(), Codec.utf8(), (list, entry) -> {
             if (entry.command().startsWith("change")) {
                 list.add("changed");
             }

@@ -11,11 +11,13 @@ import com.fasterxml.jackson.databind.PropertyNamingStrategy;
 import io.reactorraft.Codec;
 import java.io.IOException;
 import java.lang.reflect.Type;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.ParameterizedTypeReference;
 import org.springframework.util.function.SingletonSupplier;
@@ -41,6 +43,9 @@ public final class Jackson2Codecs implements JsonCodecs {
     /** Read what exceeds Jackson's default limits, or was written with other names for the same properties. */
     private final Supplier<List<ObjectMapper>> others;
 
+    /** Jackson writes a map's key with half a surrogate pair, but reads it only from text. Released members cannot read such a key. */
+    private final boolean othersReadText;
+
     private final Supplier<ObjectMapper> trees;
 
     /** Codecs as the starter has them. No setting of the application changes what they write and read. */
@@ -54,6 +59,11 @@ public final class Jackson2Codecs implements JsonCodecs {
     }
 
     private Jackson2Codecs(ObjectMapper mapper, Supplier<List<ObjectMapper>> others) {
+        this(mapper, others, false);
+    }
+
+    private Jackson2Codecs(ObjectMapper mapper, Supplier<List<ObjectMapper>> others, boolean othersReadText) {
+        this.othersReadText = othersReadText;
         this.mapper = mapper;
         this.others = others;
         this.trees = SingletonSupplier.of(() -> Jackson2Format.forTrees(mapper));
@@ -69,12 +79,14 @@ public final class Jackson2Codecs implements JsonCodecs {
                 Jackson2Format.mapper(names), SingletonSupplier.of(() -> Jackson2Format.fallbacks(names)));
     }
 
-    /** Codecs that also write the type ids of sealed types. The released format has none, so only a {@link JsonMachine} uses them. */
-    Jackson2Codecs withSealedTypes() {
+    /** The codecs of a {@link JsonMachine}. The released format must stay as it is. */
+    Jackson2Codecs forMachines() {
         return new Jackson2Codecs(
-                Jackson2SealedTypes.addTo(mapper),
-                SingletonSupplier.of(() ->
-                        others.get().stream().map(Jackson2SealedTypes::addTo).toList()));
+                Jackson2MachineFormat.addTo(mapper),
+                SingletonSupplier.of(() -> Stream.concat(Stream.of(mapper), others.get().stream())
+                        .map(Jackson2MachineFormat::addTo)
+                        .toList()),
+                true);
     }
 
     @Override
@@ -126,7 +138,7 @@ public final class Jackson2Codecs implements JsonCodecs {
         @Override
         public List<Function<byte[], T>> otherReaders() {
             return others.get().stream()
-                    .<Function<byte[], T>>map(other -> json -> readWith(other.readerFor(type), json))
+                    .<Function<byte[], T>>map(other -> json -> readWith(other.readerFor(type), json, othersReadText))
                     .toList();
         }
 
@@ -171,8 +183,12 @@ public final class Jackson2Codecs implements JsonCodecs {
         }
 
         private T readWith(ObjectReader reader, byte[] json) {
+            return readWith(reader, json, false);
+        }
+
+        private T readWith(ObjectReader reader, byte[] json, boolean asText) {
             try {
-                return reader.readValue(json);
+                return asText ? reader.readValue(new String(json, StandardCharsets.UTF_8)) : reader.readValue(json);
             } catch (IOException unreadable) {
                 throw JsonBinding.unreadable(unreadable);
             }

@@ -2,11 +2,13 @@ package io.reactorraft.spring;
 
 import io.reactorraft.Codec;
 import java.lang.reflect.Type;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.ParameterizedTypeReference;
 import org.springframework.util.function.SingletonSupplier;
@@ -40,6 +42,9 @@ public final class Jackson3Codecs implements JsonCodecs {
     /** Read what exceeds Jackson's default limits, or was written with other names for the same properties. */
     private final Supplier<List<JsonMapper>> others;
 
+    /** Jackson writes a map's key with half a surrogate pair, but reads it only from text. Released members cannot read such a key. */
+    private final boolean othersReadText;
+
     private final Supplier<JsonMapper> trees;
 
     /** Codecs as the starter has them. No setting of the application changes what they write and read. */
@@ -53,6 +58,11 @@ public final class Jackson3Codecs implements JsonCodecs {
     }
 
     private Jackson3Codecs(JsonMapper mapper, Supplier<List<JsonMapper>> others) {
+        this(mapper, others, false);
+    }
+
+    private Jackson3Codecs(JsonMapper mapper, Supplier<List<JsonMapper>> others, boolean othersReadText) {
+        this.othersReadText = othersReadText;
         this.mapper = mapper;
         this.others = others;
         this.trees = SingletonSupplier.of(() -> Jackson3Format.forTrees(mapper));
@@ -68,12 +78,14 @@ public final class Jackson3Codecs implements JsonCodecs {
                 Jackson3Format.mapper(names), SingletonSupplier.of(() -> Jackson3Format.fallbacks(names)));
     }
 
-    /** Codecs that also write the type ids of sealed types. The released format has none, so only a {@link JsonMachine} uses them. */
-    Jackson3Codecs withSealedTypes() {
+    /** The codecs of a {@link JsonMachine}. The released format must stay as it is. */
+    Jackson3Codecs forMachines() {
         return new Jackson3Codecs(
-                Jackson3SealedTypes.addTo(mapper),
-                SingletonSupplier.of(() ->
-                        others.get().stream().map(Jackson3SealedTypes::addTo).toList()));
+                Jackson3MachineFormat.addTo(mapper),
+                SingletonSupplier.of(() -> Stream.concat(Stream.of(mapper), others.get().stream())
+                        .map(Jackson3MachineFormat::addTo)
+                        .toList()),
+                true);
     }
 
     @Override
@@ -125,7 +137,7 @@ public final class Jackson3Codecs implements JsonCodecs {
         @Override
         public List<Function<byte[], T>> otherReaders() {
             return others.get().stream()
-                    .<Function<byte[], T>>map(other -> json -> readWith(other.readerFor(type), json))
+                    .<Function<byte[], T>>map(other -> json -> readWith(other.readerFor(type), json, othersReadText))
                     .toList();
         }
 
@@ -168,8 +180,12 @@ public final class Jackson3Codecs implements JsonCodecs {
         }
 
         private T readWith(ObjectReader reader, byte[] json) {
+            return readWith(reader, json, false);
+        }
+
+        private T readWith(ObjectReader reader, byte[] json, boolean asText) {
             try {
-                return reader.readValue(json);
+                return asText ? reader.readValue(new String(json, StandardCharsets.UTF_8)) : reader.readValue(json);
             } catch (JacksonException unreadable) {
                 throw JsonBinding.unreadable(unreadable);
             }

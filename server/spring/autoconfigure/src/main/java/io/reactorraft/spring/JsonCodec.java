@@ -1,6 +1,5 @@
 package io.reactorraft.spring;
 
-import io.reactorraft.Codec;
 import io.reactorraft.codec.EvolvingCodec;
 import java.lang.reflect.Type;
 import java.nio.ByteBuffer;
@@ -19,8 +18,6 @@ import org.springframework.util.function.SingletonSupplier;
  * <p><b>Threads.</b> Any.
  */
 final class JsonCodec<T> implements EvolvingCodec<T> {
-    static final int MAX_COMPARED_STATE_BYTES = 1024 * 1024;
-
     private final JsonBinding<T> binding;
     private final LazyShape shape;
     private final HiddenFields hiddenFields;
@@ -59,21 +56,12 @@ final class JsonCodec<T> implements EvolvingCodec<T> {
         return new JsonCodec<>(binding, shape, hiddenFields, true);
     }
 
-    /** A codec that refuses a state of which JSON would lose a part. A large state is not compared, since that takes many times its size. */
-    Codec<T> forStates() {
-        JsonCodec<T> strict = strict();
-        return Codec.of(
-                state -> {
-                    ByteBuffer bytes = encode(state);
-                    if (bytes.remaining() <= MAX_COMPARED_STATE_BYTES) {
-                        byte[] json = bytes(bytes.duplicate());
-                        T copy = read(json);
-                        strict.requireWhole(state, json, copy);
-                        StateTraits.requireSame(state, copy);
-                    }
-                    return bytes;
-                },
-                this::decode);
+    /** Refuses a state of which JSON would lose a part. */
+    void requireWholeState(T state) {
+        byte[] json = binding.write(state);
+        T copy = read(json);
+        strict().requireWhole(state, json, copy);
+        StateTraits.requireSame(state, copy);
     }
 
     @Override

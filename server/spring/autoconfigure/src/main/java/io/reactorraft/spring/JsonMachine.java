@@ -35,7 +35,7 @@ import org.springframework.util.function.SingletonSupplier;
  * @param <R> results
  */
 public abstract class JsonMachine<S, C, R> extends PureMachine<S, C, R> {
-    private static final Supplier<JsonCodecs> DEFAULTS = SingletonSupplier.of(() -> withSealedTypes(defaults()));
+    private static final Supplier<JsonCodecs> DEFAULTS = SingletonSupplier.of(() -> forMachines(defaults()));
 
     private final Codec<S> states;
     private final Codec<C> commands;
@@ -53,18 +53,17 @@ public abstract class JsonMachine<S, C, R> extends PureMachine<S, C, R> {
 
     /** Writes JSON as these codecs do, for instance with the modules of your own mapper. */
     protected JsonMachine(S first, JsonCodecs json) {
-        this(first, SingletonSupplier.of(withSealedTypes(json)));
+        this(first, SingletonSupplier.of(forMachines(json)));
     }
 
     private JsonMachine(S first, Supplier<JsonCodecs> codecs) {
         super(first);
         JsonCodecs json = codecs.get();
-        Codec<S> lenient = json.of(typeArgument(getClass(), 0));
-        this.states = lenient instanceof JsonCodec<S> own ? own.forStates() : lenient;
+        this.states = json.of(typeArgument(getClass(), 0));
         this.commands = json.strict(typeArgument(getClass(), 1));
         this.results = json.of(typeArgument(getClass(), 2));
         try {
-            states.decode(states.encode(first));
+            requireWholeIn(states, first);
         } catch (IllegalArgumentException unfit) {
             throw new IllegalArgumentException(
                     "a snapshot could not hold the first state of " + getClass().getName() + ": " + unfit.getMessage(),
@@ -84,11 +83,11 @@ public abstract class JsonMachine<S, C, R> extends PureMachine<S, C, R> {
                 "A JsonMachine needs Jackson, which is not on the class path. Add spring-boot-starter-json.");
     }
 
-    private static JsonCodecs withSealedTypes(JsonCodecs json) {
+    private static JsonCodecs forMachines(JsonCodecs json) {
         if (json instanceof Jackson3Codecs codecs) {
-            return codecs.withSealedTypes();
+            return codecs.forMachines();
         }
-        return json instanceof Jackson2Codecs codecs ? codecs.withSealedTypes() : json;
+        return json instanceof Jackson2Codecs codecs ? codecs.forMachines() : json;
     }
 
     private static <T> ParameterizedTypeReference<T> typeArgument(Class<?> machine, int place) {
@@ -112,6 +111,17 @@ public abstract class JsonMachine<S, C, R> extends PureMachine<S, C, R> {
                                 .map(each -> resolved(each, machine))
                                 .toArray(ResolvableType[]::new))
                 : ResolvableType.forClass(raw);
+    }
+
+    @Override
+    protected void requireSavedWhole(S state) {
+        requireWholeIn(states, state);
+    }
+
+    private static <S> void requireWholeIn(Codec<S> codec, S state) {
+        if (codec instanceof JsonCodec<S> json) {
+            json.requireWholeState(state);
+        }
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.reactorraft.spring;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import java.lang.reflect.Field;
 import java.lang.reflect.RecordComponent;
 import java.time.OffsetDateTime;
@@ -8,10 +9,9 @@ import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
 import java.util.PriorityQueue;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
-import java.util.TreeSet;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.ReflectionUtils;
 
@@ -21,64 +21,63 @@ import org.springframework.util.ReflectionUtils;
  * member decodes them. The search covers records, collections and maps.
  */
 final class StateTraits {
-    private final Set<String> traits = new TreeSet<>();
+    /** How often each trait occurs. Sets and maps may list their elements in any order. */
+    private final Map<String, Integer> counts = new TreeMap<>();
 
-    private StateTraits() {}
+    private StateTraits(Object state) {
+        add("the state", state);
+    }
 
-    /** Throws an {@link IllegalArgumentException} if the decoded copy differs from the state in such a trait. */
+    /** Throws an {@link IllegalArgumentException} if the decoded copy lacks such a trait of the state. */
     static void requireSame(Object state, Object copy) {
-        Set<String> lost = of(state);
-        lost.removeAll(of(copy));
-        if (!lost.isEmpty()) {
-            throw new IllegalArgumentException("cannot be read back from JSON: "
-                    + lost.iterator().next()
-                    + ", which JSON does not keep. Use an Instant and a ZoneId for a time, a concrete type for Object,"
-                    + " and natural order for a sorted collection, or restore the value in the record's constructor.");
-        }
+        Map<String, Integer> kept = new StateTraits(copy).counts;
+        new StateTraits(state).counts.forEach((trait, count) -> {
+            if (kept.getOrDefault(trait, 0) < count) {
+                throw new IllegalArgumentException(
+                        "cannot be read back from JSON: " + trait
+                                + ", which JSON does not keep. Use an Instant and a ZoneId for a time, a concrete type for Object,"
+                                + " and natural order for a sorted collection, or restore the value in the record's constructor.");
+            }
+        });
     }
 
-    private static Set<String> of(Object state) {
-        StateTraits found = new StateTraits();
-        found.addElement("the state", state);
-        return found.traits;
-    }
-
-    /** {@code declared} is the type of the record's component, and counts only for that component's own value. */
-    private void add(String place, Class<?> declared, @Nullable Object value) {
-        // A collection that is not declared as sorted keeps its order, and nobody can ask for its comparator.
-        if (hasComparator(value) && !declared.isAssignableFrom(Map.class) && !declared.isAssignableFrom(Set.class)) {
-            traits.add(place + " has a comparator");
+    private void add(String place, @Nullable Object value) {
+        if (hasComparator(value)) {
+            count(place + " has a comparator");
         }
         if (value instanceof Map<?, ?> map) {
             map.forEach((key, each) -> {
-                addElement(place, key);
-                addElement(place, each);
+                add(place, key);
+                add(place, each);
             });
         } else if (value instanceof Collection<?> all) {
-            all.forEach(each -> addElement(place, each));
+            all.forEach(each -> add(place, each));
         } else if (value instanceof Optional<?> optional) {
-            addElement(place, optional.orElse(null));
+            add(place, optional.orElse(null));
         } else if (value instanceof Record) {
             addComponents(value);
         } else if (value instanceof ZonedDateTime time) {
-            traits.add(place + " has the zone " + time.getZone().normalized());
+            count(place + " has the zone " + time.getZone().normalized());
         } else if (value instanceof OffsetDateTime time) {
-            traits.add(place + " has the offset " + time.getOffset());
+            count(place + " has the offset " + time.getOffset());
         } else if (value != null && JsonTypes.isOfPlatform(value.getClass())) {
-            traits.add(place + " has the class " + value.getClass().getTypeName());
+            count(place + " has the class " + value.getClass().getTypeName());
         }
     }
 
-    private void addElement(String place, @Nullable Object element) {
-        add(place, element == null ? Object.class : element.getClass(), element);
+    private void count(String trait) {
+        counts.merge(trait, 1, Integer::sum);
     }
 
     private void addComponents(Object value) {
         for (RecordComponent component : value.getClass().getRecordComponents()) {
             Field field = ReflectionUtils.findField(value.getClass(), component.getName());
-            if (field != null && field.trySetAccessible()) {
-                String place = value.getClass().getSimpleName() + "." + component.getName();
-                add(place, component.getType(), ReflectionUtils.getField(field, value));
+            if (field != null
+                    && !component.getAccessor().isAnnotationPresent(JsonIgnore.class)
+                    && field.trySetAccessible()) {
+                add(
+                        value.getClass().getSimpleName() + "." + component.getName(),
+                        ReflectionUtils.getField(field, value));
             }
         }
     }

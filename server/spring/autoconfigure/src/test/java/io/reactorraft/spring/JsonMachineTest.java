@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.JsonTypeName;
@@ -19,15 +20,18 @@ import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZonedDateTime;
 import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import reactor.core.publisher.Flux;
 
 /** The codecs of a state machine follow from its types, and both versions of Jackson write the same. */
 class JsonMachineTest {
@@ -190,32 +194,55 @@ class JsonMachineTest {
                 .isThrownBy(() -> new Keeping<>(new Bids(reversed, Map.of()), json) {})
                 .withMessageContaining("Bids.byAmount has a comparator");
         assertThatIllegalArgumentException()
+                .isThrownBy(() -> new Keeping<>(new Bids(new TreeMap<>(), reversed), json) {})
+                .withMessageContaining("Bids.inOrder has a comparator");
+        assertThatIllegalArgumentException()
                 .isThrownBy(() -> new Keeping<>(new End(Instant.EPOCH.atZone(ZoneId.of("Europe/Berlin"))), json) {})
                 .withMessageContaining("End.at has the zone Europe/Berlin");
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> new Keeping<>(new Notes(Map.of("a", 5L)), json) {})
+                .isThrownBy(() -> new Keeping<>(new Notes(Map.of("a", 5L, "b", 1L << 40)), json) {})
                 .withMessageContaining("Notes.byName has the class java.lang.Long");
 
         assertThat(List.of(
-                        new Keeping<>(new Bids(new TreeMap<>(), reversed), json) {},
+                        new Keeping<>(new Bids(new TreeMap<>(), new TreeMap<>()), json) {},
                         new Keeping<>(new End(Instant.EPOCH.atZone(ZoneId.of("UTC"))), json) {},
                         new Keeping<>(new Notes(Map.of("a", "text")), json) {}))
                 .allSatisfy(
                         machine -> assertThat(machine.snapshot().blockLast()).isNotNull());
     }
 
-    record Padded(String text, Tally tally) {}
+    record Lot(String name, int extensions, List<String> watchers) {
+        Lot {
+            watchers = watchers == null ? List.of() : List.copyOf(watchers);
+        }
+    }
 
     @ParameterizedTest
     @MethodSource("codecs")
-    void onlyASmallStateIsComparedWithItsCopy(JsonCodecs json) {
-        Codec<Padded> states = new Keeping<>(new Padded("", new Tally()), json) {}.stateCodec();
-        Tally one = new Tally().plus(1);
+    void aSnapshotOfAnotherReleaseMayLackOrAddProperties(JsonCodecs json) {
+        var machine = new Keeping<>(new Lot("", 1, List.of("a")), json) {};
+        machine.restore(Flux.just(UTF_8.encode("{\"name\":\"vase\",\"later\":1}")))
+                .block();
 
-        assertThatIllegalArgumentException().isThrownBy(() -> states.encode(new Padded("", one)));
-        assertThat(states.encode(new Padded("x".repeat(JsonCodec.MAX_COMPARED_STATE_BYTES), one))
-                        .remaining())
-                .isGreaterThan(JsonCodec.MAX_COMPARED_STATE_BYTES);
+        assertThat(machine.state()).isEqualTo(new Lot("vase", 0, List.of()));
+    }
+
+    record Guests(
+            Set<String> waiting,
+            Map<String, Integer> seats,
+            @JsonIgnore String cache) {}
+
+    @ParameterizedTest
+    @MethodSource("codecs")
+    void aRestoreKeepsTheOrderOfASetAndAnyTextAsAKey(JsonCodecs json) {
+        List<String> names = List.of("kim", "amy", "zoe", "bob");
+        Map<String, Integer> seats = Map.of("half an emoji \ud83d", 1, "\ude00", 2, "x".repeat(60_000), 3);
+        var machine = new Keeping<>(new Guests(Set.of(), Map.of(), "cached"), json) {};
+        machine.apply(new Committed<>(1, 1, Instant.EPOCH, 1, new Guests(new LinkedHashSet<>(names), seats, "")));
+        machine.restore(machine.snapshot()).block();
+
+        assertThat(machine.state().waiting()).containsExactlyElementsOf(names);
+        assertThat(machine.state().seats()).isEqualTo(seats);
     }
 
     private static <S> Keeping<S> ofAnyType(S first) {

@@ -62,7 +62,8 @@ class TutorialTest {
             openAtTheLeader(window);
             watchWithCurlAndReserveInThe(window);
 
-            List<String> secondRelease = buildTheSecondReleaseWhileNothingHappensIn(window);
+            nothingHappensIn(window);
+            List<String> secondRelease = testAndBuildTheSecondRelease();
             killTheLeaderWhichServes(window);
             loseTheMajority(window);
             restartAll(firstRelease, window);
@@ -120,23 +121,23 @@ class TutorialTest {
         window.awaitText("2 · free");
     }
 
-    /** The builds only use the time. */
-    private List<String> buildTheSecondReleaseWhileNothingHappensIn(Window window) throws IOException {
+    private void nothingHappensIn(Window window) {
         Instant end = Instant.now().plus(QUIET);
         int streams = window.streams();
-
-        laptop.save(page.takeFiles("Test it"));
-        assertThat(laptop.run(page.take("Test it", "sh").strip()))
-                .contains("Tests run: 2, Failures: 0, Errors: 0, Skipped: 0", "BUILD SUCCESS");
-        laptop.save(page.takeFiles("Ship a second release"));
-        List<String> release = build("Ship a second release");
         while (Instant.now().isBefore(end)) {
             LockSupport.parkUntil(end.toEpochMilli());
         }
 
         assertThat(window.streams()).as("streams after the quiet time").isEqualTo(streams);
         window.awaitLive();
-        return release;
+    }
+
+    private List<String> testAndBuildTheSecondRelease() throws IOException {
+        laptop.save(page.takeFiles("Test it"));
+        assertThat(laptop.run(page.take("Test it", "sh").strip()))
+                .contains("Tests run: 2, Failures: 0, Errors: 0, Skipped: 0", "BUILD SUCCESS");
+        laptop.save(page.takeFiles("Ship a second release"));
+        return build("Ship a second release");
     }
 
     private void killTheLeaderWhichServes(Window window) {
@@ -194,7 +195,7 @@ class TutorialTest {
             awaitAllAnswers();
         }
         await("version 2 is in force", this::graceGetsNoMoreSeats);
-        check(new Command("curl -X DELETE localhost:8081/seats/3", "3"));
+        check(new Command("curl -X POST localhost:8081/seats/3/cancel", "3"));
         page.takeCommands("Ship a second release").forEach(this::check);
         window.awaitText("3 · Ada");
         window.awaitText("4 · Grace");
@@ -204,7 +205,7 @@ class TutorialTest {
     private boolean graceGetsNoMoreSeats() {
         String answer = laptop.run(reserve(1, "Grace", "").line());
         if (answer.matches("\\d+")) {
-            check(new Command("curl -X DELETE localhost:8081/seats/" + answer, answer));
+            check(new Command("curl -X POST localhost:8081/seats/" + answer + "/cancel", answer));
         }
         return answer.contains("Grace has two seats already");
     }

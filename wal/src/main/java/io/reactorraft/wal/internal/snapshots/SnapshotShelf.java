@@ -106,7 +106,7 @@ public final class SnapshotShelf {
             SnapshotMetadata mark = marks.snapshotMark(each.getGroupId());
             boolean marked = each.getSnapshotId().equals(mark.getSnapshotId());
             if (!marked && each.getIndex() >= mark.getIndex()) {
-                log.info("{} was never marked, and goes", file(each));
+                log.info("{} is deleted, because the log does not depend on that snapshot", file(each));
                 remove(each);
             } else if (marked) {
                 keepTwo(mark);

@@ -9,9 +9,12 @@ import io.reactorraft.testkit.Operation;
 import io.reactorraft.testkit.internal.world.Dice;
 import io.reactorraft.testkit.internal.world.Outcomes;
 import io.reactorraft.testkit.internal.world.VirtualTime;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import reactor.core.Disposable;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.MonoSink;
@@ -220,6 +223,11 @@ public final class Clients<C, R> {
         tell(member, operation, "answers " + error);
         if (error instanceof RaftException.OutcomeUnknown) {
             operation.unknown();
+        } else if (error instanceof RaftException.Rejected rejected && rejected.isFailure()) {
+            violation(error.getMessage()
+                    + Arrays.stream(error.getSuppressed())
+                            .map(cause -> "\n  cause: " + Objects.requireNonNullElse(cause.getCause(), cause))
+                            .collect(Collectors.joining()));
         } else if (error instanceof RaftException) {
             operation.notApplied(error instanceof RaftException.Rejected);
         } else {

@@ -8,6 +8,7 @@ import io.reactorraft.StateMachine;
 import io.reactorraft.StateMachineTrial;
 import io.reactorraft.evolution.HashedState;
 import io.reactorraft.internal.state.Wrapper;
+import io.reactorraft.machine.PureMachine;
 import io.reactorraft.testkit.internal.world.ByteCounts;
 import io.reactorraft.testkit.internal.world.Recording;
 import io.reactorraft.testkit.internal.world.Story;
@@ -114,8 +115,10 @@ public final class Rehearsal<C, R> {
             requireEqual(
                     then,
                     Content.of(captured),
-                    "snapshot() reads the state too late: its Flux shows commands that were"
-                            + " applied after snapshot() had returned. Copy the state first, and return a Flux of the copy");
+                    made instanceof PureMachine
+                            ? "apply() changes the state that it is given. Copy each collection before you change it"
+                            : "snapshot() reads the state too late: its Flux shows commands that were"
+                                    + " applied after snapshot() had returned. Copy the state first, and return a Flux of the copy");
             requireRestored(first, now, last);
             requireReplaced(first, then, version);
             if (first instanceof RehearsedStore<C, R> store) {

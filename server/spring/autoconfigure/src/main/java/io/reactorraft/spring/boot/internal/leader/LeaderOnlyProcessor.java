@@ -142,6 +142,10 @@ public final class LeaderOnlyProcessor extends AbstractBeanFactoryAwareAdvisingP
         if (type != null) {
             requireNames(type);
             warnOfOptionsWithoutEffect(all, methods.in(type));
+            methods.in(type).stream()
+                    .filter(marked -> marked.hasSchedule() && !isSchedulingOn(all))
+                    .forEach(marked -> LOG.warn(
+                            "{} is not scheduled, since the application lacks @EnableScheduling", marked.method()));
         }
         Object made =
                 type != null && methods.areIn(type) && all.containsSingleton(name) ? all.getSingleton(name) : null;
@@ -180,11 +184,15 @@ public final class LeaderOnlyProcessor extends AbstractBeanFactoryAwareAdvisingP
         try {
             return all != null
                     && marked.hasSchedule()
-                    && all.getBeanNamesForType(ScheduledAnnotationBeanPostProcessor.class, true, false).length > 0
+                    && isSchedulingOn(all)
                     && marked.isSwitchedOn(new EmbeddedValueResolver(all));
         } catch (IllegalArgumentException unresolved) {
             return false; // Spring refuses such a bean once it is made
         }
+    }
+
+    private static boolean isSchedulingOn(ConfigurableListableBeanFactory all) {
+        return all.getBeanNamesForType(ScheduledAnnotationBeanPostProcessor.class, true, false).length > 0;
     }
 
     private void requireGuard(Object bean, String name) {

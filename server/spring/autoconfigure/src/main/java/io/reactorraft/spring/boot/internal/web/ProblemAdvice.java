@@ -56,6 +56,14 @@ public final class ProblemAdvice {
     @ExceptionHandler(RaftException.class)
     ResponseEntity<ProblemDetail> answer(Throwable thrown, RaftException failure) throws Throwable {
         rethrowIfItHasAStatus(thrown);
+        if (failure instanceof RaftException.Rejected rejected && rejected.isFailure()) {
+            LOG.warn("A request is answered with 500, because {}", failure.getMessage());
+            return problem(
+                    HttpStatus.INTERNAL_SERVER_ERROR,
+                    "failed",
+                    "The application's rules failed on this request. The log has the cause.",
+                    new HttpHeaders());
+        }
         if (failure instanceof RaftException.Rejected) {
             return problem(HttpStatus.CONFLICT, "rejected", String.valueOf(failure.getMessage()), new HttpHeaders());
         }

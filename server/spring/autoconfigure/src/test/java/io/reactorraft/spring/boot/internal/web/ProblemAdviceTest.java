@@ -49,6 +49,7 @@ class ProblemAdviceTest {
     private static final String INTERNAL = "n2 at 10.0.0.2:7001";
     private static final Map<String, RuntimeException> FAILURES = Map.of(
             "rejected", taken(),
+            "failed", RaftException.Rejected.failure(INTERNAL, true),
             "unknown", new RaftException.OutcomeUnknown(INTERNAL + " is silent"),
             "no-leader", new RaftException.NotLeader(INTERNAL + " does not lead", null),
             "stopped", new RaftException.Stopped(INTERNAL + " has stopped", null),
@@ -134,6 +135,7 @@ class ProblemAdviceTest {
             assertThat(expectProblem(context, "rejected", 409, "rejected")).contains("the seat is taken");
             assertThat(expectProblem(context, "unknown", 500, "outcome-unknown"))
                     .contains("may have had an effect");
+            expectProblem(context, "failed", 500, "failed");
             expectProblem(context, "no-leader", 503, "unavailable", "1");
             expectProblem(context, "stopped", 503, "unavailable", "1");
             expectProblem(context, "overloaded", 503, "unavailable", "3");

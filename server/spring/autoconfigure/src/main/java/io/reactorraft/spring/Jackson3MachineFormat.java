@@ -1,7 +1,9 @@
 package io.reactorraft.spring;
 
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.cfg.MapperConfig;
 import tools.jackson.databind.introspect.Annotated;
@@ -10,9 +12,10 @@ import tools.jackson.databind.introspect.AnnotationIntrospectorPair;
 import tools.jackson.databind.introspect.NopAnnotationIntrospector;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.jsontype.NamedType;
+import tools.jackson.databind.module.SimpleModule;
 
-/** Gives Jackson 3 the type ids of {@link SealedTypes}. */
-final class Jackson3SealedTypes extends NopAnnotationIntrospector {
+/** What a {@link JsonMachine} adds to a mapper of Jackson 3: the type ids of {@link SealedTypes}, and sets that keep their order. */
+final class Jackson3MachineFormat extends NopAnnotationIntrospector {
     private static final long serialVersionUID = 1;
 
     @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = SealedTypes.PROPERTY)
@@ -21,8 +24,10 @@ final class Jackson3SealedTypes extends NopAnnotationIntrospector {
     /** Comes before Jackson's own search for the subtypes of a sealed type, which gives them other names. */
     static JsonMapper addTo(JsonMapper mapper) {
         JsonMapper.Builder builder = mapper.rebuild();
-        return builder.annotationIntrospector(
-                        AnnotationIntrospectorPair.create(new Jackson3SealedTypes(), builder.annotationIntrospector()))
+        return builder.annotationIntrospector(AnnotationIntrospectorPair.create(
+                        new Jackson3MachineFormat(), builder.annotationIntrospector()))
+                .addModule(new SimpleModule(Jackson3MachineFormat.class.getName())
+                        .addAbstractTypeMapping(Set.class, LinkedHashSet.class))
                 .build();
     }
 

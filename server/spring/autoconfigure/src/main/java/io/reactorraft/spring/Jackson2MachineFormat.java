@@ -11,20 +11,25 @@ import com.fasterxml.jackson.databind.jsontype.NamedType;
 import com.fasterxml.jackson.databind.jsontype.TypeResolverBuilder;
 import com.fasterxml.jackson.databind.jsontype.impl.StdTypeResolverBuilder;
 import com.fasterxml.jackson.databind.module.SimpleModule;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Gives Jackson 2 the type ids of {@link SealedTypes}. */
-final class Jackson2SealedTypes extends NopAnnotationIntrospector {
+/** What a {@link JsonMachine} adds to a mapper of Jackson 2: the type ids of {@link SealedTypes}, and sets that keep their order. */
+final class Jackson2MachineFormat extends NopAnnotationIntrospector {
     private static final long serialVersionUID = 1;
 
     static ObjectMapper addTo(ObjectMapper mapper) {
-        return mapper.copy().registerModule(new SimpleModule(Jackson2SealedTypes.class.getName()) {
-            @Override
-            public void setupModule(SetupContext context) {
-                context.appendAnnotationIntrospector(new Jackson2SealedTypes());
-            }
-        });
+        return mapper.copy()
+                .registerModule(
+                        new SimpleModule(Jackson2MachineFormat.class.getName()) {
+                            @Override
+                            public void setupModule(SetupContext context) {
+                                super.setupModule(context);
+                                context.appendAnnotationIntrospector(new Jackson2MachineFormat());
+                            }
+                        }.addAbstractTypeMapping(Set.class, LinkedHashSet.class));
     }
 
     @Override
