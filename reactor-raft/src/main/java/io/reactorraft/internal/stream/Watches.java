@@ -45,8 +45,8 @@ final class Watches {
     /** A watcher that usually takes longer rests by itself. The node's next tick ends the rest, unless a round comes before. */
     private static final long MAX_SHARED_WORK_NANOS = 1_000_000;
 
-    /** Stands for the work that a value causes on other threads, such as a write to a socket. */
-    private static final long PAUSE_PER_VALUE_NANOS = 50_000;
+    /** Stands for the work that a value causes on other threads. Encoding it and writing it to a socket takes some tens of microseconds. */
+    private static final long PAUSE_PER_VALUE_NANOS = 250_000;
 
     private static final long PAUSE_PER_WATCHER_NANOS = 500;
 
@@ -62,6 +62,9 @@ final class Watches {
     private volatile boolean isRoundOrPause;
     private long searchedAt;
 
+    /** When the pauses for all work so far are over. */
+    private long restedAtNanos;
+
     /** No watcher has seen a later state, so no read may show an earlier one. Null: only a linearizable read can tell. */
     private @Nullable Position latest;
 
@@ -76,6 +79,7 @@ final class Watches {
         this.updates = new Updates(node.threads().timers());
         this.appliedIndex = appliedIndex;
         this.refusal = refusal;
+        this.restedAtNanos = node.nanoTime() - MAX_PAUSE.toNanos();
     }
 
     int count() {
@@ -165,7 +169,7 @@ final class Watches {
 
     private void continueRound(List<Watcher<?>> due, int from, long pauseNanos) {
         if (from >= due.size()) {
-            pause(pauseNanos);
+            pause(afterCredit(pauseNanos));
             return;
         }
         List<Watcher<?>> some = due.subList(from, Math.min(due.size(), from + MAX_PER_READ));
@@ -234,14 +238,22 @@ final class Watches {
         pause(node.config().heartbeatInterval().toNanos());
     }
 
+    /** Idle time of up to one longest pause counts toward later pauses, so that a few writes in a row are all seen at once. */
+    private long afterCredit(long pauseNanos) {
+        long now = node.nanoTime();
+        long most = MAX_PAUSE.toNanos();
+        long left = Math.min(most, Math.max(-most, restedAtNanos - now) + pauseNanos);
+        restedAtNanos = now + left;
+        return Math.max(MIN_PAUSE.toNanos(), left);
+    }
+
     private void pause(long nanos) {
         Runnable end = () -> node.signals().post(() -> {
             isRoundOrPause = false;
             beginRound();
         });
         if (node.lifecycle().refusal() == null) {
-            long bounded = Math.min(MAX_PAUSE.toNanos(), Math.max(MIN_PAUSE.toNanos(), nanos));
-            node.threads().timers().schedule(end, bounded, TimeUnit.NANOSECONDS);
+            node.threads().timers().schedule(end, nanos, TimeUnit.NANOSECONDS);
         } else {
             end.run();
         }

@@ -118,8 +118,16 @@ class WatchesTest {
                         .subscribeWith(new Received<>(Long.MAX_VALUE)))
                 .toList();
         cluster.pass(SECOND);
+        cluster.pass(SECOND);
+        for (int count = 1; count <= 3; count++) {
+            write("a");
+            cluster.pass(Duration.ofMillis(10));
+            assertThat(crowd.get(crowd.size() - 1).values())
+                    .as("after a quiet time")
+                    .endsWith(count);
+        }
         Flux.interval(Duration.ofMillis(1), cluster.time)
-                .take(1_000)
+                .take(997)
                 .flatMap(each -> cluster.node(leader).propose("a"))
                 .subscribe();
         cluster.pass(SECOND.plus(Watches.MAX_PAUSE));
@@ -127,7 +135,7 @@ class WatchesTest {
         assertThat(crowd)
                 .allSatisfy(each -> assertThat(each.values())
                         .isSorted()
-                        .hasSizeBetween(10, 30)
+                        .hasSizeBetween(8, 12)
                         .endsWith(1_000));
     }
 

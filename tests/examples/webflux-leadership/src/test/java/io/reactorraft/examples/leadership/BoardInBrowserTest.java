@@ -83,6 +83,10 @@ class BoardInBrowserTest {
             thePageKeepsTheLatestMessages(windows);
             stop(others.get(0).first);
             eachPageSaysThatThereIsNoMajority(windows, others.get(1).first);
+            others.get(1).first.signal("STOP");
+            await("a frozen instance is noticed", () -> moved.text("#verdict").equals("Not connected"));
+            others.get(1).first.signal("CONT");
+            await("the page connects again", () -> moved.text("#verdict").equals("No majority"));
             stop(others.get(1).first);
             await("the page claims no more", () -> moved.text("#verdict").equals("Not connected"));
             assertThat(moved.text("#members")).isEmpty();

@@ -1,5 +1,7 @@
 package io.reactorraft.examples.leadership;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.reactorraft.Leadership;
 import io.reactorraft.harness.Java;
 import io.reactorraft.testkit.FreePorts;
@@ -163,6 +165,12 @@ final class Instance implements AutoCloseable {
     /** Waits for the orderly end of the stream; a broken connection is none. */
     void awaitCompletion() {
         streamCompleted.asMono().block(ANSWER);
+    }
+
+    /** Sends a signal such as {@code STOP}. */
+    void signal(String name) throws IOException {
+        Process kill = new ProcessBuilder("sh", "-c", "kill -" + name + " " + process.pid()).start();
+        assertThat(kill.onExit().join().exitValue()).isZero();
     }
 
     private void awaitEnd(Duration patience) {
