@@ -152,13 +152,12 @@ class BoardInBrowserTest {
     /** The page's open stream stays, but has nothing to emit until the second stream is closed again. */
     private void aGapLoadsTheBoardAgain(Window window) {
         window.evaluate("""
-                RealSource = EventSource;
-                EventSource = function (url) { return window.second = new RealSource(url); };
+                firstStream = events;
                 position = '0123456789abcdef-1';
                 connect()""");
         await("the board is loaded again", () -> window.is("!kept.isConnected"));
         assertThat(window.messages()).isEqualTo(posted);
-        window.evaluate("second.close(), EventSource = RealSource, 0");
+        window.evaluate("events.close(), events = firstStream, 0");
     }
 
     private void thePageKeepsTheLatestMessages(List<Window> windows) {
