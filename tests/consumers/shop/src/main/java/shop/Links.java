@@ -32,9 +32,13 @@ public final class Links {
 
     public static void main(String[] args) throws IOException {
         Links links = new Links();
+        boolean hasJackson3 = new ClassPathResource("tools/jackson/databind/ObjectMapper.class").exists();
         for (Resource type :
                 new PathMatchingResourcePatternResolver().getResources("classpath*:io/reactorraft/**/*.class")) {
-            links.check(new ClassReader(type.getContentAsByteArray()));
+            // Only Jackson 3 loads these classes, and it brings newer annotations than the oldest Jackson 2 has.
+            if (hasJackson3 || !String.valueOf(type.getFilename()).startsWith("Jackson3")) {
+                links.check(new ClassReader(type.getContentAsByteArray()));
+            }
         }
         if (links.checked == 0 || !links.missing.isEmpty()) {
             throw new AssertionError(
