@@ -11,7 +11,6 @@ import com.fasterxml.jackson.databind.PropertyNamingStrategy;
 import io.reactorraft.Codec;
 import java.io.IOException;
 import java.lang.reflect.Type;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -188,7 +187,7 @@ public final class Jackson2Codecs implements JsonCodecs {
 
         private T readWith(ObjectReader reader, byte[] json, boolean asText) {
             try {
-                return asText ? reader.readValue(new String(json, StandardCharsets.UTF_8)) : reader.readValue(json);
+                return asText ? reader.readValue(StoredJson.asText(json)) : reader.readValue(json);
             } catch (IOException unreadable) {
                 throw JsonBinding.unreadable(unreadable);
             }

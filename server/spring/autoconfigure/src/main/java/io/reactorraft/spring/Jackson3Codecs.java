@@ -2,7 +2,6 @@ package io.reactorraft.spring;
 
 import io.reactorraft.Codec;
 import java.lang.reflect.Type;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -185,7 +184,7 @@ public final class Jackson3Codecs implements JsonCodecs {
 
         private T readWith(ObjectReader reader, byte[] json, boolean asText) {
             try {
-                return asText ? reader.readValue(new String(json, StandardCharsets.UTF_8)) : reader.readValue(json);
+                return asText ? reader.readValue(StoredJson.asText(json)) : reader.readValue(json);
             } catch (JacksonException unreadable) {
                 throw JsonBinding.unreadable(unreadable);
             }

@@ -1,6 +1,7 @@
 package io.reactorraft.spring;
 
 import java.math.BigDecimal;
+import java.nio.charset.StandardCharsets;
 import java.time.DateTimeException;
 import java.time.Month;
 import java.time.OffsetDateTime;
@@ -23,7 +24,18 @@ final class StoredJson {
             Pattern.compile("(com\\.fasterxml|tools)\\.jackson\\.(datatype|module\\.(paramnames|kotlin))\\..*");
     private static final Pattern SEPARATORS = Pattern.compile("[-_. ]");
 
+    /** Also matches an escaped backslash, so that the letters after it are not taken for an escape. */
+    private static final Pattern ESCAPED_SURROGATE = Pattern.compile("\\\\(?:\\\\|u([dD][89a-fA-F]\\p{XDigit}{2}))");
+
     private StoredJson() {}
+
+    /** The same JSON with its surrogates unescaped. Only in that form does every Jackson read a name with half a surrogate pair. */
+    static String asText(byte[] json) {
+        return ESCAPED_SURROGATE
+                .matcher(new String(json, StandardCharsets.UTF_8))
+                .replaceAll(escape ->
+                        escape.group(1) == null ? "$0" : String.valueOf((char) Integer.parseInt(escape.group(1), 16)));
+    }
 
     /** Whether a module of Jackson brings further types. Others change names, for instance by the annotations of XML. */
     static boolean isForTypes(Class<?> module) {

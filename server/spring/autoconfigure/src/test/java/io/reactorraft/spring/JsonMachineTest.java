@@ -236,7 +236,8 @@ class JsonMachineTest {
     @MethodSource("codecs")
     void aRestoreKeepsTheOrderOfASetAndAnyTextAsAKey(JsonCodecs json) {
         List<String> names = List.of("kim", "amy", "zoe", "bob");
-        Map<String, Integer> seats = Map.of("half an emoji \ud83d", 1, "\ude00", 2, "x".repeat(60_000), 3);
+        Map<String, Integer> seats =
+                Map.of("half an emoji \ud83d", 1, "\ude00", 2, "x".repeat(60_000), 3, "\\" + "ud83d", 4);
         var machine = new Keeping<>(new Guests(Set.of(), Map.of(), "cached"), json) {};
         machine.apply(new Committed<>(1, 1, Instant.EPOCH, 1, new Guests(new LinkedHashSet<>(names), seats, "")));
         machine.restore(machine.snapshot()).block();
