@@ -71,6 +71,8 @@ public record Alarm(Kind kind, String message) {
         /** The {@linkplain HashedState hash} of this member's state differs from the leader's. Either of the two may be wrong. */
         STATE_DIFFERS,
         /** This node has proposed a command with a property that a member of another release drops. See {@link io.reactorraft.codec.EvolvingCodec#isStrict}. */
-        PROPERTY_DROPPED
+        PROPERTY_DROPPED,
+        /** The disk has too little room to receive this group's store again, so this member could not catch up by a copy. */
+        NO_ROOM_FOR_COPY
     }
 }

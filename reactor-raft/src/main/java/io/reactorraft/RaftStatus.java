@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param timers time-outs that are running; null before the node was started
  * @param parts the parts of the group's state that the group has, or that this node was built with, by name
  * @param rules the version of the node's own state machine that is in force, and the latest that this node knows
+ * @param catchUps the members that this leader brings up to date, or this member itself while it gets a snapshot
  * @param takenNanos when the status was taken, by {@link System#nanoTime}; a node renews it at least three times in an
  *     election timeout
  */
@@ -32,6 +33,7 @@ public record RaftStatus(
         @Nullable Timers timers,
         List<Part> parts,
         Rules rules,
+        List<CatchUp> catchUps,
         long takenNanos) {
 
     /**
@@ -65,6 +67,62 @@ public record RaftStatus(
     public record Rules(int version, int latestVersion, List<String> heldUpBy) {
         /** Of a node that has not read its log yet. */
         public static final Rules UNKNOWN = new Rules(0, 0, List.of());
+    }
+
+    /**
+     * A member that is being brought up to date.
+     *
+     * @param bytes that were sent, received or restored in this phase. In the phases {@code ABSENT} and {@code REPLICATING}, the bytes of
+     *     the entries that the member still lacks
+     * @param expectedBytes the size of the snapshot, or 0 if that is not known. For a store it is the size on disk, so it is an estimate
+     * @param bytesPerSecond how fast the member has got further in the last seconds
+     * @param duration of this phase so far
+     */
+    public record CatchUp(
+            String memberId, Phase phase, long bytes, long expectedBytes, long bytesPerSecond, Duration duration) {
+        /** The phases in their order. The member itself shows {@code RECEIVING} and {@code RESTORING}, and its leader the others. */
+        public enum Phase {
+            /** The member does not answer, and the leader keeps the entries that it lacks. */
+            ABSENT,
+            /** The member needs a snapshot. Other snapshots go first, or the last attempt has failed, or the snapshot is being taken. */
+            WAITING,
+            /** The leader sends a snapshot. */
+            SENDING,
+            /** The member writes that snapshot to a file. */
+            RECEIVING,
+            /** The member's state machine reads that file. */
+            RESTORING,
+            /** The leader sends the entries that it has kept for the member. */
+            REPLICATING
+        }
+    }
+
+    /** A status that tells of no catch-up. */
+    public RaftStatus(
+            Leadership leadership,
+            long firstIndex,
+            long lastIndex,
+            long commitIndex,
+            long appliedIndex,
+            List<Peer> peers,
+            List<Alarm> alarms,
+            @Nullable Timers timers,
+            List<Part> parts,
+            Rules rules,
+            long takenNanos) {
+        this(
+                leadership,
+                firstIndex,
+                lastIndex,
+                commitIndex,
+                appliedIndex,
+                peers,
+                alarms,
+                timers,
+                parts,
+                rules,
+                List.of(),
+                takenNanos);
     }
 
     /** A status that does not tell the version of the rules. */

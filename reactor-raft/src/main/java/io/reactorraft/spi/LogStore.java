@@ -134,6 +134,19 @@ public interface LogStore {
         return 0;
     }
 
+    /** What the entries cost that this group has not let go of. Memory only, from any thread. */
+    default Kept kept(String groupId) {
+        return new Kept(0, 0, false);
+    }
+
+    /**
+     * Says that the group keeps entries for a member that lacks them, until the result is disposed of. The node limits that itself, so
+     * the group is none of the {@link #holders} meanwhile. Memory only, from any thread.
+     */
+    default Disposable keepForMember(String groupId) {
+        return () -> {};
+    }
+
     /** Says that the group has a node, until the result is disposed of. Memory only, from any thread, before {@link #open} too. */
     default Disposable attach(String groupId) {
         return () -> {};
@@ -245,4 +258,13 @@ public interface LogStore {
      * @param hasNode whether a node of the group is {@linkplain #attach attached}
      */
     record Holder(String groupId, long bytes, boolean hasNode) {}
+
+    /**
+     * The cost of the entries that a group keeps.
+     *
+     * @param bytes of the full files from the oldest one that the group needs, with the entries of other groups in them
+     * @param budgetBytes what the log may take if no member lacks entries
+     * @param fillsMemory whether the log is so long that its index may take no more memory
+     */
+    record Kept(long bytes, long budgetBytes, boolean fillsMemory) {}
 }

@@ -109,6 +109,27 @@ public interface SnapshotStore {
         return Mono.empty();
     }
 
+    /**
+     * Measures the disk that holds this folder, which is the data directory or the store of a {@code DiskStateMachine}. A node gives a
+     * catch-up up before that disk is full. Empty if the store cannot tell: a node then keeps no more than 256 MiB of log for a member.
+     */
+    default Mono<Space> space(Path folder) {
+        return Mono.empty();
+    }
+
+    /** Adds up the files in the store of a {@code DiskStateMachine}, which may change meanwhile. Empty if the store cannot tell. */
+    default Mono<Long> sizeOf(Path folder) {
+        return Mono.empty();
+    }
+
     /** Ends what runs, with an error for those who wait for it. Idempotent. */
     Mono<Void> close();
+
+    /**
+     * The room on a disk.
+     *
+     * @param disk equal for two folders if they take their room from the same disk
+     * @param reserveBytes what snapshots leave free for the log
+     */
+    record Space(Object disk, long freeBytes, long totalBytes, long reserveBytes) {}
 }

@@ -102,6 +102,16 @@ public interface Transport {
     Mono<Void> sendSnapshot(String peerId, SnapshotMetadata metadata, Flux<ByteBuffer> content);
 
     /**
+     * Like {@link #sendSnapshot}, for a content that comes straight from a store. The metadata has neither a size nor a checksum.
+     *
+     * @param content can be read only once: a second subscription fails, and so does the transfer then. Its subscription, requests and
+     *     cancel never block, and its buffers are the subscriber's to keep
+     */
+    default Mono<Void> streamSnapshot(String peerId, SnapshotMetadata metadata, Flux<ByteBuffer> content) {
+        return sendSnapshot(peerId, metadata, content);
+    }
+
+    /**
      * Asks whoever answers at {@code address}, one request and one response. An error of type {@link
      * NotSentException} says that the request never left this node; after any other it may have been carried out. A
      * full connection is a reason to wait, and no error: a node takes a leader that it cannot send to for a missing leader.
@@ -205,7 +215,10 @@ public interface Transport {
         /** Answers a {@link Transport#request}. An error is reported to the caller as one whose fate is unknown. */
         Mono<ByteBuffer> request(ByteBuffer body);
 
-        /** Takes in a snapshot; completes once it is durable. */
+        /**
+         * Takes in a snapshot; completes once it is durable. A {@link BusyException} comes before the content is subscribed to, and the
+         * sender's transport signals one, too.
+         */
         Mono<Void> snapshot(SnapshotMetadata metadata, Flux<ByteBuffer> content);
     }
 
@@ -254,6 +267,15 @@ public interface Transport {
         /** Nobody has refused anybody so far: the same question is to be asked again soon. */
         public boolean isNotYet() {
             return verdict == HelloReply.Verdict.NOT_YET;
+        }
+    }
+
+    /** The receiver of a snapshot takes other snapshots first. That is no failure, and the sender tries again soon. */
+    final class BusyException extends RuntimeException {
+        private static final long serialVersionUID = 1;
+
+        public BusyException(String message) {
+            super(message);
         }
     }
 

@@ -186,6 +186,17 @@ public final class ChronicleLogStore implements LogStore {
         return holding.dueIndexIfFull() > 0 && isFull() ? holding.dueIndexIfFull() : holding.dueIndex();
     }
 
+    @Override
+    public Kept kept(String groupId) {
+        Holding holding = holding(groupId);
+        return new Kept(holding.keptBytes(), budget.diskBytes(), holding.fillsMemory());
+    }
+
+    @Override
+    public Disposable keepForMember(String groupId) {
+        return watch.excuse(groupId);
+    }
+
     private Holding holding(String groupId) {
         GroupLog group = log().groups().find(groupId);
         return group == null ? Holding.NOTHING : group.holding();

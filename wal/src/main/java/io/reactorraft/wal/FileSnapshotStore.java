@@ -9,6 +9,7 @@ import io.reactorraft.wal.internal.files.Disk;
 import io.reactorraft.wal.internal.files.StoreThread;
 import io.reactorraft.wal.internal.files.SystemErrors;
 import io.reactorraft.wal.internal.snapshots.FirstStateFiles;
+import io.reactorraft.wal.internal.snapshots.Measures;
 import io.reactorraft.wal.internal.snapshots.SavedContent;
 import io.reactorraft.wal.internal.snapshots.SnapshotDamagedException;
 import io.reactorraft.wal.internal.snapshots.SnapshotReader;
@@ -216,6 +217,16 @@ public final class FileSnapshotStore implements SnapshotStore {
                             store.firsts.delete(groupId);
                         }))
                 .then();
+    }
+
+    @Override
+    public Mono<Space> space(Path folder) {
+        return Measures.space(folder, disk, config.reserveBytes());
+    }
+
+    @Override
+    public Mono<Long> sizeOf(Path folder) {
+        return Measures.sizeOf(folder);
     }
 
     @Override

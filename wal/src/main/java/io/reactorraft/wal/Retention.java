@@ -44,12 +44,14 @@ final class Retention {
     /** Tells each group what it holds. */
     void review(List<Segment> segments) {
         List<GroupLog> all = groups.numbered();
-        if (all.size() < 2) {
-            all.forEach(group -> group.holding(Holding.NOTHING.keeping(kept(segments, group.neededCycle()))));
-            return;
-        }
         long snapshots = all.stream().mapToLong(GroupLog::snapshotBytes).sum();
         long budget = Math.max(budgetBytes, 2 * snapshots);
+        boolean fillsMemory = waypoints(0) * WAYPOINT_BYTES / 2 > budget;
+        if (all.size() < 2) {
+            all.forEach(group ->
+                    group.holding(new Holding(kept(segments, group.neededCycle()), 0, 0, 0, false, fillsMemory)));
+            return;
+        }
         moveCut(segments, budget);
         int usual = usualCycle(all);
         long keptAnyway = kept(segments, usual);
@@ -66,7 +68,8 @@ final class Retention {
                     held > price ? held : 0, // else the snapshots would cost more than they free
                     group.lastNeededBefore(cut),
                     group.lastNeededBefore(current),
-                    kept > budget));
+                    kept > budget,
+                    fillsMemory));
         }
     }
 
@@ -84,12 +87,14 @@ final class Retention {
 
     /** What the segments from this one on take of the budget. */
     private long weight(List<Segment> segments, int cycle) {
-        long waypoints = 0;
-        for (GroupLog group : groups.numbered()) {
-            waypoints += group.view().waypointsFrom(cycle);
-        }
         long bytes = kept(segments, cycle) + segments.get(segments.size() - 1).bytes();
-        return Math.max(bytes, waypoints * WAYPOINT_BYTES);
+        return Math.max(bytes, waypoints(cycle) * WAYPOINT_BYTES);
+    }
+
+    private long waypoints(int fromCycle) {
+        return groups.numbered().stream()
+                .mapToLong(group -> group.view().waypointsFrom(fromCycle))
+                .sum();
     }
 
     /** The oldest segment that most groups need, or that the busiest group needs, whichever is later. */

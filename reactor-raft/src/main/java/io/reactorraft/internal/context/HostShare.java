@@ -1,5 +1,6 @@
 package io.reactorraft.internal.context;
 
+import io.reactorraft.internal.room.HostRoom;
 import java.util.function.LongSupplier;
 
 /**
@@ -10,13 +11,15 @@ import java.util.function.LongSupplier;
  * @param appends for entries that a leader has sent, and that are not durable yet
  * @param applyingBytes how many bytes of entries may wait for the state machine; it changes with the number of groups
  * @param searches of all nodes of the host
+ * @param room the host's disk, and its places for snapshots on their way
  */
 public record HostShare(
         SharedBudget.Account proposals,
         SharedBudget.Account forwarded,
         SharedBudget.Account appends,
         LongSupplier applyingBytes,
-        Searches searches) {
+        Searches searches,
+        HostRoom room) {
 
     /** The node has ended, and gives back whatever it still holds. */
     public void close() {

@@ -9,6 +9,7 @@ import io.reactorraft.internal.context.NodeSettings;
 import io.reactorraft.internal.context.Searches;
 import io.reactorraft.internal.context.SharedBudget;
 import io.reactorraft.internal.directory.Advice;
+import io.reactorraft.internal.room.HostRoom;
 import io.reactorraft.internal.state.Machines;
 import io.reactorraft.internal.threads.NodeThreads;
 import io.reactorraft.internal.threads.SharedThreads;
@@ -34,6 +35,7 @@ public final class HostedNodes implements NodeFactory.Maker {
     private final SharedBudget appends;
     private final Map<String, LocalNode<?, ?>> nodes = new ConcurrentHashMap<>();
     private final Searches searches = new Searches();
+    private final HostRoom room = new HostRoom();
     private final Set<String> deleting = new HashSet<>();
     private boolean isStopped;
 
@@ -61,7 +63,7 @@ public final class HostedNodes implements NodeFactory.Maker {
         requireFree(groupId, "build another node");
         NodeThreads own = threads.ofNode(id + "-" + groupId, signals, machines.needOneThread());
         HostShare share = new HostShare(
-                proposals.account(), proposals.account(), appends.account(), this::applyingBytes, searches);
+                proposals.account(), proposals.account(), appends.account(), this::applyingBytes, searches, room);
         LocalNode<C, R> node = new LocalNode<>(settings, services, machines, own, GroupLease.NONE, share);
         nodes.put(groupId, node);
         node.closed().onErrorComplete().subscribe(ending -> {}, impossible -> {}, () -> {

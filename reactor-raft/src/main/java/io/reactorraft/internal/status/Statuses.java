@@ -52,6 +52,7 @@ final class Statuses {
                 status.timers(),
                 status.parts(),
                 status.rules(),
+                status.catchUps(),
                 status.takenNanos());
     }
 }

@@ -394,6 +394,7 @@ final class Memberships<C, R> implements SelfManagedGroup, MembershipRun.Owner<C
                 status.timers(),
                 status.parts(),
                 status.rules(),
+                status.catchUps(),
                 status.takenNanos());
     }
 

@@ -12,6 +12,7 @@ import io.reactorraft.internal.context.HostShare;
 import io.reactorraft.internal.context.Searches;
 import io.reactorraft.internal.context.SharedBudget;
 import io.reactorraft.internal.loop.RunLoop;
+import io.reactorraft.internal.room.HostRoom;
 import io.reactorraft.proto.ConfState;
 import io.reactorraft.proto.Entry;
 import io.reactorraft.proto.HardState;
@@ -43,7 +44,13 @@ class HostedMemoryTest {
     private final RunLoop loop = new RunLoop(time.createWorker(), () -> 0);
     private final SharedBudget budget = new SharedBudget(7 * ENTRY_BYTES);
     private final HostedMemory memory = new HostedMemory(
-            new HostShare(budget.account(), budget.account(), budget.account(), () -> ENTRY_BYTES, new Searches()),
+            new HostShare(
+                    budget.account(),
+                    budget.account(),
+                    budget.account(),
+                    () -> ENTRY_BYTES,
+                    new Searches(),
+                    new HostRoom()),
             loop);
     private final List<Ready> readies = new ArrayList<>();
 

@@ -36,6 +36,7 @@ public final class HolderWatch {
     private final long segmentBytes;
     private final LongSupplier nanoTime;
     private final Map<String, Integer> nodes = new ConcurrentHashMap<>();
+    private final Map<String, Integer> excused = new ConcurrentHashMap<>();
     private final AtomicBoolean isPolling = new AtomicBoolean();
     private Map<String, Since> suspects = Map.of(); // guarded by isPolling
     private volatile long nextPollNanos;
@@ -55,11 +56,20 @@ public final class HolderWatch {
 
     /** See {@link io.reactorraft.spi.LogStore#attach}. */
     public Disposable attach(String groupId) {
-        nodes.merge(groupId, 1, Integer::sum);
-        AtomicBoolean isAttached = new AtomicBoolean(true);
+        return count(nodes, groupId);
+    }
+
+    /** See {@link io.reactorraft.spi.LogStore#keepForMember}. */
+    public Disposable excuse(String groupId) {
+        return count(excused, groupId);
+    }
+
+    private static Disposable count(Map<String, Integer> counts, String groupId) {
+        counts.merge(groupId, 1, Integer::sum);
+        AtomicBoolean isCounted = new AtomicBoolean(true);
         return () -> {
-            if (isAttached.getAndSet(false)) {
-                nodes.computeIfPresent(groupId, (id, count) -> count == 1 ? null : count - 1);
+            if (isCounted.getAndSet(false)) {
+                counts.computeIfPresent(groupId, (id, count) -> count == 1 ? null : count - 1);
             }
         };
     }
@@ -88,7 +98,7 @@ public final class HolderWatch {
         for (GroupLog group : groups) {
             Holding holding = group.holding();
             boolean hasNode = hasNode(group.groupId());
-            if (hasNode && !holding.exceedsBudget()) {
+            if (hasNode && (!holding.exceedsBudget() || excused.containsKey(group.groupId()))) {
                 continue;
             }
             Since since = suspects.get(group.groupId());

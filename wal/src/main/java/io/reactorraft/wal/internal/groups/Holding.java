@@ -8,12 +8,14 @@ package io.reactorraft.wal.internal.groups;
  * @param dueIndex up to where the group has to compact for the log's budget; 0: nothing is due
  * @param dueIndexIfFull the same while the disk is full, when all full segments are to go
  * @param exceedsBudget whether the kept bytes are more than the log's budget
+ * @param fillsMemory whether the index of the whole log is twice as large as the budget allows
  */
-public record Holding(long keptBytes, long heldBytes, long dueIndex, long dueIndexIfFull, boolean exceedsBudget) {
-    public static final Holding NOTHING = new Holding(0, 0, 0, 0, false);
-
-    /** The same, with so many kept bytes. */
-    public Holding keeping(long bytes) {
-        return new Holding(bytes, heldBytes, dueIndex, dueIndexIfFull, exceedsBudget);
-    }
+public record Holding(
+        long keptBytes,
+        long heldBytes,
+        long dueIndex,
+        long dueIndexIfFull,
+        boolean exceedsBudget,
+        boolean fillsMemory) {
+    public static final Holding NOTHING = new Holding(0, 0, 0, 0, false, false);
 }

@@ -36,6 +36,11 @@ record SnapshotRoom(Path directory, long reserveBytes, Disk disk, LogStore log) 
     }
 
     private long kept() throws IOException {
-        return log.isFull() ? 0 : Math.min(reserveBytes, disk.totalBytes(directory) / LEAST_PART);
+        return log.isFull() ? 0 : reserve(reserveBytes, disk.totalBytes(directory));
+    }
+
+    /** The reserve on a disk of this size. */
+    static long reserve(long wantedBytes, long totalBytes) {
+        return Math.min(wantedBytes, totalBytes / LEAST_PART);
     }
 }

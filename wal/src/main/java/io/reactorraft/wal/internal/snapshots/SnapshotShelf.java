@@ -117,17 +117,23 @@ public final class SnapshotShelf {
     /** Begins a file, if the disk has room for it. {@code isAlone}: no other is open. Deleting an open file frees no room. */
     public SnapshotWriter begin(SnapshotMetadata metadata, boolean isAlone) throws IOException {
         ensureDirectory();
+        if (!isThin(metadata)) { // a thin snapshot takes no room, and is the way to free some
+            requireRoom(metadata, isAlone);
+        }
+        String id = HexFormat.of().toHexDigits(new SecureRandom().nextLong());
+        return new SnapshotWriter(
+                room, owner, metadata.toBuilder().setSnapshotId(id).build(), chunkBytes);
+    }
+
+    private void requireRoom(SnapshotMetadata metadata, boolean isAlone) throws IOException {
         SnapshotMetadata mark = marks.snapshotMark(metadata.getGroupId());
         long told = metadata.getSizeBytes(); // by another member
-        long expected = told > 0 || isThin(metadata) ? told : mark.getSizeBytes();
+        long expected = told > 0 ? told : mark.getSizeBytes();
         long missing = room.missing(expected);
         if (missing > 0 && isAlone) {
             giveUpOlder(mark, missing);
         }
         room.check(expected);
-        String id = HexFormat.of().toHexDigits(new SecureRandom().nextLong());
-        return new SnapshotWriter(
-                room, owner, metadata.toBuilder().setSnapshotId(id).build(), chunkBytes);
     }
 
     /**

@@ -1,0 +1,93 @@
+package io.reactorraft.internal.room;
+
+import io.reactorraft.spi.SnapshotStore.Space;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * The room that the groups of a host share for catch-ups. A node without a host has its own.
+ *
+ * <p>The <em>floor</em> of a disk is the free room that no catch-up may take: a tenth of the disk, and the reserve for the log. It is
+ * there for the growth and the compactions of the stores, so a large disk with small stores has a lower floor.
+ *
+ * <p><b>Threads.</b> Any.
+ */
+public final class HostRoom {
+    /** The floor has at least so many bytes beside the reserve, unless that is more than a tenth of the disk. */
+    static final long MIN_FLOOR_BYTES = 1L << 30;
+
+    private final Gauge<Space> dataDisk = new Gauge<>();
+    private final Places outgoing = new Places();
+    private final Places incoming = new Places();
+    private final Map<Object, Long> stores = new HashMap<>();
+    private final Map<Object, Map<Object, Long>> bookings = new HashMap<>();
+    private final Map<Object, Limit> limits = new HashMap<>();
+    private long storeBytes;
+
+    /** The free bytes below which the catch-ups on one disk end, and how many catch-ups there are. */
+    private record Limit(long bytes, int catchUps) {}
+
+    /** The disk of the log and the snapshots. */
+    public Gauge<Space> dataDisk() {
+        return dataDisk;
+    }
+
+    public Places outgoing() {
+        return outgoing;
+    }
+
+    public Places incoming() {
+        return incoming;
+    }
+
+    /** One node's store has this size now. 0 forgets the store. */
+    public synchronized void storeHas(Object node, long bytes) {
+        Long before = bytes == 0 ? stores.remove(node) : stores.put(node, bytes);
+        storeBytes += bytes - (before == null ? 0 : before);
+    }
+
+    /** The size of all stores of the host. */
+    public synchronized long storeBytes() {
+        return storeBytes;
+    }
+
+    public synchronized long floor(Space space) {
+        return Math.min(space.totalBytes() / 10, Math.max(MIN_FLOOR_BYTES, storeBytes / 4)) + space.reserveBytes();
+    }
+
+    /**
+     * A leader begins a catch-up, whose held log and open capture take room on this disk. It may take the room down to the floor. A disk
+     * that is that full already must still be able to pass its state on to a larger one, so it gives half of what lies above its reserve.
+     */
+    public synchronized void beginCatchUp(Space space) {
+        long bytes = Math.min(floor(space), (space.freeBytes() + space.reserveBytes()) / 2);
+        limits.merge(space.disk(), new Limit(bytes, 1), (first, any) -> new Limit(first.bytes, first.catchUps + 1));
+    }
+
+    public synchronized void endCatchUp(Space space) {
+        limits.computeIfPresent(
+                space.disk(), (disk, limit) -> limit.catchUps == 1 ? null : new Limit(limit.bytes, limit.catchUps - 1));
+    }
+
+    /** The free bytes that a catch-up needs on this disk in order to begin, or to continue if one has begun. */
+    public synchronized long neededForCatchUp(Space space) {
+        Limit limit = limits.get(space.disk());
+        return limit == null ? 2 * space.reserveBytes() : limit.bytes;
+    }
+
+    /** A snapshot that this host receives is going to take so many more bytes of each disk. An empty map ends the booking. */
+    public synchronized void book(Object snapshot, Map<Object, Long> bytesByDisk) {
+        if (bytesByDisk.isEmpty()) {
+            bookings.remove(snapshot);
+        } else {
+            bookings.put(snapshot, bytesByDisk);
+        }
+    }
+
+    /** What all snapshots are going to take of this disk. */
+    public synchronized long booked(Space space) {
+        return bookings.values().stream()
+                .mapToLong(each -> each.getOrDefault(space.disk(), 0L))
+                .sum();
+    }
+}

@@ -1,0 +1,60 @@
+package io.reactorraft.wal.internal.snapshots;
+
+import io.reactorraft.spi.RaftSchedulers;
+import io.reactorraft.spi.SnapshotStore.Space;
+import io.reactorraft.wal.internal.files.Disk;
+import java.io.IOException;
+import java.nio.file.FileVisitResult;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.SimpleFileVisitor;
+import java.nio.file.attribute.BasicFileAttributes;
+import reactor.core.publisher.Mono;
+
+/** Measures disks and folders. The store's thread may be busy with a large fsync, so this runs on other threads. */
+public final class Measures {
+    private Measures() {}
+
+    /** See {@link io.reactorraft.spi.SnapshotStore#space}. Some network file systems tell no size. */
+    public static Mono<Space> space(Path folder, Disk disk, long reserveBytes) {
+        return Mono.fromCallable(() -> {
+                    long total = disk.totalBytes(folder);
+                    long reserve = SnapshotRoom.reserve(reserveBytes, total);
+                    return total > 0 ? new Space(device(folder), disk.usableBytes(folder), total, reserve) : null;
+                })
+                .subscribeOn(RaftSchedulers.blocking());
+    }
+
+    /** Two mounts of one device, as in a container, are two file stores with the same room. */
+    private static Object device(Path folder) throws IOException {
+        return folder.getFileSystem().supportedFileAttributeViews().contains("unix")
+                ? Files.getAttribute(folder, "unix:dev")
+                : Files.getFileStore(folder);
+    }
+
+    /** See {@link io.reactorraft.spi.SnapshotStore#sizeOf}. The folder itself may be a link to another disk. */
+    public static Mono<Long> sizeOf(Path folder) {
+        return Mono.fromCallable(() -> {
+                    Sum sum = new Sum();
+                    Files.walkFileTree(folder.toRealPath(), sum);
+                    return sum.bytes;
+                })
+                .subscribeOn(RaftSchedulers.blocking());
+    }
+
+    /** A store deletes files and folders while they are being counted. */
+    private static final class Sum extends SimpleFileVisitor<Path> {
+        private long bytes;
+
+        @Override
+        public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
+            bytes += attributes.size();
+            return FileVisitResult.CONTINUE;
+        }
+
+        @Override
+        public FileVisitResult visitFileFailed(Path file, IOException gone) {
+            return FileVisitResult.CONTINUE;
+        }
+    }
+}
