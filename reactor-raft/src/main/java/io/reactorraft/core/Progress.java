@@ -57,6 +57,11 @@ final class Progress {
         return !flow.isPaused() && awaitedRead == null;
     }
 
+    /** Whether a snapshot is on its way to the member. */
+    boolean isInstalling() {
+        return flow instanceof Flow.Installing;
+    }
+
     /** Whether that append may have entries. */
     boolean hasRoom() {
         return flow.hasRoom();

@@ -8,9 +8,11 @@ import io.reactorraft.proto.EntryType;
 import io.reactorraft.proto.HardState;
 import io.reactorraft.proto.Message;
 import io.reactorraft.proto.MessageType;
+import io.reactorraft.proto.SnapshotMetadata;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -337,12 +339,25 @@ public final class RawNode {
     }
 
     /**
-     * Whether, since this was last asked, a follower needed a snapshot and {@link LogView#snapshot} had none for it: none at
-     * all, or only one of a configuration to which it does not belong yet. Take a new one then; the follower is tried
-     * again with each of its heartbeats' answers.
+     * The followers that needed a snapshot since this was last asked, while {@link LogView#snapshot} had none for them: none at all, a
+     * thin one, or one of a configuration to which they do not belong yet. Take a new snapshot then, or {@linkplain #offerSnapshot offer}
+     * one. A follower is tried again with each of its answers to a heartbeat.
      */
-    public boolean wantsSnapshot() {
-        return core.role() instanceof Leader leader && leader.replication.takeSnapshotWanted();
+    public Set<String> takeSnapshotWishes() {
+        return core.role() instanceof Leader leader ? leader.replication.takeSnapshotWishes() : Set.of();
+    }
+
+    /**
+     * Offers a follower a state that was captured for it in this term, and that no mark names. Call {@link #reportSnapshot} at the end of
+     * the transfer.
+     *
+     * @return the message that has the follower install the snapshot once it has the bytes; null if the follower does not need it, or
+     *     could not continue from it
+     */
+    public @Nullable Message offerSnapshot(String peerId, long term, SnapshotMetadata snapshot) {
+        return term == node.term() && core.role() instanceof Leader leader
+                ? leader.replication.offer(peerId, snapshot)
+                : null;
     }
 
     /** Members that have turned out to have another history since this was last asked; they do so again and again. */

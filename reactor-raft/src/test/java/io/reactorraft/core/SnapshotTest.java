@@ -263,12 +263,12 @@ class SnapshotTest {
         TestNode leader = compactedLeader();
         SnapshotMetadata snapshot = Objects.requireNonNull(leader.log().snapshot());
         leader.log().offer(null);
-        assertThat(leader.raw().wantsSnapshot()).isFalse();
+        assertThat(leader.raw().takeSnapshotWishes()).isEmpty();
         leader.raw().step(Messages.reject("n3", "n1", 2, 3, 0));
         assertThat(only(leader.raw().ready().messages(), MessageType.MSG_SNAPSHOT))
                 .isEmpty();
-        assertThat(leader.raw().wantsSnapshot()).isTrue();
-        assertThat(leader.raw().wantsSnapshot()).as("said once").isFalse();
+        assertThat(leader.raw().takeSnapshotWishes()).hasSize(1);
+        assertThat(leader.raw().takeSnapshotWishes()).as("said once").isEmpty();
         leader.log().offer(snapshot);
         leader.raw().step(heartbeatResponse("n3", "n1", 2));
         assertThat(only(leader.settle(), MessageType.MSG_SNAPSHOT)).hasSize(1);

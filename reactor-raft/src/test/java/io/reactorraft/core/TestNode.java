@@ -170,7 +170,7 @@ final class TestNode {
             boolean compacted = read.from() < log.firstIndex();
             raw.logRead(read, compacted ? List.of() : log.read(read.from(), read.to(), read.maxBytes()));
         }
-        if (raw.wantsSnapshot()) {
+        if (!raw.takeSnapshotWishes().isEmpty()) {
             log.offer(MemoryLog.snapshotAt(appliedIndex(), log.term(appliedIndex()), members));
         }
         return ready;

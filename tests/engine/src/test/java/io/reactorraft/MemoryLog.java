@@ -18,6 +18,7 @@ import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import reactor.core.Disposable;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
 
@@ -46,6 +47,8 @@ public final class MemoryLog implements LogStore, LogView {
     private long held;
     private long due;
     private List<Holder> holders = List.of();
+    private Kept kept = new Kept(0, 1L << 30, false);
+    private int keptForMembers;
     private long evicted;
     private boolean forgetful;
     private boolean neverCloses;
@@ -118,6 +121,27 @@ public final class MemoryLog implements LogStore, LogView {
     /** The budget of a shared log needs the entries up to this index to go. */
     public void asksToCompact(long upTo) {
         due = upTo;
+    }
+
+    /** What the entries cost that the group has not let go of. */
+    public void keeps(Kept cost) {
+        kept = cost;
+    }
+
+    /** Whether the node says that it keeps entries for a member. */
+    public boolean isKeptForMember() {
+        return keptForMembers > 0;
+    }
+
+    @Override
+    public Kept kept(String groupId) {
+        return kept;
+    }
+
+    @Override
+    public Disposable keepForMember(String groupId) {
+        keptForMembers++;
+        return () -> keptForMembers--;
     }
 
     public void isHeldBy(List<Holder> groups) {

@@ -64,6 +64,7 @@ public final class MemoryNetwork {
     public final Stalls stalls = new Stalls();
     public final List<String> closed = new ArrayList<>();
     private Predicate<Message> lost = message -> false;
+    private Duration snapshotPatience = Duration.ofSeconds(2);
     private long maxMessageBytes = Long.MAX_VALUE;
     private @Nullable String readsOnly;
     private @Nullable String failing;
@@ -92,6 +93,11 @@ public final class MemoryNetwork {
     /** Such messages do not arrive. */
     public void lose(Predicate<Message> messages) {
         lost = messages;
+    }
+
+    /** A snapshot may take so long from now on. */
+    public void letSnapshotsTake(Duration time) {
+        snapshotPatience = time;
     }
 
     /** Larger messages do not arrive, and transports say so. */
@@ -450,7 +456,7 @@ public final class MemoryNetwork {
         public Mono<Void> sendSnapshot(String peerId, SnapshotMetadata metadata, Flux<ByteBuffer> content) {
             return hop().then(content.collectList())
                     .flatMap(buffers -> transport.sendSnapshot(peerId, metadata, Flux.fromIterable(buffers)))
-                    .timeout(Duration.ofSeconds(2), scheduler);
+                    .timeout(snapshotPatience, scheduler);
         }
 
         @Override

@@ -8,6 +8,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongSupplier;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -21,6 +22,8 @@ public final class MemorySnapshots implements SnapshotStore {
     private Mono<Void> saving = Mono.empty();
     private Mono<Void> savingFirstState = Mono.empty();
     private Mono<Void> loadingFirstState = Mono.empty();
+    private Mono<Space> space = Mono.empty();
+    private Mono<Long> storeSize = Mono.empty();
     private boolean loadsStuck;
     private boolean savesFirstState;
     private boolean awaitsFirstState;
@@ -36,6 +39,11 @@ public final class MemorySnapshots implements SnapshotStore {
     public MemorySnapshots ofNode() {
         savesFirstState = true;
         return this;
+    }
+
+    /** A node with a store saves no such state, so its first snapshot counts. */
+    public void ofNodeWithStore() {
+        savesFirstState = false;
     }
 
     /** What an opening waits for, or fails with. */
@@ -152,6 +160,26 @@ public final class MemorySnapshots implements SnapshotStore {
         return store.load(snapshot)
                 .concatWith(loadsStuck ? Flux.never() : Flux.empty())
                 .doOnCancel(() -> loadsCancelled++);
+    }
+
+    /** From now on the disk has so many bytes, with the reserve of a real store, and this answers how many are free. */
+    public void liesOnDisk(long totalBytes, LongSupplier freeBytes) {
+        space = Mono.fromSupplier(() -> new Space("disk", freeBytes.getAsLong(), totalBytes, 128L << 20));
+    }
+
+    /** From now on a store of a state machine is said to take so many bytes. */
+    public void measuresStoreAs(long bytes) {
+        storeSize = Mono.just(bytes);
+    }
+
+    @Override
+    public Mono<Space> space(Path folder) {
+        return space;
+    }
+
+    @Override
+    public Mono<Long> sizeOf(Path folder) {
+        return storeSize;
     }
 
     @Override

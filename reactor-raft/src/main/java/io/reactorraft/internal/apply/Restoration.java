@@ -42,6 +42,7 @@ public final class Restoration {
     private @Nullable SnapshotMetadata loading;
     private @Nullable SnapshotMetadata next;
     private volatile @Nullable Long sinceNanos;
+    private volatile long loadedBytes;
 
     /**
      * Loads nothing yet.
@@ -104,6 +105,7 @@ public final class Restoration {
     private void loadsNoMore() {
         loading = null;
         sinceNanos = null;
+        loadedBytes = 0;
     }
 
     /** The snapshot is marked: it takes the place of all state. */
@@ -131,7 +133,23 @@ public final class Restoration {
                         .filter(part -> part.getName().equals(known.getName()))
                         .forEach(part ->
                                 warnOfLater("the part " + part.getName(), part.getStateVersion(), known.getVersion())));
-        return store.around(snapshot, load(state, snapshot, store.contentOf(snapshot), applyThread));
+        return store.around(snapshot, load(state, snapshot, counted(store.contentOf(snapshot)), applyThread));
+    }
+
+    /** Each state machine reads the content from its beginning. */
+    private Flux<ByteBuffer> counted(Flux<ByteBuffer> content) {
+        return Flux.defer(() -> {
+            long[] read = {0};
+            return content.doOnNext(buffer -> {
+                read[0] += buffer.remaining();
+                loadedBytes = Math.max(loadedBytes, read[0]);
+            });
+        });
+    }
+
+    /** How much was read of the snapshot that is being loaded, or 0 if none is. Any thread. */
+    public long loadedBytes() {
+        return loadedBytes;
     }
 
     /** Replaces the state by this content. Completes on the apply thread. */

@@ -45,11 +45,19 @@ public final class StateCapture {
     /** The whole state. */
     public Mono<ReplicatedState.Captured> full() {
         return afterCommit(() -> {
-            state.effects()
-                    .forgetBefore(node.services().log().view(node.groupId()).firstIndex());
             commits.hasSnapshot();
-            return state.capture(node.groupId()).limited(node.settings().isSelfManaged());
+            return whole();
         });
+    }
+
+    /** The whole state for another member. It does not count as a snapshot of this node. */
+    public Mono<ReplicatedState.Captured> forMember() {
+        return afterCommit(this::whole);
+    }
+
+    private ReplicatedState.Captured whole() {
+        state.effects().forgetBefore(node.services().log().view(node.groupId()).firstIndex());
+        return state.capture(node.groupId()).limited(node.settings().isSelfManaged());
     }
 
     /** A snapshot without content. It says that the store has the state up to its index. */

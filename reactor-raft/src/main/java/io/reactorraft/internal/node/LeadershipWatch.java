@@ -64,7 +64,6 @@ final class LeadershipWatch implements RunLoop.Turn {
             parts.leadership().show(leadership(core));
         }
         if (isLost) {
-            parts.snapshots().transfers().leadershipLost();
             parts.proposals().leadershipLost(core.role() == RaftRole.LEADER ? core.term() : Long.MAX_VALUE);
         }
         return false;

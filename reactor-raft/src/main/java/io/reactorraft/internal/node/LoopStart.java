@@ -57,6 +57,7 @@ final class LoopStart {
                 .begin(
                         core,
                         new LeadershipWatch(parts),
+                        parts.snapshots().catchUps(),
                         survey,
                         parts.proposals(),
                         parts.reads(),

@@ -1,12 +1,12 @@
 package io.reactorraft.internal.node;
 
+import io.reactorraft.internal.catchup.ReceivedSnapshots;
 import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.leadership.LostLeader;
 import io.reactorraft.internal.leadership.Successors;
 import io.reactorraft.internal.leadership.TieBreaker;
 import io.reactorraft.internal.peers.PeerWatch;
 import io.reactorraft.internal.proposal.PendingProposals;
-import io.reactorraft.internal.snapshot.SnapshotTransfers;
 import io.reactorraft.proto.Member;
 import io.reactorraft.proto.Message;
 import io.reactorraft.proto.MessageType;
@@ -32,7 +32,7 @@ final class PeerGate implements Transport.Receiver {
     private final HostedMemory memory;
     private final PeerWatch peers;
     private final Successors successors;
-    private final SnapshotTransfers transfers;
+    private final ReceivedSnapshots snapshots;
     private final PendingProposals<?> proposals;
     private final PeerRequests<?> requests;
 
@@ -46,7 +46,7 @@ final class PeerGate implements Transport.Receiver {
         this.node = parts.node();
         this.peers = parts.peers();
         this.successors = parts.handover().successors();
-        this.transfers = parts.snapshots().transfers();
+        this.snapshots = parts.snapshots().catchUps().received();
         this.proposals = parts.proposals();
         this.filter = filter;
         this.lostLeader = lostLeader;
@@ -66,7 +66,7 @@ final class PeerGate implements Transport.Receiver {
         } else if (message.getType() == MessageType.MSG_HEARTBEAT) {
             proposals.heard(message.getFrom());
         }
-        Message taken = message.getType() == MessageType.MSG_SNAPSHOT ? transfers.localized(message) : message;
+        Message taken = message.getType() == MessageType.MSG_SNAPSHOT ? snapshots.localized(message) : message;
         if (taken == null || !filter.mayReceive(taken)) {
             return; // refused on purpose, and not dropped for want of room
         }
@@ -135,6 +135,6 @@ final class PeerGate implements Transport.Receiver {
 
     @Override
     public Mono<Void> snapshot(SnapshotMetadata metadata, Flux<ByteBuffer> content) {
-        return transfers.receive(metadata, content);
+        return snapshots.receive(metadata, content);
     }
 }

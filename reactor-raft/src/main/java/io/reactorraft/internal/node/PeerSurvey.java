@@ -4,18 +4,13 @@ import io.reactorraft.Alarm;
 import io.reactorraft.Leadership;
 import io.reactorraft.core.RaftRole;
 import io.reactorraft.core.RawNode;
-import io.reactorraft.core.Status;
 import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.loop.RunLoop;
-import io.reactorraft.internal.snapshot.SnapshotTransfers;
 import io.reactorraft.internal.status.NodeStatus;
 import io.reactorraft.replicated.Roster;
 import io.reactorraft.spi.PeerStatus;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -91,13 +86,9 @@ final class PeerSurvey implements RunLoop.Turn {
     }
 
     private List<Alarm> laggingFollowers(RawNode core) {
-        SnapshotTransfers transfers = parts.snapshots().transfers();
-        Map<String, Status.PeerProgress> progress = core.progress();
-        // A member that was just added waits until this leader has taken a snapshot that names it.
-        Predicate<String> awaitsSnapshot = id -> transfers.isSending(id)
-                || (parts.snapshots().isTaking()
-                        && Objects.requireNonNull(progress.get(id)).state() != Status.ProgressState.REPLICATE);
-        return transfers.followers().survey(progress, core.lastIndex(), this::answers, awaitsSnapshot, node.nanoTime());
+        return parts.snapshots()
+                .catchUps()
+                .survey(core, this::answers, parts.snapshots().isTaking());
     }
 
     private boolean answers(String peer) {

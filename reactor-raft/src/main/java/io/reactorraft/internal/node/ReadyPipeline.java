@@ -24,7 +24,7 @@ import reactor.core.publisher.BaseSubscriber;
  *
  * <pre>
  *   Ready ─┬─ to peers ───────────▶ Transport.send
- *          ├─ snapshots to peers ──▶ SnapshotTransfers
+ *          ├─ snapshots to peers ──▶ CatchUps
  *          ├─ the write ───────────▶ LogQueue ─▶ LogStore ─ durable ─▶ its messages leave, and the core hears of it
  *          ├─ committed entries ───▶ Applier ──────── applied ───────▶ the core hears of it
  *          ├─ confirmed reads ─────▶ PendingReads ─▶ Applier
@@ -105,7 +105,7 @@ final class ReadyPipeline extends BaseSubscriber<Ready> {
 
     private void send(Message message) {
         if (message.getType() == MessageType.MSG_SNAPSHOT) {
-            snapshots.transfers().send(message); // its bytes first, and then this message
+            snapshots.catchUps().send(message); // its bytes first, and then this message
         } else if (messages.mayLeave(message)) {
             boolean isAnswer = message.getType() == MessageType.MSG_HEARTBEAT_RESPONSE;
             node.services().transport().send(node.groupId(), isAnswer ? health.tell(message) : message);

@@ -81,6 +81,7 @@ final class TickWork implements RunLoop.Turn {
             parts.members().lead(core); // members still stop, and take over from a leader that cannot reach the store
         }
         parts.snapshots().tick(core);
+        parts.status().showCatchUps(parts.snapshots().catchUps().status());
         parts.proposals().tick();
         parts.reads().tick(core);
         parts.streams().tick();

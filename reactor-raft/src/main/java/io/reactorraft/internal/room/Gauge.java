@@ -1,6 +1,5 @@
 package io.reactorraft.internal.room;
 
-import java.time.Duration;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -17,22 +16,28 @@ public final class Gauge<T> {
 
     private volatile @Nullable T latest;
     private @Nullable Mono<Void> running;
-    private @Nullable Long begunNanos;
+    private volatile @Nullable Long asOfNanos;
 
     /** Null if nothing is known. */
     public @Nullable T latest() {
         return latest;
     }
 
-    /** Begins a measurement, unless the last one is younger than this. */
-    public void poll(Duration maxAge, long nowNanos, Supplier<Mono<T>> measure) {
-        if (isDue(maxAge, nowNanos)) {
+    /** Whether a measurement that began at this time or later has ended. If not, one is begun. */
+    public boolean isAsOf(long nanos, long nowNanos, Supplier<Mono<T>> measure) {
+        if (!isAsOf(nanos) && isIdle()) {
             renew(nowNanos, measure).subscribe();
         }
+        return isAsOf(nanos);
     }
 
-    private synchronized boolean isDue(Duration maxAge, long nowNanos) {
-        return running == null && (begunNanos == null || nowNanos - begunNanos >= maxAge.toNanos());
+    private boolean isAsOf(long nanos) {
+        Long known = asOfNanos;
+        return known != null && known - nanos >= 0;
+    }
+
+    private synchronized boolean isIdle() {
+        return running == null;
     }
 
     /** Completes once a measurement has ended. After a failure, the last result stays. */
@@ -42,19 +47,19 @@ public final class Gauge<T> {
 
     private synchronized Mono<Void> runOrJoin(long nowNanos, Supplier<Mono<T>> measure) {
         if (running == null) {
-            begunNanos = nowNanos;
             running = Mono.defer(measure)
                     .doOnNext(value -> latest = value)
                     .doOnError(failure -> LOG.debug("a disk or a store could not be measured", failure))
                     .onErrorComplete()
                     .then()
-                    .doOnTerminate(this::ended)
+                    .doOnTerminate(() -> ended(nowNanos))
                     .cache();
         }
         return running;
     }
 
-    private synchronized void ended() {
+    private synchronized void ended(long begunNanos) {
+        asOfNanos = begunNanos;
         running = null;
     }
 }

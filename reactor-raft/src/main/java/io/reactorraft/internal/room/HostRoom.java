@@ -1,8 +1,11 @@
 package io.reactorraft.internal.room;
 
 import io.reactorraft.spi.SnapshotStore.Space;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The room that the groups of a host share for catch-ups. A node without a host has its own.
@@ -16,6 +19,9 @@ public final class HostRoom {
     /** The floor has at least so many bytes beside the reserve, unless that is more than a tenth of the disk. */
     static final long MIN_FLOOR_BYTES = 1L << 30;
 
+    /** For so long after a catch-up has reached its limit, no other one gets a lower limit. */
+    static final Duration LIMIT_LASTS = Duration.ofMinutes(10);
+
     private final Gauge<Space> dataDisk = new Gauge<>();
     private final Places outgoing = new Places();
     private final Places incoming = new Places();
@@ -23,9 +29,18 @@ public final class HostRoom {
     private final Map<Object, Map<Object, Long>> bookings = new HashMap<>();
     private final Map<Object, Limit> limits = new HashMap<>();
     private long storeBytes;
+    private @Nullable Long filesUntilNanos;
 
     /** The free bytes below which the catch-ups on one disk end, and how many catch-ups there are. */
-    private record Limit(long bytes, int catchUps) {}
+    private static final class Limit {
+        private final long bytes;
+        private int catchUps;
+        private @Nullable Long shortNanos;
+
+        Limit(long bytes) {
+            this.bytes = bytes;
+        }
+    }
 
     /** The disk of the log and the snapshots. */
     public Gauge<Space> dataDisk() {
@@ -59,20 +74,45 @@ public final class HostRoom {
      * A leader begins a catch-up, whose held log and open capture take room on this disk. It may take the room down to the floor. A disk
      * that is that full already must still be able to pass its state on to a larger one, so it gives half of what lies above its reserve.
      */
-    public synchronized void beginCatchUp(Space space) {
-        long bytes = Math.min(floor(space), (space.freeBytes() + space.reserveBytes()) / 2);
-        limits.merge(space.disk(), new Limit(bytes, 1), (first, any) -> new Limit(first.bytes, first.catchUps + 1));
+    public synchronized void beginCatchUp(Space space, long nowNanos) {
+        Limit limit = limit(space, nowNanos);
+        if (limit == null) {
+            limit = new Limit(Math.min(floor(space), (space.freeBytes() + space.reserveBytes()) / 2));
+            limits.put(space.disk(), limit);
+        }
+        limit.catchUps++;
     }
 
     public synchronized void endCatchUp(Space space) {
-        limits.computeIfPresent(
-                space.disk(), (disk, limit) -> limit.catchUps == 1 ? null : new Limit(limit.bytes, limit.catchUps - 1));
+        Objects.requireNonNull(limits.get(space.disk())).catchUps--;
     }
 
-    /** The free bytes that a catch-up needs on this disk in order to begin, or to continue if one has begun. */
-    public synchronized long neededForCatchUp(Space space) {
+    /** A catch-up has reached the limit. A store gives its room back late, and the next catch-up must not take half of the rest meanwhile. */
+    public synchronized void ranShort(Space space, long nowNanos) {
         Limit limit = limits.get(space.disk());
-        return limit == null ? 2 * space.reserveBytes() : limit.bytes;
+        if (limit != null) {
+            limit.shortNanos = nowNanos;
+        }
+    }
+
+    private @Nullable Limit limit(Space space, long nowNanos) {
+        Limit limit = limits.get(space.disk());
+        boolean lasts = limit != null
+                && (limit.catchUps > 0
+                        || (limit.shortNanos != null && nowNanos - limit.shortNanos < LIMIT_LASTS.toNanos()));
+        return lasts ? limit : null;
+    }
+
+    /** The free bytes that a catch-up needs on this disk in order to begin. */
+    public synchronized long neededToBegin(Space space, long nowNanos) {
+        Limit limit = limit(space, nowNanos);
+        return limit == null ? 2 * space.reserveBytes() : limit.bytes + space.reserveBytes() / 2;
+    }
+
+    /** The free bytes below which the catch-ups on this disk end. */
+    public synchronized long neededToContinue(Space space) {
+        Limit limit = limits.get(space.disk());
+        return limit != null && limit.catchUps > 0 ? limit.bytes : space.reserveBytes();
     }
 
     /** A snapshot that this host receives is going to take so many more bytes of each disk. An empty map ends the booking. */
@@ -82,6 +122,19 @@ public final class HostRoom {
         } else {
             bookings.put(snapshot, bytesByDisk);
         }
+    }
+
+    public synchronized boolean hasBookings() {
+        return !bookings.isEmpty();
+    }
+
+    /** A received file may take room until this time. A thin snapshot deletes it soon after its restore. */
+    public synchronized void fileLingers(long untilNanos) {
+        filesUntilNanos = untilNanos;
+    }
+
+    public synchronized boolean hasLingeringFiles(long nowNanos) {
+        return filesUntilNanos != null && nowNanos - filesUntilNanos < 0;
     }
 
     /** What all snapshots are going to take of this disk. */

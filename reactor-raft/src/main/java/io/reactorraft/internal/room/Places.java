@@ -53,11 +53,6 @@ public final class Places {
         return bytes > 0 && bytes < SMALL_BYTES ? 1 : MAX_SMALL / MAX_LARGE;
     }
 
-    /** Whether no snapshot has a place. */
-    public synchronized boolean isIdle() {
-        return free == MAX_SMALL;
-    }
-
     private void admitNext(long nowNanos) {
         hasChanged |= busyUntilNanos.values().removeIf(until -> nowNanos - until >= 0);
         if (hasChanged) {

@@ -4,9 +4,8 @@ import io.reactorraft.internal.stream.CommitStreams;
 import java.util.function.LongSupplier;
 
 /**
- * Keeps entries that a snapshot replaces from being compacted while a reader needs them. Such a reader is a follower
- * that is receiving an older snapshot, or a stream of commands that is behind. Neither may fill the disk, so a reader
- * that has fallen too far behind holds no entries.
+ * Keeps entries that a snapshot replaces from being compacted while a stream of commands is behind. A stream must not fill the disk, so
+ * one that has fallen too far behind holds no entries.
  *
  * <p><b>Threads.</b> Any.
  */
@@ -14,14 +13,12 @@ final class LogHolds {
     /** Bytes of the log before the newest snapshot that are kept for them. */
     static final long MAX_HELD_BYTES = 256L << 20;
 
-    private final SnapshotTransfers transfers;
     private final CommitStreams streams;
     private final LongSupplier affordableBytes;
     private final LogTail tail = new LogTail();
 
     /** {@code affordableBytes} may set a lower limit. */
-    LogHolds(SnapshotTransfers transfers, CommitStreams streams, LongSupplier affordableBytes) {
-        this.transfers = transfers;
+    LogHolds(CommitStreams streams, LongSupplier affordableBytes) {
         this.streams = streams;
         this.affordableBytes = affordableBytes;
     }
@@ -34,11 +31,6 @@ final class LogHolds {
     /** The index up to which the log may go, after a snapshot that was taken when so many bytes were applied. */
     long compactTo(long logBytes) {
         long most = Math.min(affordableBytes.getAsLong(), MAX_HELD_BYTES);
-        long forStreams = streams.oldestNeeded(tail.cut(logBytes, most)) - 1;
-        SnapshotTransfers.Outgoing oldest = transfers.oldestOutgoing();
-        // A follower needs the log after the snapshot that it gets, or it would need another snapshot at once.
-        return oldest != null && logBytes - oldest.logBytes() <= most
-                ? Math.min(forStreams, oldest.index())
-                : forStreams;
+        return streams.oldestNeeded(tail.cut(logBytes, most)) - 1;
     }
 }

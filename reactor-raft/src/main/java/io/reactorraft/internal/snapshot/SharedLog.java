@@ -32,7 +32,7 @@ final class SharedLog {
         return due > 0 && due <= appliedIndex;
     }
 
-    /** Up to where to compact after a snapshot. The budget comes before the entries that the node would keep for followers. */
+    /** Up to where to compact after a snapshot. The budget comes before {@code keepEntries} and the older snapshot. */
     long compactTo(long ownChoice, long snapshotIndex) {
         return Math.max(ownChoice, Math.min(log.indexToCompact(groupId), snapshotIndex));
     }

@@ -7,6 +7,7 @@ import io.reactorraft.RaftException;
 import io.reactorraft.SnapshotMeta;
 import io.reactorraft.core.RawNode;
 import io.reactorraft.internal.apply.Applier;
+import io.reactorraft.internal.catchup.CatchUps;
 import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.context.NodeServices;
 import io.reactorraft.internal.context.NodeSettings;
@@ -68,7 +69,7 @@ public final class SnapshotTaker {
     private final NodeSettings settings;
     private final NodeServices services;
     private final Applier<?, ?> applier;
-    private final SnapshotTransfers transfers;
+    private final CatchUps catchUps;
     private final AtomicReference<@Nullable UnderWay> underWay = new AtomicReference<>();
     private final Disposable.Swap work = Disposables.swap();
     private volatile String unreadable = "";
@@ -105,30 +106,22 @@ public final class SnapshotTaker {
         this.hasJoined = hasJoined;
         this.isTemporary = services.log().isTemporary();
         this.shared = new SharedLog(services.log(), settings.groupId());
-        this.transfers = new SnapshotTransfers(
-                settings, services, node::nanoTime, () -> applier.view().logBytes(), new SnapshotTransfers.Report() {
-                    @Override
-                    public void ended(String peer, boolean there) {
-                        node.loop().post(core -> core.reportSnapshot(peer, there));
-                    }
-
-                    @Override
-                    public void unreadable(SnapshotMetadata snapshot) {
-                        SnapshotTaker.this.unreadable(snapshot);
-                    }
-                });
-        this.compaction = new LogCompaction(node, shared, transfers, streams, this::dueBytes);
-        this.kinds = new SnapshotKinds(node, applier.machines().store() != null, transfers);
+        this.catchUps = new CatchUps(node, applier, this::unreadable);
+        boolean hasStore = applier.machines().store() != null;
+        this.compaction = new LogCompaction(node, shared, catchUps.heldLog(), streams, this::dueBytes, hasStore);
+        this.kinds = new SnapshotKinds(node, hasStore);
     }
 
     /** Snapshots on their way to other members, and from them. */
-    public SnapshotTransfers transfers() {
-        return transfers;
+    public CatchUps catchUps() {
+        return catchUps;
     }
 
     /** Why the log grows, members cannot be brought up to date, or no entry can be skipped. Any thread. */
     public List<Alarm> alarms() {
-        return Stream.concat(shared.withAlarm(ownAlarms()).stream(), applier.haltedState().alarms().stream())
+        List<Alarm> ofRoom = catchUps.roomAlarms(last.snapshot.getSizeBytes());
+        return Stream.of(shared.withAlarm(ownAlarms()), applier.haltedState().alarms(), ofRoom)
+                .flatMap(List::stream)
                 .toList();
     }
 
@@ -144,7 +137,7 @@ public final class SnapshotTaker {
         if (!ofOwn.isEmpty()) {
             return ofOwn;
         }
-        List<Alarm> ofTransfers = transfers.alarms(applier.view().index());
+        List<Alarm> ofTransfers = catchUps.received().alarms(applier.view().index());
         return ofTransfers.isEmpty() ? applier.alarms() : ofTransfers;
     }
 
@@ -223,15 +216,16 @@ public final class SnapshotTaker {
     public void tick(RawNode core) {
         SnapshotMetadata latest = last.snapshot;
         AppliedView view = applier.view();
-        boolean isWanted = core.wantsSnapshot() && (view.index() > latest.getIndex() || Note.isThin(latest));
-        kinds.tick(core, isWanted, view.index());
+        boolean isWanted = catchUps.tick(core) && (view.index() > latest.getIndex() || Note.isThin(latest));
+        followCatchUps();
+        boolean mayFree = !compaction.waitsForMember();
         if (isWanted) {
             start(settings.config().electionTimeout(), true);
         } else if (view.skippedIndex() > latest.getIndex() && !isBehindTheMark() && !readsOfThePast()) {
             start(settings.config().electionTimeout());
-        } else if (shared.wantsSnapshot(view.index()) && mayTake()) {
+        } else if (mayFree && shared.wantsSnapshot(view.index()) && mayTake()) {
             start(settings.config().electionTimeout());
-        } else if (compaction.keepsOthersFiles() && mayTake()) {
+        } else if (mayFree && compaction.keepsOthersFiles() && mayTake()) {
             start(settings.config().snapshotPause());
         } else if ((compaction.mustMakeRoom() || hasNeedlessCopy()) && mayTake()) {
             start(settings.config().electionTimeout());
@@ -240,8 +234,24 @@ public final class SnapshotTaker {
         }
     }
 
+    private void followCatchUps() {
+        if (catchUps.needsFile() && kinds.attempts(true).hasFailed()) {
+            catchUps.fileFailed();
+        }
+        UnderWay now = underWay.get();
+        if (kinds.tick(catchUps.needsFile()) && now != null && now.isFull && !now.isDecided.getAndSet(true)) {
+            giveUp(now, "the follower that it was for does not get it");
+        }
+        compaction.tick();
+    }
+
+    /** While a follower gets the file of a store, the log is held at that file, and another snapshot would only take room. */
     private boolean mayTake() {
-        return applier.mayCapture() && !isBehindTheMark() && !isBeingFounded() && !readsOfThePast();
+        return applier.mayCapture()
+                && !catchUps.needsFile()
+                && !isBehindTheMark()
+                && !isBeingFounded()
+                && !readsOfThePast();
     }
 
     /** A new member had no say in skips from before it joined. It may have applied such an entry, which no snapshot may hold. */
@@ -445,6 +455,7 @@ public final class SnapshotTaker {
      * already, waits for the end.
      */
     public Mono<Void> settle() {
+        catchUps.cancelCaptures();
         UnderWay now = underWay.get();
         if (now == null) {
             return Mono.empty();
@@ -484,7 +495,7 @@ public final class SnapshotTaker {
         if (waiting != null) {
             waiting.told.tryEmitError(why);
         }
-        transfers.end(why);
+        catchUps.end(why);
     }
 
     private static SnapshotMeta meta(SnapshotMetadata snapshot) {

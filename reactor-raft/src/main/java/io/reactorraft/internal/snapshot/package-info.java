@@ -1,8 +1,8 @@
 /**
- * Takes, sends and receives snapshots, compacts the log, and writes backups.
+ * Takes snapshots, compacts the log, and writes backups.
  *
- * <p>Begin with {@code SnapshotTaker}. {@code LogCompaction} deletes entries, {@code SnapshotTransfers} serves
- * followers, and {@code Backups} writes the state to a file. The design is in {@code server/docs/internals/storage.md}.
+ * <p>Begin with {@code SnapshotTaker}. {@code LogCompaction} deletes entries, and
+ * {@code Backups} writes the state to a file. The design is in {@code server/docs/internals/storage.md}.
  *
  * <p><b>Threads.</b> The loop decides. The state is captured on the apply thread, and stored on the snapshot store's
  * thread.

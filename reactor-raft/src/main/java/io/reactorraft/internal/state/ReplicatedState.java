@@ -71,6 +71,11 @@ public final class ReplicatedState {
         public Captured limited(boolean isSelfManaged) {
             return new Captured(metadata, BufferLimits.ofSnapshot(content, isSelfManaged), logBytes);
         }
+
+        /** Nobody is going to read the content. It calls the state machines, which may block. */
+        public void release() {
+            CapturedFlux.release(content);
+        }
     }
 
     public Machines<?, ?> machines() {

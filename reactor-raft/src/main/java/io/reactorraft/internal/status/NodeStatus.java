@@ -56,6 +56,7 @@ public final class NodeStatus implements RunLoop.Turn {
     private List<Alarm> followerAlarms = List.of();
     private List<Alarm> commandAlarms = List.of();
     private List<Peer> peers = List.of();
+    private List<RaftStatus.CatchUp> catchUps = List.of();
     private RaftStatus.Rules ownRules = RaftStatus.Rules.UNKNOWN;
     private List<RaftStatus.Part> parts = List.of();
     private SortedMap<String, Integer> partsInForce = Collections.emptySortedMap();
@@ -155,6 +156,11 @@ public final class NodeStatus implements RunLoop.Turn {
         followerAlarms = ofFollowers;
     }
 
+    /** The members that are being brought up to date. Loop only. */
+    public void showCatchUps(List<RaftStatus.CatchUp> now) {
+        catchUps = now;
+    }
+
     /** What other members drop of this node's commands. Loop only. */
     public void raiseOfCommands(List<Alarm> ofCommands) {
         commandAlarms = ofCommands;
@@ -205,6 +211,7 @@ public final class NodeStatus implements RunLoop.Turn {
                 timers(core),
                 parts,
                 ownRules,
+                catchUps,
                 node.nanoTime());
     }
 
@@ -281,6 +288,7 @@ public final class NodeStatus implements RunLoop.Turn {
     public void end() {
         LoopBeginning then = begun;
         if (then != null) {
+            catchUps = List.of();
             show(then.core, latest().firstIndex()); // the log may have been closed already
             gauges.end();
         }

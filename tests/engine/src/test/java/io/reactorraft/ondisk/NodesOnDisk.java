@@ -4,6 +4,7 @@ import io.reactorraft.ClusterSteps;
 import io.reactorraft.Codec;
 import io.reactorraft.RaftConfig;
 import io.reactorraft.RaftNode;
+import io.reactorraft.RaftStatus.CatchUp;
 import io.reactorraft.Role;
 import io.reactorraft.StateMachine;
 import io.reactorraft.Told;
@@ -31,6 +32,7 @@ final class NodesOnDisk {
 
     final VirtualCluster cluster;
     final List<String> ids;
+    final Map<String, Long> freeBytes = new HashMap<>();
     private final Path root;
     private final Map<String, JournalOnDisk> stores = new HashMap<>();
 
@@ -47,6 +49,16 @@ final class NodesOnDisk {
         ids.forEach(id -> cluster.dataDirs.put(id, root.resolve(id)));
     }
 
+    /** Each node has a disk of this size, on which nothing but its store lies. */
+    NodesOnDisk onDisks(long totalBytes, long storeBytes) {
+        for (String id : ids) {
+            freeBytes.put(id, totalBytes - storeBytes);
+            cluster.snapshots(id).liesOnDisk(totalBytes, () -> freeBytes.getOrDefault(id, 0L));
+            cluster.snapshots(id).measuresStoreAs(storeBytes);
+        }
+        return this;
+    }
+
     NodesOnDisk started() {
         ids.forEach(this::start);
         cluster.leader();
@@ -61,6 +73,7 @@ final class NodesOnDisk {
     Told<Void> start(String id, Map<String, StateMachine<?, ?>> parts) {
         JournalOnDisk store = new JournalOnDisk(id);
         stores.put(id, store);
+        cluster.snapshots(id).ofNodeWithStore();
         RaftNode<String, Long> node = cluster.create(id, new Machines<>(store, parts));
         cluster.nodes.put(id, node);
         return Told.of(node.start()).after(cluster);
@@ -97,6 +110,15 @@ final class NodesOnDisk {
 
     JournalOnDisk store(String id) {
         return Objects.requireNonNull(stores.get(id));
+    }
+
+    /** How often the node's present store has got this call. */
+    long calls(String id, String call) {
+        return store(id).calls.stream().filter(call::equals).count();
+    }
+
+    List<CatchUp> catchUps(String id) {
+        return cluster.node(id).status().catchUps();
     }
 
     Path folder(String id) {

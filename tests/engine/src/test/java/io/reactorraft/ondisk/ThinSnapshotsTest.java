@@ -7,7 +7,6 @@ import io.reactorraft.SnapshotMeta;
 import io.reactorraft.Told;
 import io.reactorraft.spi.StartRefusedException;
 import io.reactorraft.spi.StartRefusedException.Kind;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -32,54 +31,6 @@ class ThinSnapshotsTest {
             assertThat(nodes.hasThinMark(id)).isTrue();
             assertThat(nodes.store(id).calls).containsOnly("open", "commit");
         }
-    }
-
-    @Test
-    void aFollowerThatIsBehindNeedsOneFullSnapshotUnderLoadAndBothCopiesGoAfterwards() {
-        NodesOnDisk nodes = new NodesOnDisk(root, 3, NodesOnDisk.SHORT_LOG).started();
-        String leader = nodes.cluster.leader();
-        String behind = nodes.cluster.follower();
-        nodes.stop(behind);
-        List<String> written = new ArrayList<>(nodes.write(0, 100));
-        Sinks.Empty<Void> received = Sinks.empty();
-        nodes.cluster.snapshots(behind).savesAfter(received.asMono());
-        nodes.start(behind);
-        nodes.pass(3);
-        assertThat(nodes.hasThinMark(leader)).isFalse();
-
-        written.addAll(nodes.write(100, 200));
-        assertThat(nodes.hasThinMark(leader)).isFalse();
-        received.tryEmitEmpty();
-        nodes.pass(10);
-
-        assertThat(nodes.store(behind).commands).isEqualTo(written);
-        assertThat(nodes.store(behind).calls)
-                .startsWith("open", "close", "open", "restore", "commit")
-                .containsOnlyOnce("restore");
-        assertThat(nodes.ids).allMatch(nodes::hasThinMark);
-    }
-
-    @Test
-    void theLogShrinksWhileTheCopyForAFollowerFails() {
-        NodesOnDisk nodes = new NodesOnDisk(root, 3, NodesOnDisk.SHORT_LOG).started();
-        String leader = nodes.cluster.leader();
-        String behind = nodes.cluster.follower();
-        nodes.stop(behind);
-        nodes.write(0, 100);
-        nodes.store(leader).snapshotEnd = Flux.error(new IOException("no space left"));
-        nodes.start(behind);
-        nodes.pass(10);
-        nodes.write(100, 200);
-        nodes.pass(2);
-
-        assertThat(nodes.cluster.log(leader).firstIndex()).isGreaterThan(150);
-        assertThat(nodes.cluster.node(leader).status().alarms())
-                .anyMatch(alarm -> alarm.message().matches(".*takes no full snapshots.*no space left.*"));
-
-        nodes.store(leader).snapshotEnd = Flux.empty();
-        nodes.pass(70);
-        assertThat(nodes.store(behind).commands).hasSize(200);
-        assertThat(nodes.cluster.node(leader).status().alarms()).isEmpty();
     }
 
     @Test
@@ -114,7 +65,7 @@ class ThinSnapshotsTest {
     }
 
     @Test
-    void anIdleLeaderMakesAFullSnapshotAtTheIndexOfItsThinOne() {
+    void anIdleLeaderSendsItsStateAtTheIndexOfItsThinSnapshot() {
         NodesOnDisk nodes = new NodesOnDisk(root, 3, NodesOnDisk.SHORT_LOG.withSnapshotEntries(1)).started();
         String behind = nodes.cluster.follower();
         nodes.stop(behind);

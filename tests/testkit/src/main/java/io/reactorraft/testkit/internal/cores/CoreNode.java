@@ -154,7 +154,7 @@ public final class CoreNode implements Transport.Receiver {
             core.tick();
             watch.ticked();
         });
-        snapshotWanted |= core.wantsSnapshot();
+        snapshotWanted |= !core.takeSnapshotWishes().isEmpty();
         if (snapshotWanted) {
             snapshot(0);
         }

@@ -1,4 +1,4 @@
-package io.reactorraft.internal.snapshot;
+package io.reactorraft.internal.catchup;
 
 import com.google.protobuf.ByteString;
 import io.reactorraft.Alarm;
@@ -11,7 +11,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -20,9 +19,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A snapshot that was sent in vain would fail again in the same way. So each failure doubles the pause before the next attempt.
  *
- * <p><b>Threads.</b> Any.
+ * <p><b>Threads.</b> Loop only.
  */
-public final class LaggingFollowers {
+final class LaggingFollowers {
 
     /** Snapshots in a row that came to nothing, and so raise the alarm. */
     static final int FAILURES = 3;
@@ -50,6 +49,7 @@ public final class LaggingFollowers {
         private long movedNanos;
         private long aim; // the end of the leader's log when it had last caught up
         private long aimedNanos;
+        private long seenNanos;
 
         void failed(String why, long nowNanos) {
             failures++;
@@ -57,13 +57,17 @@ public final class LaggingFollowers {
             cause = why;
         }
 
-        void sees(Status.PeerProgress progress, long end, boolean isBusy, long nowNanos) {
+        void sees(Status.PeerProgress progress, long end, boolean isBusy, boolean isInLine, long nowNanos) {
+            if (isInLine && match >= 0) { // waiting for other groups is no fault of this follower
+                aimedNanos += nowNanos - seenNanos;
+            }
+            seenNanos = nowNanos;
             if (progress.match() != match || isBusy) {
                 movedNanos = nowNanos;
             }
             match = progress.match();
             if (progress.state() == Status.ProgressState.REPLICATE) {
-                failures = 0;
+                failures = match >= aim ? 0 : failures;
                 arrived = 0;
             }
             if (match >= aim) {
@@ -90,15 +94,11 @@ public final class LaggingFollowers {
         this.services = services;
     }
 
-    /** Whether the snapshot at this index may be sent now. Else the latest ones were sent in vain, and it has to wait. */
-    synchronized boolean mayTry(String peer, long index, long nowNanos) {
+    /** Whether a snapshot may be sent now. Else the latest ones were sent in vain, and it has to wait. */
+    boolean mayTry(String peer, long nowNanos) {
         Follower known = followers.get(peer);
         if (known == null) {
             return true;
-        }
-        if (known.arrived >= index) { // it has saved the snapshot, and does not load it
-            known.arrived = 0; // counted once: the core asks again and again during the pause
-            known.failed("", nowNanos);
         }
         long pause = known.failures < 2
                 ? 0
@@ -107,14 +107,30 @@ public final class LaggingFollowers {
     }
 
     /** The follower did not get the snapshot. */
-    synchronized void failed(String peer, Throwable why, long nowNanos) {
+    void failed(String peer, String why, long nowNanos) {
         Follower known = followers.computeIfAbsent(peer, first -> new Follower());
-        known.failed(Objects.requireNonNullElse(why.getMessage(), why.toString()), nowNanos);
+        known.failed(why, nowNanos);
         known.run = run(peer);
     }
 
+    /** This leader has too little room for the follower's catch-up. That is no chance, so the alarm comes at once. */
+    void lacksRoom(String peer, String why, long nowNanos) {
+        Follower known = followers.computeIfAbsent(peer, first -> new Follower());
+        known.failures = Math.max(known.failures, FAILURES - 1);
+        failed(peer, why, nowNanos);
+    }
+
+    /** The follower needs a snapshot although one has arrived. If it has not even loaded that one, the attempt was in vain. */
+    void needsAnother(String peer, long nowNanos) {
+        Follower known = followers.get(peer);
+        if (known != null && known.arrived > 0) {
+            known.arrived = 0;
+            known.failed("", nowNanos);
+        }
+    }
+
     /** The follower has the snapshot, and is told to load it. */
-    synchronized void arrived(String peer, long index) {
+    void arrived(String peer, long index) {
         Follower known = followers.computeIfAbsent(peer, first -> new Follower());
         known.arrived = index;
         known.run = run(peer);
@@ -130,7 +146,7 @@ public final class LaggingFollowers {
     }
 
     /** This node does not lead any more. */
-    synchronized void forget() {
+    void forget() {
         followers.clear();
     }
 
@@ -140,12 +156,14 @@ public final class LaggingFollowers {
      * @param end of this leader's log: without a majority nothing more is committed
      * @param isThere whether a follower answers; the status shows those that do not
      * @param isBusy whether a snapshot is on its way to it, or is being taken for it
+     * @param isInLine whether its snapshot waits for those of other groups
      */
-    public synchronized List<Alarm> survey(
+    List<Alarm> survey(
             Map<String, Status.PeerProgress> progress,
             long end,
             Predicate<String> isThere,
             Predicate<String> isBusy,
+            Predicate<String> isInLine,
             long nowNanos) {
         followers.keySet().retainAll(progress.keySet());
         List<Alarm> alarms = new ArrayList<>();
@@ -154,7 +172,7 @@ public final class LaggingFollowers {
                 return;
             }
             Follower follower = followers.computeIfAbsent(id, first -> new Follower());
-            follower.sees(seen, end, isBusy.test(id), nowNanos);
+            follower.sees(seen, end, isBusy.test(id), isInLine.test(id), nowNanos);
             if (!isThere.test(id)) {
                 follower.aim = 0; // it begins anew once it is back
                 follower.movedNanos = nowNanos;

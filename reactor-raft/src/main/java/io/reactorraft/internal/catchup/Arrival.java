@@ -1,0 +1,158 @@
+package io.reactorraft.internal.catchup;
+
+import io.reactorraft.RaftStatus.CatchUp;
+import io.reactorraft.internal.room.HostRoom;
+import io.reactorraft.internal.room.Places;
+import io.reactorraft.proto.SnapshotMetadata;
+import io.reactorraft.spi.SnapshotStore.Space;
+import io.reactorraft.spi.Transport;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Sinks;
+
+/**
+ * A snapshot on its way into this node, from its first byte to the end of its restore. It has a place of the host. For a store it has also
+ * booked room for the file, and for the growth of the store: the file and the new store lie side by side until the restore has ended.
+ *
+ * <p><b>Threads.</b> Under the lock of {@link ReceivedSnapshots}, but for the final fields.
+ */
+final class Arrival {
+    /** A snapshot that nobody installs for so long, or whose restore stands still, leaves its place to others. */
+    static final Duration PATIENCE = Duration.ofSeconds(30);
+
+    final AtomicLong receivedBytes = new AtomicLong();
+
+    /** Fails when the room runs out. */
+    final Sinks.Empty<Void> aborted = Sinks.empty();
+
+    private final GroupRoom room;
+    private final HostRoom host;
+    private final Places.Ticket place;
+    private final long index;
+    private final long fileBytes;
+    private final long storeBytes;
+    private final PhaseMeter meter;
+    private boolean hasPlace = true;
+    private boolean isBooked;
+    private boolean isSaved;
+    private boolean isRestoring;
+    private long restoredBytes;
+    private long movedNanos;
+
+    Arrival(String memberId, GroupRoom room, Places.Ticket place, SnapshotMetadata sent, long nowNanos) {
+        this.room = room;
+        this.host = room.host();
+        this.place = place;
+        this.index = sent.getIndex();
+        this.fileBytes = expectedBytes(sent);
+        this.storeBytes = sent.getStoreBytes() > 0 ? sent.getStoreBytes() : fileBytes;
+        this.meter = new PhaseMeter(memberId, CatchUp.Phase.RECEIVING, 0, nowNanos);
+    }
+
+    /** A stream has no size, so the size of the sender's store stands in for it. */
+    static long expectedBytes(SnapshotMetadata sent) {
+        return sent.getSizeBytes() > 0 ? sent.getSizeBytes() : sent.getStoreBytes();
+    }
+
+    /**
+     * Books the room, or throws. A snapshot that is alone may take all but the log's reserve, since the member has no other way back. Beside
+     * others it leaves the floor free, or waits for them.
+     */
+    void book(long nowNanos) {
+        if (!hasPlace) {
+            return;
+        }
+        boolean isAlone = !host.hasBookings();
+        isBooked = true;
+        renewBooking();
+        String shortage = shortage(!isAlone);
+        if (shortage != null && (!isAlone || host.hasLingeringFiles(nowNanos))) {
+            throw new Transport.BusyException("other snapshots take the room on its disk just now");
+        }
+        if (shortage != null) {
+            throw new IllegalStateException(shortage);
+        }
+    }
+
+    private void renewBooking() {
+        Space data = room.dataDisk();
+        Space store = room.storeDisk();
+        long received = receivedBytes.get();
+        long growth = isRestoring
+                ? (long) (storeBytes * (1 - (double) restoredBytes / Math.max(1, received)))
+                : storeBytes - room.storeBytes();
+        Map<Object, Long> byDisk = new HashMap<>();
+        if (data != null && store != null) {
+            byDisk.put(data.disk(), isSaved ? 0 : Math.max(0, fileBytes - received));
+            byDisk.merge(store.disk(), Math.max(0, growth), Long::sum);
+        }
+        host.book(this, byDisk);
+    }
+
+    private @Nullable String shortage(boolean leavesFloor) {
+        for (Space disk : room.disks()) {
+            long kept = leavesFloor ? host.floor(disk) : disk.reserveBytes();
+            long booked = host.booked(disk);
+            if (disk.freeBytes() - booked < kept) {
+                return "there is no room for a copy of the store: the disk of " + room.folderOn(disk) + " has "
+                        + GroupRoom.size(disk.freeBytes()) + " free, files and stores need " + GroupRoom.size(booked)
+                        + " more, and " + GroupRoom.size(kept) + " must stay free. Free some room, or enlarge the disk";
+            }
+        }
+        return null;
+    }
+
+    void saved(long nowNanos) {
+        isSaved = true;
+        movedNanos = nowNanos;
+    }
+
+    /**
+     * Once a tick. Answers whether the snapshot is still on its way.
+     *
+     * @param installed the index of the snapshot that has last replaced the log
+     * @param loadedBytes how much of its snapshot the state machine has read
+     */
+    boolean tick(long installed, long applied, long loadedBytes, long nowNanos) {
+        if (isSaved && installed >= index && (!isRestoring || loadedBytes != restoredBytes)) {
+            isRestoring = true;
+            restoredBytes = loadedBytes;
+            movedNanos = nowNanos;
+        }
+        if (isBooked) {
+            renewBooking();
+        }
+        if (isBooked && isSaved) {
+            host.fileLingers(nowNanos + PATIENCE.toNanos());
+        }
+        boolean standsStill = isSaved && nowNanos - movedNanos > PATIENCE.toNanos();
+        if (standsStill) {
+            release();
+        }
+        return !isSaved || (applied < index && (isRestoring || !standsStill));
+    }
+
+    /** Why the file must not grow any more, or null if it may. The file of a compressed store is larger than what was booked. */
+    @Nullable
+    String shortageWhileWriting() {
+        return isBooked && !isSaved ? shortage(false) : null;
+    }
+
+    /** Gives the place and the booking back. Idempotent. */
+    void release() {
+        hasPlace = false;
+        isBooked = false;
+        place.release();
+        host.book(this, Map.of());
+    }
+
+    CatchUp show(long nowNanos) {
+        long received = receivedBytes.get();
+        return isRestoring
+                ? meter.show(CatchUp.Phase.RESTORING, restoredBytes, restoredBytes, received, nowNanos)
+                : meter.show(CatchUp.Phase.RECEIVING, received, received, fileBytes, nowNanos);
+    }
+}

@@ -1,0 +1,175 @@
+package io.reactorraft.internal.catchup;
+
+import io.reactorraft.Alarm;
+import io.reactorraft.internal.context.HostShare;
+import io.reactorraft.internal.context.NodeContext;
+import io.reactorraft.internal.room.Gauge;
+import io.reactorraft.internal.room.HostRoom;
+import io.reactorraft.internal.state.StoreFolder;
+import io.reactorraft.spi.SnapshotStore.Space;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Mono;
+
+/**
+ * What one node knows of the room on its disks, and of the size of its store. A temporary log has its own rules for a small disk, so nothing
+ * is measured for it.
+ *
+ * <p><b>Threads.</b> Any.
+ */
+final class GroupRoom {
+    /** The time between two measurements of a disk of which a catch-up takes room. */
+    static final Duration OFTEN = Duration.ofMillis(250);
+
+    /** The time between two measurements of a store and its disks otherwise. */
+    static final Duration SELDOM = Duration.ofSeconds(30);
+
+    private final NodeContext node;
+    private final HostRoom host;
+    private final boolean hasStore;
+    private final boolean isTemporary;
+    private final Path folder;
+    private final Gauge<Long> storeSize = new Gauge<>();
+    private final Gauge<Space> storeDisk = new Gauge<>();
+    private boolean hasEnded;
+
+    GroupRoom(NodeContext node, boolean hasStore) {
+        HostShare share = node.share();
+        this.node = node;
+        this.host = share == null ? new HostRoom() : share.room();
+        this.hasStore = hasStore;
+        this.isTemporary = node.services().log().isTemporary();
+        this.folder = new StoreFolder(node.settings().dataDir(), node.groupId()).path();
+    }
+
+    HostRoom host() {
+        return host;
+    }
+
+    boolean hasStore() {
+        return hasStore;
+    }
+
+    /** Once a tick. A held log takes room on the disk of the data directory, and a copy on that of the store, too. */
+    void tick(boolean holdsLog, boolean copies, long nowNanos) {
+        if (holdsLog || copies || hasStore) {
+            Duration pause = holdsLog || copies ? OFTEN : SELDOM;
+            host.dataDisk().isAsOf(nowNanos - pause.toNanos(), nowNanos, this::measureDataDisk);
+        }
+        if (hasStore) {
+            storeDisk.isAsOf(nowNanos - (copies ? OFTEN : SELDOM).toNanos(), nowNanos, this::measureStoreDisk);
+            knowsStoreAsOf(nowNanos - SELDOM.toNanos(), nowNanos);
+        }
+    }
+
+    /** Whether the store was measured at this time or later. Otherwise a measurement begins. */
+    boolean knowsStoreAsOf(long nanos, long nowNanos) {
+        return !hasStore || storeSize.isAsOf(nanos, nowNanos, this::measureStore);
+    }
+
+    /** The same for the store and both disks. */
+    boolean knowsAllAsOf(long nanos, long nowNanos) {
+        boolean knowsData = host.dataDisk().isAsOf(nanos, nowNanos, this::measureDataDisk);
+        boolean knowsStoreDisk = storeDisk.isAsOf(nanos, nowNanos, this::measureStoreDisk);
+        return knowsStoreAsOf(nanos, nowNanos) && knowsData && knowsStoreDisk;
+    }
+
+    /** Completes once the store and both disks are measured again. */
+    Mono<Void> measureAll() {
+        long now = node.nanoTime();
+        return Mono.when(
+                host.dataDisk().renew(now, this::measureDataDisk),
+                storeDisk.renew(now, this::measureStoreDisk),
+                storeSize.renew(now, this::measureStore));
+    }
+
+    private Mono<Space> measureDataDisk() {
+        return isTemporary
+                ? Mono.empty()
+                : node.services().snapshots().space(node.settings().dataDir());
+    }
+
+    private Mono<Space> measureStoreDisk() {
+        return hasStore && !isTemporary ? node.services().snapshots().space(folder) : Mono.empty();
+    }
+
+    private Mono<Long> measureStore() {
+        return hasStore ? node.services().snapshots().sizeOf(folder).doOnNext(this::tellHost) : Mono.empty();
+    }
+
+    private synchronized void tellHost(long bytes) {
+        host.storeHas(this, hasEnded ? 0 : bytes);
+    }
+
+    /** The size of the store's files, or 0 if that is not known. */
+    long storeBytes() {
+        return Objects.requireNonNullElse(storeSize.latest(), 0L);
+    }
+
+    /** The disk of the log and the snapshots. Null if nothing is known of it. */
+    @Nullable
+    Space dataDisk() {
+        return host.dataDisk().latest();
+    }
+
+    /** The disk of the store, which may be the {@link #dataDisk}. */
+    @Nullable
+    Space storeDisk() {
+        Space data = dataDisk();
+        Space own = storeDisk.latest();
+        return own == null || (data != null && data.disk().equals(own.disk())) ? data : own;
+    }
+
+    /** Each known disk, once. */
+    List<Space> disks() {
+        Space data = dataDisk();
+        Space own = storeDisk.latest();
+        boolean isApart = own != null && (data == null || !data.disk().equals(own.disk()));
+        return Stream.concat(Stream.ofNullable(data), Stream.ofNullable(isApart ? own : null))
+                .toList();
+    }
+
+    /** Names a folder on this disk, for a message. */
+    Path folderOn(Space disk) {
+        Space data = dataDisk();
+        return data != null && data.disk().equals(disk.disk()) ? node.settings().dataDir() : folder;
+    }
+
+    /**
+     * Any member may need a copy one day, and then keeps its file beside the store.
+     *
+     * @param fileBytes of the snapshot that this node keeps now, which would make room
+     */
+    List<Alarm> alarms(long fileBytes, long nowNanos) {
+        Space data = dataDisk();
+        long store = storeBytes();
+        if (data == null || store == 0 || host.hasBookings() || host.hasLingeringFiles(nowNanos)) {
+            return List.of();
+        }
+        long floor = host.floor(data);
+        long free = data.freeBytes() + fileBytes;
+        return free - floor >= store
+                ? List.of()
+                : List.of(new Alarm(
+                        Alarm.Kind.NO_ROOM_FOR_COPY,
+                        "has too little room to receive a copy of its store, which it needs if it falls far behind: the store takes "
+                                + size(store) + ", the disk of "
+                                + node.settings().dataDir() + " has " + size(free)
+                                + " free, and " + size(floor)
+                                + " should stay free. Enlarge the disk, or move a group to another host"));
+    }
+
+    /** A number of bytes, for a message. */
+    static String size(long bytes) {
+        return bytes < 1 << 20 ? Math.max(0, bytes) + " bytes" : (bytes >> 20) + " MiB";
+    }
+
+    synchronized void end() {
+        hasEnded = true;
+        tellHost(0);
+    }
+}

@@ -1,0 +1,65 @@
+package io.reactorraft.internal.catchup;
+
+import io.reactorraft.spi.SnapshotStore.Space;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The room that one {@link Copy} may take of the leader's disks, with its held log and its open capture. Not thread-safe. */
+final class RoomClaim {
+    private final GroupRoom room;
+    private final List<Space> atTheBeginning;
+
+    /** Begins the claim, which lasts until {@link #end}. */
+    RoomClaim(GroupRoom room, long nowNanos) {
+        this.room = room;
+        this.atTheBeginning = room.disks();
+        atTheBeginning.forEach(disk -> room.host().beginCatchUp(disk, nowNanos));
+    }
+
+    /** Why no claim can begin now, or null if one can. */
+    static @Nullable String obstacle(GroupRoom room, long nowNanos) {
+        for (Space disk : room.disks()) {
+            long needed = room.host().neededToBegin(disk, nowNanos);
+            if (disk.freeBytes() < needed) {
+                return shortage(room, disk, needed);
+            }
+        }
+        return null;
+    }
+
+    private static String shortage(GroupRoom room, Space disk, long needed) {
+        return "the leader's disk of " + room.folderOn(disk) + " has " + GroupRoom.size(disk.freeBytes())
+                + " free, and a catch-up needs " + GroupRoom.size(needed) + " to stay free";
+    }
+
+    /** Whether any disk could be measured. */
+    boolean isMeasured() {
+        return !atTheBeginning.isEmpty();
+    }
+
+    /** Why the catch-up must end, or null if it may continue. */
+    @Nullable
+    String shortage(long nowNanos) {
+        for (Space disk : room.disks()) {
+            long needed = room.host().neededToContinue(disk);
+            if (disk.freeBytes() < needed) {
+                room.host().ranShort(disk, nowNanos);
+                return shortage(room, disk, needed);
+            }
+        }
+        return null;
+    }
+
+    /** Whether the disks have lost more room to other things than to the held log. A store grows while it is being read. */
+    boolean hasStoreGrown(long heldBytes) {
+        return free(atTheBeginning) - free(room.disks()) > 2 * heldBytes;
+    }
+
+    private static long free(List<Space> disks) {
+        return disks.stream().mapToLong(Space::freeBytes).sum();
+    }
+
+    void end() {
+        atTheBeginning.forEach(room.host()::endCatchUp);
+    }
+}

@@ -1,0 +1,254 @@
+package io.reactorraft.internal.catchup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.reactorraft.MemoryLog;
+import io.reactorraft.MemoryNetwork;
+import io.reactorraft.MemorySnapshots;
+import io.reactorraft.RaftException;
+import io.reactorraft.RaftStatus.CatchUp;
+import io.reactorraft.TestContext;
+import io.reactorraft.internal.context.HostShare;
+import io.reactorraft.internal.context.NodeContext;
+import io.reactorraft.internal.context.Searches;
+import io.reactorraft.internal.context.SharedBudget;
+import io.reactorraft.internal.room.HostRoom;
+import io.reactorraft.proto.Message;
+import io.reactorraft.proto.MessageType;
+import io.reactorraft.proto.SnapshotMetadata;
+import io.reactorraft.spi.Transport.BusyException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import reactor.core.publisher.Flux;
+import reactor.core.scheduler.Schedulers;
+import reactor.test.StepVerifier;
+import reactor.test.scheduler.VirtualTimeScheduler;
+
+/** The groups of one host receive snapshots for their stores. */
+class ReceivedSnapshotsTest {
+    private static final Duration SOON = Duration.ofSeconds(60);
+    private static final long GIB = 1L << 30;
+
+    private final MemoryLog log = new MemoryLog(Schedulers.immediate(), "n1");
+    private final MemorySnapshots store = new MemorySnapshots(log);
+    private final VirtualTimeScheduler time = VirtualTimeScheduler.create();
+    private final HostRoom host = new HostRoom();
+    private final ReceivedSnapshots received = group();
+    private final ReceivedSnapshots second = group();
+    private final ReceivedSnapshots third = group();
+    private long free = 100 * GIB;
+
+    private ReceivedSnapshots group() {
+        NodeContext alone = TestContext.of(time);
+        SharedBudget budget = new SharedBudget(GIB);
+        NodeContext node = NodeContext.of(
+                alone.settings(),
+                TestContext.services(new MemoryNetwork(time).transport("n1"), log, store),
+                alone.threads(),
+                alone.lease(),
+                new HostShare(budget.account(), budget.account(), budget.account(), () -> GIB, new Searches(), host));
+        return new ReceivedSnapshots(node, new GroupRoom(node, true));
+    }
+
+    @BeforeEach
+    void open() {
+        Path anywhere = Path.of("nowhere");
+        log.open(anywhere, "test", "n1")
+                .flatMap(owner -> store.open(anywhere, owner, log))
+                .block(SOON);
+        store.liesOnDisk(100 * GIB, () -> free);
+    }
+
+    @Test
+    void aSnapshotIsInstalledAsItLiesHereAndOnlyWhereItDoes() {
+        assertThat(received.localized(install(9))).isNull();
+        received.receive(install(9).getSnapshot(), Flux.empty()).block(SOON);
+        Message local = Objects.requireNonNull(received.localized(install(9)));
+        assertThat(local.getSnapshot().getSnapshotId()).isEqualTo("default-9-0-0");
+        assertThat(local.getFrom()).isEqualTo("n2");
+    }
+
+    @Test
+    void onlyTheLastFewReceivedAreRemembered() {
+        for (int index = 1; index <= ReceivedSnapshots.MAX_RECEIVED + 1; index++) {
+            received.receive(install(index).getSnapshot(), Flux.empty()).block(SOON);
+        }
+        assertThat(received.localized(install(1))).isNull();
+        assertThat(received.localized(install(2))).isNotNull();
+    }
+
+    @Test
+    void whatIsForgottenIsDiscardedUnlessItMayBeAboutToBeMarked() {
+        for (int index = 1; index <= ReceivedSnapshots.MAX_RECEIVED; index++) {
+            received.receive(install(index).getSnapshot(), Flux.empty()).block(SOON);
+        }
+        assertThat(received.localized(install(1))).isNotNull();
+        assertThat(store.kept()).isEqualTo(ReceivedSnapshots.MAX_RECEIVED);
+        received.receive(install(8).getSnapshot(), Flux.empty()).block(SOON);
+        assertThat(store.kept()).as("the core knows of it").isEqualTo(ReceivedSnapshots.MAX_RECEIVED + 1);
+        received.receive(install(9).getSnapshot(), Flux.empty()).block(SOON);
+        assertThat(store.kept()).isEqualTo(ReceivedSnapshots.MAX_RECEIVED + 1);
+    }
+
+    @Test
+    void whatLiesHereAlreadyIsNotStoredAgain() {
+        received.receive(install(9).getSnapshot(), Flux.empty()).block(SOON);
+        received.receive(install(9).getSnapshot(), Flux.never()).block(SOON);
+        assertThat(store.saved()).isEqualTo(1);
+    }
+
+    @Test
+    void nothingIsTakenInOnceTheNodeHasEnded() {
+        StepVerifier.create(received.receive(install(9).getSnapshot(), Flux.never()))
+                .then(() -> received.end(new RaftException.Stopped("it was stopped", null)))
+                .expectError(RaftException.Stopped.class)
+                .verify(SOON);
+        StepVerifier.create(received.receive(install(9).getSnapshot(), Flux.never()))
+                .expectError(RaftException.Stopped.class)
+                .verify(SOON);
+    }
+
+    @Test
+    void theSendersHintsAreNotStored() {
+        received.receive(ofStore(9, GIB).toBuilder().setIsUrgent(true).build(), Flux.empty())
+                .block(SOON);
+
+        SnapshotMetadata local =
+                Objects.requireNonNull(received.localized(install(9))).getSnapshot();
+        assertThat(local.getStoreBytes()).isZero();
+        assertThat(local.getIsUrgent()).isFalse();
+    }
+
+    @Test
+    void aThirdGroupIsRefusedUntilARestoreHasEnded() {
+        received.receive(ofStore(9, GIB), Flux.empty()).block(SOON);
+        begin(second, GIB);
+        received.tick(9, 0, 0);
+
+        assertThat(received.status()).extracting(CatchUp::phase).containsExactly(CatchUp.Phase.RESTORING);
+        assertBusy(third, GIB);
+
+        received.tick(9, 9, 0);
+
+        assertThat(received.status()).isEmpty();
+        assertThat(begin(third, GIB)).isNotDone();
+    }
+
+    @Test
+    void waitingRaisesNoAlarm() {
+        begin(received, GIB);
+        begin(second, GIB);
+
+        for (int attempt = 0; attempt < LaggingFollowers.FAILURES; attempt++) {
+            assertBusy(third, GIB);
+        }
+
+        assertThat(third.alarms(0)).isEmpty();
+    }
+
+    @Test
+    void aSnapshotThatNobodyInstallsLosesItsFileAndItsPlace() {
+        received.receive(ofStore(9, GIB), Flux.empty()).block(SOON);
+        begin(second, GIB);
+
+        time.advanceTimeBy(Arrival.PATIENCE.plusSeconds(1));
+        received.tick(0, 0, 0);
+
+        assertThat(store.kept()).isZero();
+        assertThat(received.localized(install(9))).isNull();
+        assertThat(begin(third, GIB)).isNotDone();
+    }
+
+    @Test
+    void aRestoreKeepsItsPlaceForAsLongAsItGetsFurther() {
+        received.receive(ofStore(9, GIB), Flux.just(ByteBuffer.allocate(100))).block(SOON);
+        received.localized(install(9));
+        begin(second, GIB);
+
+        for (int bytes = 0; bytes < 3; bytes++) {
+            received.tick(9, 0, bytes);
+            time.advanceTimeBy(Arrival.PATIENCE.plusSeconds(1));
+            assertBusy(third, GIB);
+        }
+        received.tick(9, 0, 2);
+
+        assertThat(begin(third, GIB)).isNotDone();
+        assertThat(store.kept()).isEqualTo(1);
+    }
+
+    @Test
+    void aCopyNeedsRoomForItsFileAndItsStore() {
+        for (int attempt = 0; attempt < LaggingFollowers.FAILURES; attempt++) {
+            StepVerifier.create(received.receive(ofStore(9, 50 * GIB), Flux.never()))
+                    .expectErrorMatches(refused -> refused.getMessage().contains("need 102400 MiB more"))
+                    .verify(SOON);
+        }
+
+        assertThat(store.tried()).isZero();
+        assertThat(received.alarms(0)).singleElement().asString().contains("no room for a copy");
+        assertThat(begin(received, 49 * GIB)).isNotDone();
+    }
+
+    @Test
+    void theOldStoreMakesRoomForTheNewOne() {
+        store.measuresStoreAs(45 * GIB);
+        free = 55 * GIB;
+
+        assertThat(begin(received, 45 * GIB)).isNotDone();
+    }
+
+    @Test
+    void aCopyThatDoesNotFitBesideAnotherWaitsForIt() {
+        CompletableFuture<Void> first = begin(received, 30 * GIB);
+
+        assertBusy(second, 30 * GIB);
+        first.cancel(false);
+
+        assertThat(begin(second, 30 * GIB)).isNotDone();
+    }
+
+    @Test
+    void aFileThatOutgrowsItsBookingIsAbortedWhileTheStoreStillFits() {
+        CompletableFuture<Void> arriving = begin(received, 30 * GIB);
+
+        free = 60 * GIB;
+        assertBusy(second, GIB); // measures the disk again
+        received.tick(0, 0, 0);
+
+        assertThat(arriving).isCompletedExceptionally();
+        assertThat(host.hasBookings()).isFalse();
+    }
+
+    private static CompletableFuture<Void> begin(ReceivedSnapshots group, long storeBytes) {
+        return group.receive(ofStore(9, storeBytes), Flux.never()).toFuture();
+    }
+
+    private static void assertBusy(ReceivedSnapshots group, long storeBytes) {
+        StepVerifier.create(group.receive(ofStore(9, storeBytes), Flux.error(new AssertionError("it was read"))))
+                .expectError(BusyException.class)
+                .verify(SOON);
+    }
+
+    private static SnapshotMetadata ofStore(long index, long storeBytes) {
+        return install(index).getSnapshot().toBuilder()
+                .setStoreBytes(storeBytes)
+                .build();
+    }
+
+    private static Message install(long index) {
+        return Message.newBuilder()
+                .setType(MessageType.MSG_SNAPSHOT)
+                .setFrom("n2")
+                .setTo("n1")
+                .setSnapshot(SnapshotMetadata.newBuilder()
+                        .setGroupId("default")
+                        .setIndex(index)
+                        .setTerm(2))
+                .build();
+    }
+}
