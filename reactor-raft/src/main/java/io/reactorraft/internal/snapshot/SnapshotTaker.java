@@ -18,13 +18,11 @@ import io.reactorraft.internal.state.Note;
 import io.reactorraft.internal.state.ReplicatedState;
 import io.reactorraft.internal.stream.CommitStreams;
 import io.reactorraft.proto.SnapshotMetadata;
-import io.reactorraft.spi.DiskFullException;
 import io.reactorraft.spi.Metric;
 import java.nio.file.NoSuchFileException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
@@ -34,7 +32,6 @@ import org.slf4j.LoggerFactory;
 import reactor.core.Disposable;
 import reactor.core.Disposables;
 import reactor.core.publisher.Mono;
-import reactor.core.publisher.Sinks;
 
 /**
  * Takes snapshots of this node's state (§7), one at a time, and deletes the log that they replace.
@@ -52,7 +49,7 @@ import reactor.core.publisher.Sinks;
  *   <li>when an entry was passed over, so that a corrected state machine never meets it again and applies it;
  *   <li>when other groups share the log, and this one keeps too many of its files, or the log is near its budget;
  *   <li>when a temporary log has filled its disk;
- *   <li>when a follower needs one, or the latest one cannot be read;
+ *   <li>when a follower needs a file ({@link CatchUps}), or the latest one cannot be read;
  *   <li>when a thin snapshot can take the place of a full one ({@link SnapshotKinds});
  *   <li>when somebody asks.
  * </ul>
@@ -70,7 +67,7 @@ public final class SnapshotTaker {
     private final NodeServices services;
     private final Applier<?, ?> applier;
     private final CatchUps catchUps;
-    private final AtomicReference<@Nullable UnderWay> underWay = new AtomicReference<>();
+    private final AtomicReference<@Nullable SnapshotRun> underWay = new AtomicReference<>();
     private final Disposable.Swap work = Disposables.swap();
     private volatile String unreadable = "";
     private final SharedLog shared;
@@ -84,19 +81,6 @@ public final class SnapshotTaker {
 
     /** The newest snapshot, and how much of the log had been applied by then. */
     private record Last(SnapshotMetadata snapshot, long logBytes) {}
-
-    /**
-     * A snapshot that is being taken: it is told to those who wait, or given up.
-     *
-     * @param progressNanos when the store took a buffer of it; null: it is not being saved yet
-     * @param isDecided set by whoever comes first: the mark of the saved snapshot, or {@link #settle}
-     */
-    private record UnderWay(
-            boolean isFull,
-            Sinks.One<SnapshotMetadata> told,
-            Sinks.Empty<Void> givenUp,
-            AtomicReference<@Nullable Long> progressNanos,
-            AtomicBoolean isDecided) {}
 
     public SnapshotTaker(NodeContext node, Applier<?, ?> applier, CommitStreams streams, BooleanSupplier hasJoined) {
         this.node = node;
@@ -126,11 +110,11 @@ public final class SnapshotTaker {
     }
 
     private List<Alarm> ownAlarms() {
-        UnderWay now = underWay.get();
+        SnapshotRun now = underWay.get();
         List<Alarm> ofOwn = Stream.of(false, true)
                 .flatMap(isFull -> kinds
                         .attempts(isFull)
-                        .alarms(now != null && now.isFull == isFull ? now.progressNanos.get() : null, node.nanoTime())
+                        .alarms(now != null && now.isFull == isFull ? now.progressNanos() : null, node.nanoTime())
                         .stream())
                 .limit(1)
                 .toList();
@@ -238,9 +222,9 @@ public final class SnapshotTaker {
         if (catchUps.needsFile() && kinds.attempts(true).hasFailed()) {
             catchUps.fileFailed();
         }
-        UnderWay now = underWay.get();
-        if (kinds.tick(catchUps.needsFile()) && now != null && now.isFull && !now.isDecided.getAndSet(true)) {
-            giveUp(now, "the follower that it was for does not get it");
+        SnapshotRun now = underWay.get();
+        if (kinds.tick(catchUps.needsFile()) && now != null && now.isFull) {
+            now.giveUpUnlessMarked("the follower that it was for does not get it");
         }
         compaction.tick();
     }
@@ -302,7 +286,7 @@ public final class SnapshotTaker {
      */
     private Mono<SnapshotMetadata> take(long index, boolean isFull) {
         return Mono.defer(() -> {
-            UnderWay next = underWay.get();
+            SnapshotRun next = underWay.get();
             Last newest = last;
             boolean isThere = (next == null || next.isFull == isFull) && isCurrent(newest.snapshot, index, isFull);
             return isThere ? reuse(newest, index, isFull) : runOrJoin(index, isFull);
@@ -330,8 +314,8 @@ public final class SnapshotTaker {
 
     /** A snapshot that is under way may have been captured before the caller's write, or be thin. Another one follows then. */
     private Mono<SnapshotMetadata> runOrJoin(long index, boolean isFull) {
-        UnderWay mine = new UnderWay(isFull, Sinks.one(), Sinks.empty(), new AtomicReference<>(), new AtomicBoolean());
-        UnderWay awaited = Objects.requireNonNullElse(underWay.compareAndExchange(null, mine), mine);
+        SnapshotRun mine = new SnapshotRun(node, isFull);
+        SnapshotRun awaited = Objects.requireNonNullElse(underWay.compareAndExchange(null, mine), mine);
         if (awaited.equals(mine)) {
             run(mine);
         }
@@ -344,7 +328,7 @@ public final class SnapshotTaker {
                         : take(index, isFull));
     }
 
-    private void run(UnderWay mine) {
+    private void run(SnapshotRun mine) {
         long begun = node.nanoTime();
         Mono<SnapshotMetadata> saved = (mine.isFull
                         ? applier.capture().full()
@@ -354,7 +338,7 @@ public final class SnapshotTaker {
                         "there is no state to take a snapshot of just now",
                         settings.config().electionTimeout())))
                 .flatMap(captured -> save(captured, mine))
-                .takeUntilOther(mine.givenUp.asMono());
+                .takeUntilOther(mine.givenUp());
         Disposable.Swap own = Disposables.swap();
         work.update(own); // first: this snapshot may end, and the next one begin, before subscribe returns
         own.update(saved.doFinally(end -> {
@@ -392,43 +376,18 @@ public final class SnapshotTaker {
         }
     }
 
-    private void ended(UnderWay which) {
+    private void ended(SnapshotRun which) {
         if (underWay.compareAndSet(which, null)) {
             kinds.attempts(which.isFull).ended(node.nanoTime());
         }
     }
 
-    private Mono<SnapshotMetadata> save(ReplicatedState.Captured captured, UnderWay which) {
-        which.progressNanos.set(node.nanoTime());
-        return services.snapshots()
-                .save(
-                        captured.metadata(),
-                        captured.content().doOnNext(buffer -> which.progressNanos.set(node.nanoTime())))
-                .flatMap(saved -> which.isDecided.getAndSet(true)
-                        ? discard(saved).then(Mono.<SnapshotMetadata>never())
-                        : mark(saved))
-                .flatMap(saved -> {
-                    Last newest = new Last(saved, captured.logBytes());
-                    last = newest;
-                    return tidy(newest).thenReturn(saved);
-                });
-    }
-
-    /**
-     * Marks the log with the snapshot. If the log refuses the mark, the file is deleted, because nothing would ever
-     * name it.
-     */
-    private Mono<SnapshotMetadata> mark(SnapshotMetadata saved) {
-        return services.log()
-                .mark(settings.groupId(), saved)
-                .thenReturn(saved)
-                .onErrorResume(
-                        refused -> refused instanceof DiskFullException || refused instanceof IllegalArgumentException,
-                        refused -> discard(saved).then(Mono.error(refused)));
-    }
-
-    private Mono<Void> discard(SnapshotMetadata saved) {
-        return services.snapshots().discard(saved).onErrorComplete();
+    private Mono<SnapshotMetadata> save(ReplicatedState.Captured captured, SnapshotRun which) {
+        return which.saveAndMark(captured).flatMap(saved -> {
+            Last newest = new Last(saved, captured.logBytes());
+            last = newest;
+            return tidy(newest).thenReturn(saved);
+        });
     }
 
     /** Deletes older snapshots and the part of the log that this one replaces. */
@@ -444,9 +403,9 @@ public final class SnapshotTaker {
      * and keep two states in memory.
      */
     public void giveUp() {
-        UnderWay now = underWay.get();
+        SnapshotRun now = underWay.get();
         if (now != null) {
-            giveUp(now, "a snapshot of the leader's takes the place of the state that was being saved");
+            now.giveUp("a snapshot of the leader's takes the place of the state that was being saved");
         }
     }
 
@@ -456,23 +415,15 @@ public final class SnapshotTaker {
      */
     public Mono<Void> settle() {
         catchUps.cancelCaptures();
-        UnderWay now = underWay.get();
+        SnapshotRun now = underWay.get();
         if (now == null) {
             return Mono.empty();
         }
-        if (!now.isDecided.getAndSet(true)) {
-            giveUp(now, "an entry is being skipped, and the state that was being saved may hold it");
-        }
+        now.giveUpUnlessMarked("an entry is being skipped, and the state that was being saved may hold it");
         return now.told.asMono().onErrorComplete().then();
     }
 
-    private void giveUp(UnderWay which, String why) {
-        which.told.tryEmitError(
-                new RaftException.Overloaded(why, settings.config().electionTimeout()));
-        which.givenUp.tryEmitEmpty();
-    }
-
-    private RaftException failed(UnderWay which, Throwable failure) {
+    private RaftException failed(SnapshotRun which, Throwable failure) {
         if (failure instanceof RaftException.Overloaded noState) { // there is no state just now, which is no failure
             LOG.debug("{} takes no snapshot: {}", settings.logPrefix(), noState.getMessage());
             return noState;
@@ -490,7 +441,7 @@ public final class SnapshotTaker {
 
     /** Takes and sends no more; one under way is discarded. Those who wait for it are told. */
     public void end(RaftException why) {
-        UnderWay waiting = underWay.get();
+        SnapshotRun waiting = underWay.get();
         work.dispose();
         if (waiting != null) {
             waiting.told.tryEmitError(why);

@@ -79,6 +79,12 @@ public final class StoreFolder {
 
     /** The new store has committed for the first time. */
     public void finish() throws IOException {
+        if (files().isEmpty()) {
+            LOG.warn(
+                    "The state machine has committed its store, and {} is still empty. The next start takes that for a"
+                            + " missing store, and is refused. Keep the store in the directory that open() is given",
+                    path);
+        }
         Folders.sync(path);
         Files.deleteIfExists(unfinished);
         Folders.sync(stores);
