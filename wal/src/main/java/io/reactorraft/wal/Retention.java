@@ -23,6 +23,9 @@ final class Retention {
     /** A waypoint of the index counts as so many bytes of the budget, so that the budget bounds the index in memory, too. */
     static final int WAYPOINT_BYTES = 1 << 10;
 
+    /** Two longs, in arrays that are at least half full. */
+    private static final int WAYPOINT_HEAP_BYTES = 32;
+
     private final GroupLogs groups;
     private final long budgetBytes;
 
@@ -46,7 +49,8 @@ final class Retention {
         List<GroupLog> all = groups.numbered();
         long snapshots = all.stream().mapToLong(GroupLog::snapshotBytes).sum();
         long budget = Math.max(budgetBytes, 2 * snapshots);
-        boolean fillsMemory = waypoints(0) * WAYPOINT_BYTES / 2 > budget;
+        boolean fillsMemory =
+                fillsMemory(waypoints(0), budget, Runtime.getRuntime().maxMemory());
         if (all.size() < 2) {
             all.forEach(group ->
                     group.holding(new Holding(kept(segments, group.neededCycle()), 0, 0, 0, false, fillsMemory)));
@@ -71,6 +75,11 @@ final class Retention {
                     kept > budget,
                     fillsMemory));
         }
+    }
+
+    /** A log that is held for a member may outgrow its budget, but its index may take only a quarter of the heap. */
+    static boolean fillsMemory(long waypoints, long budgetBytes, long heapBytes) {
+        return waypoints > budgetBytes / WAYPOINT_BYTES && waypoints * WAYPOINT_HEAP_BYTES > heapBytes / 4;
     }
 
     /** Counts from the last cut on. If one group cannot let go, the others are then asked no more often than usual. */

@@ -34,8 +34,9 @@ final class Arrival {
     private final long index;
     private final long fileBytes;
     private final long storeBytes;
+    private final boolean isStream;
     private final PhaseMeter meter;
-    private boolean hasPlace = true;
+    private boolean isReleased;
     private boolean isBooked;
     private boolean isSaved;
     private boolean isRestoring;
@@ -47,33 +48,23 @@ final class Arrival {
         this.host = room.host();
         this.place = place;
         this.index = sent.getIndex();
-        this.fileBytes = expectedBytes(sent);
+        this.isStream = sent.getSizeBytes() == 0;
+        this.fileBytes = isStream ? room.fileBytesOf(sent.getStoreBytes()) : sent.getSizeBytes();
         this.storeBytes = sent.getStoreBytes() > 0 ? sent.getStoreBytes() : fileBytes;
         this.meter = new PhaseMeter(memberId, CatchUp.Phase.RECEIVING, 0, nowNanos);
     }
 
-    /** A stream has no size, so the size of the sender's store stands in for it. */
-    static long expectedBytes(SnapshotMetadata sent) {
-        return sent.getSizeBytes() > 0 ? sent.getSizeBytes() : sent.getStoreBytes();
-    }
-
-    /**
-     * Books the room, or throws. A snapshot that is alone may take all but the log's reserve, since the member has no other way back. Beside
-     * others it leaves the floor free, or waits for them.
-     */
+    /** Books the room, or throws. */
     void book(long nowNanos) {
-        if (!hasPlace) {
+        if (isReleased) {
             return;
         }
-        boolean isAlone = !host.hasBookings();
         isBooked = true;
         renewBooking();
-        String shortage = shortage(!isAlone);
-        if (shortage != null && (!isAlone || host.hasLingeringFiles(nowNanos))) {
-            throw new Transport.BusyException("other snapshots take the room on its disk just now");
-        }
+        RuntimeException shortage = shortage();
         if (shortage != null) {
-            throw new IllegalStateException(shortage);
+            release();
+            throw host.hasLingeringFiles(nowNanos) ? busy() : shortage;
         }
     }
 
@@ -86,27 +77,60 @@ final class Arrival {
                 : storeBytes - room.storeBytes();
         Map<Object, Long> byDisk = new HashMap<>();
         if (data != null && store != null) {
-            byDisk.put(data.disk(), isSaved ? 0 : Math.max(0, fileBytes - received));
+            byDisk.put(data.disk(), restOfFile());
             byDisk.merge(store.disk(), Math.max(0, growth), Long::sum);
         }
         host.book(this, byDisk);
     }
 
-    private @Nullable String shortage(boolean leavesFloor) {
+    private long restOfFile() {
+        return isSaved ? 0 : Math.max(0, fileBytes - receivedBytes.get());
+    }
+
+    /**
+     * A later snapshot leaves the floor free, or waits for the first. The first may take half of the floor, since the member has no other
+     * way back, and all but the log's reserve if no other store is in danger. Nor is it refused on a mere guess of its file's size.
+     */
+    private @Nullable RuntimeException shortage() {
+        boolean isFirst = host.isFirstBooking(this);
+        Space data = room.dataDisk();
         for (Space disk : room.disks()) {
-            long kept = leavesFloor ? host.floor(disk) : disk.reserveBytes();
+            long kept = host.floor(disk);
             long booked = host.booked(disk);
+            if (isFirst) {
+                kept = Math.max(disk.reserveBytes(), host.hasStoresBeside(room) ? kept / 2 : 0);
+                boolean isGuess = isStream
+                        && !room.knowsFileSize()
+                        && data != null
+                        && data.disk().equals(disk.disk());
+                booked -= isGuess ? restOfFile() : 0;
+            }
             if (disk.freeBytes() - booked < kept) {
-                return "there is no room for a copy of the store: the disk of " + room.folderOn(disk) + " has "
-                        + GroupRoom.size(disk.freeBytes()) + " free, files and stores need " + GroupRoom.size(booked)
-                        + " more, and " + GroupRoom.size(kept) + " must stay free. Free some room, or enlarge the disk";
+                return isFirst ? noRoom(disk, booked, kept) : busy();
             }
         }
         return null;
     }
 
+    private RuntimeException noRoom(Space disk, long booked, long kept) {
+        return new IllegalStateException("there is no room for a copy of the store: the disk of " + room.folderOn(disk)
+                + " has " + GroupRoom.size(disk.freeBytes()) + " free, files and stores need " + GroupRoom.size(booked)
+                + " more, and " + GroupRoom.size(kept) + " must stay free. Free some room, or enlarge the disk");
+    }
+
+    private static RuntimeException busy() {
+        return new Transport.BusyException("other snapshots take the room on its disk just now");
+    }
+
+    boolean isRestoring() {
+        return isRestoring;
+    }
+
     void saved(long nowNanos) {
         isSaved = true;
+        if (isStream) {
+            room.learnFileSize(receivedBytes.get(), storeBytes);
+        }
         movedNanos = nowNanos;
     }
 
@@ -130,20 +154,27 @@ final class Arrival {
         }
         boolean standsStill = isSaved && nowNanos - movedNanos > PATIENCE.toNanos();
         if (standsStill) {
-            release();
+            place.release(); // a restore cannot be aborted, so its booking stays
         }
         return !isSaved || (applied < index && (isRestoring || !standsStill));
     }
 
-    /** Why the file must not grow any more, or null if it may. The file of a compressed store is larger than what was booked. */
+    /**
+     * Why the file must not grow any more, or null if it may. The file of a compressed store is larger than what was booked, and the next
+     * attempt books more than this one has written.
+     */
     @Nullable
-    String shortageWhileWriting() {
-        return isBooked && !isSaved ? shortage(false) : null;
+    RuntimeException abortIfShort() {
+        RuntimeException shortage = isBooked && !isSaved ? shortage() : null;
+        if (shortage != null && isStream) {
+            room.learnFileSize(Math.max(fileBytes, receivedBytes.get() / 10 * 11), storeBytes);
+        }
+        return shortage;
     }
 
     /** Gives the place and the booking back. Idempotent. */
     void release() {
-        hasPlace = false;
+        isReleased = true;
         isBooked = false;
         place.release();
         host.book(this, Map.of());

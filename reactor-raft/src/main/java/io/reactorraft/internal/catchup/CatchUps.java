@@ -96,7 +96,7 @@ public final class CatchUps implements RunLoop.Turn {
     public boolean tick(RawNode core) {
         take(core);
         long now = node.nanoTime();
-        room.tick(held.blocks(), !copies.isEmpty() || received.isUnderWay(), now);
+        room.tick(held.blocks() || !copies.isEmpty(), copies.isUnderWay() || received.isUnderWay(), now);
         copies.tick(core, follow(core));
         Set<String> wanting = core.takeSnapshotWishes();
         wanting.forEach(peer -> copies.wantsState(core, peer));
@@ -117,6 +117,11 @@ public final class CatchUps implements RunLoop.Turn {
         return Stream.of(ofCopies.stream(), ofLog, received.status().stream())
                 .flatMap(each -> each)
                 .toList();
+    }
+
+    /** Whether a change of leader would cost a member the copy that it is getting. */
+    public boolean isCopying() {
+        return copies.isUnderWay();
     }
 
     /** As of the latest tick. */
@@ -155,8 +160,7 @@ public final class CatchUps implements RunLoop.Turn {
         Map<String, PeerProgress> progress = core.progress();
         Predicate<String> isBusy = id -> copies.stepOf(id) != null
                 || (isTaking && progress.containsKey(id) && progress.get(id).state() != ProgressState.REPLICATE);
-        Predicate<String> isInLine = id -> copies.stepOf(id) == Copy.Step.WAITING;
-        return followers.survey(progress, core.lastIndex(), answers, isBusy, isInLine, node.nanoTime());
+        return followers.survey(progress, core.lastIndex(), answers, isBusy, copies::stepOf, node.nanoTime());
     }
 
     /** Says if this node could not receive its store again. {@code fileBytes}: the size of its latest snapshot. Any thread. */

@@ -33,11 +33,14 @@ import org.slf4j.LoggerFactory;
 final class Copies implements Transfers.Listener {
     private static final Logger LOG = LoggerFactory.getLogger(Copies.class);
 
-    /** A member that is silent for so long loses its copy, and counts as absent. */
+    /** A member that is silent for so long, or takes no entry after its snapshot, loses its copy. It then counts as absent or slow. */
     static final Duration SILENCE = Duration.ofSeconds(30);
 
     /** The core asks again with each answer to a heartbeat. After so many election timeouts without that, a copy is not needed. */
     private static final int NEED_TIMEOUTS = 3;
+
+    /** Each attempt costs a commit and a capture, so the pause after a refusal doubles, from half an election timeout on. */
+    static final int BUSY_DOUBLINGS = 3;
 
     private final NodeContext node;
     private final Applier<?, ?> applier;
@@ -75,10 +78,16 @@ final class Copies implements Transfers.Listener {
             return;
         }
         Copy copy = needs(peer);
-        if (room.hasStore() && copy.step == Step.WAITING && applier.mayCapture() && admit(copy, 0)) {
+        if (!room.hasStore() || copy.step != Step.WAITING) {
+            return;
+        }
+        if (!applier.mayCapture()) {
+            copy.releasePlace();
+        } else if (admit(copy, 0)) {
             copy.isFallback = prefersFile && fileFits();
+            copy.storeBytes = room.storeBytes();
             if (!copy.isFallback) {
-                transfers.stream(copy, core.term(), room.storeBytes());
+                transfers.stream(copy, core.term(), copy.storeBytes);
             }
         }
     }
@@ -87,12 +96,12 @@ final class Copies implements Transfers.Listener {
     private boolean mayHaveMissedInstall(Copy copy) {
         return copy.step == Step.REPLICATING
                 && copy.isStream()
-                && node.nanoTime() - copy.arrivedNanos < NEED_TIMEOUTS * timeoutNanos;
+                && node.nanoTime() - copy.movedNanos < NEED_TIMEOUTS * timeoutNanos;
     }
 
     private boolean fileFits() {
         Space disk = room.dataDisk();
-        return disk != null && disk.freeBytes() - room.host().floor(disk) > room.storeBytes();
+        return disk != null && disk.freeBytes() - room.host().floor(disk) > room.fileBytesOf(room.storeBytes());
     }
 
     /** The core sends the latest snapshot. If the file cannot leave now, the core asks again with the next heartbeat. */
@@ -131,18 +140,19 @@ final class Copies implements Transfers.Listener {
             copy.ticket = room.host().outgoing().queue(copy.peer, Math.max(fileBytes, room.storeBytes()));
         }
         Places.Ticket ticket = copy.ticket;
-        copy.expectedBytes = fileBytes > 0 ? fileBytes : room.storeBytes();
+        copy.expectedBytes = fileBytes > 0 ? fileBytes : room.fileBytesOf(room.storeBytes());
         copy.isUrgent = presence.isNeededForMajority(copy.peer, now);
         ticket.setUrgent(copy.isUrgent);
         if (!ticket.hasPlace(now)) {
             return false;
         }
-        String obstacle = log().isFull() ? "the leader's log is full" : RoomClaim.obstacle(room, now);
+        String obstacle = log().isFull() ? "the leader's log is full" : RoomClaim.obstacle(room, copy.isUrgent, now);
         if (obstacle != null && room.hasStore()) {
             giveUp(copy, obstacle);
             return false;
         }
         copy.step = Step.ADMITTED;
+        copy.movedNanos = now;
         if (obstacle == null) { // the file of another state machine is there anyway, so it travels without a hold
             copy.claim = new RoomClaim(room, now);
             copy.heldAfter = applier.view().index();
@@ -159,7 +169,7 @@ final class Copies implements Transfers.Listener {
         copy.heldAfter = Math.min(copy.heldAfter, copy.claim == null ? Long.MAX_VALUE : snapshot.getIndex());
         copy.expectedBytes = copy.isStream() ? copy.expectedBytes : snapshot.getSizeBytes();
         publishHold();
-        if (copy.wasRefused) {
+        if (copy.refusals > 0) {
             LOG.debug("{} offers {} the snapshot at index {}", prefix(), copy.peer, snapshot.getIndex());
         } else {
             LOG.info("{} sends {} the snapshot at index {}", prefix(), copy.peer, snapshot.getIndex());
@@ -174,10 +184,13 @@ final class Copies implements Transfers.Listener {
         core.reportSnapshot(copy.peer, true);
         followers.arrived(copy.peer, index);
         prefersFile = false;
+        if (copy.isStream()) {
+            room.learnFileSize(copy.sentBytes.get(), copy.storeBytes);
+        }
         copy.releasePlace();
         copy.step = Step.REPLICATING;
-        copy.reached(index);
-        copy.arrivedNanos = node.nanoTime();
+        copy.reached(index, node.nanoTime());
+        copy.movedNanos = node.nanoTime();
         copy.aim(core.lastIndex(), node.nanoTime());
     }
 
@@ -194,12 +207,13 @@ final class Copies implements Transfers.Listener {
 
     /** A file that was written for this copy alone is too dear to be written for each attempt, so its copy keeps what it has. */
     private void waitForMember(Copy copy, Throwable busy) {
-        if (!copy.wasRefused) {
+        if (copy.refusals == 0) {
             LOG.info("{} waits until {} takes its snapshot: {}", prefix(), copy.peer, busy.getMessage());
         }
-        long until = node.nanoTime() + timeoutNanos / 2;
+        long until =
+                node.nanoTime() + (timeoutNanos / 2 << (copy.isUrgent ? 0 : Math.min(copy.refusals, BUSY_DOUBLINGS)));
         cancelTransfer(copy);
-        copy.wasRefused = true;
+        copy.refusals++;
         copy.neededNanos = node.nanoTime();
         copy.notBeforeNanos = until;
         copy.step = copy.isFallback ? Step.ADMITTED : Step.WAITING;
@@ -225,8 +239,13 @@ final class Copies implements Transfers.Listener {
             PeerProgress member = progress.get(copy.peer);
             if (member == null || isOver(core, copy, member, now)) {
                 end(copy);
+            } else if (copy.step == Step.ADMITTED && !copy.isFallback && now - copy.movedNanos > SILENCE.toNanos()) {
+                failed(
+                        core,
+                        copy,
+                        new IllegalStateException("the state machine has captured no state within " + SILENCE));
             } else {
-                copy.reached(member.match());
+                copy.reached(member.match(), now);
                 if (copy.claim != null) {
                     watchRoom(copy, copy.claim, now);
                 }
@@ -242,7 +261,9 @@ final class Copies implements Transfers.Listener {
         return switch (copy.step) {
             case WAITING, ADMITTED -> now - copy.neededNanos > NEED_TIMEOUTS * timeoutNanos;
             case SENDING -> false;
-            case REPLICATING -> copy.keepsUp(member.match(), core.lastIndex(), timeoutNanos, now);
+            case REPLICATING ->
+                copy.keepsUp(member.match(), core.lastIndex(), timeoutNanos, now)
+                        || now - copy.movedNanos > SILENCE.toNanos();
         };
     }
 
@@ -250,7 +271,7 @@ final class Copies implements Transfers.Listener {
         LogStore.Kept kept = log().kept(node.groupId());
         String shortage = log().isFull() ? "the leader's log is full" : claim.shortage(now);
         if (shortage == null && kept.fillsMemory()) {
-            shortage = "the leader's log has grown so long that its index may take no more memory";
+            shortage = "the leader's log has grown so long that its index takes a quarter of the heap";
         }
         if (shortage != null && room.hasStore()) {
             prefersFile = copy.step == Step.SENDING && copy.isStream() && claim.hasStoreGrown(kept.bytes());
@@ -312,17 +333,24 @@ final class Copies implements Transfers.Listener {
         copy.cancelTransfer();
     }
 
-    /** A hold on a disk that cannot be measured is limited in bytes. */
+    /** Only the floor limits the hold for a store. Without a store, or on a disk that cannot be measured, the size of the copy does. */
     private void publishHold() {
         long after = Long.MAX_VALUE;
         long allowance = 0;
         for (Copy copy : copies.values()) {
             if (copy.claim != null) {
                 after = Math.min(after, copy.heldAfter);
-                allowance = Math.max(allowance, copy.claim.isMeasured() ? Long.MAX_VALUE : copy.sentBytes.get());
+                allowance = Math.max(
+                        allowance,
+                        copy.claim.isMeasured() && room.hasStore() ? Long.MAX_VALUE : 2 * copy.sentBytes.get());
             }
         }
         held.keepAfter(after, allowance);
+    }
+
+    /** Whether a copy has been admitted, and its member does not keep up yet. */
+    boolean isUnderWay() {
+        return !copies.isEmpty() && copies.values().stream().anyMatch(copy -> copy.step != Step.WAITING);
     }
 
     boolean isEmpty() {

@@ -40,8 +40,9 @@ final class Copy {
     long notBeforeNanos;
 
     boolean isUrgent;
-    boolean wasRefused;
+    int refusals;
     long expectedBytes;
+    long storeBytes;
 
     /** Whether a store writes a file for this copy, since its last stream took too much room. */
     boolean isFallback;
@@ -58,7 +59,8 @@ final class Copy {
     @Nullable
     Message install;
 
-    long arrivedNanos;
+    /** When the copy was admitted, when it arrived, or when the member last took entries after that. */
+    long movedNanos;
 
     private long match;
     private long aim;
@@ -85,7 +87,8 @@ final class Copy {
     }
 
     /** The member has the entries up to this index, or a snapshot that replaces them. */
-    void reached(long index) {
+    void reached(long index, long nowNanos) {
+        movedNanos = index > match ? nowNanos : movedNanos;
         match = Math.max(match, index);
         heldAfter = Math.max(heldAfter, index);
     }

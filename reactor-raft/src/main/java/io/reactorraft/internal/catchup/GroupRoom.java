@@ -5,6 +5,7 @@ import io.reactorraft.internal.context.HostShare;
 import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.room.Gauge;
 import io.reactorraft.internal.room.HostRoom;
+import io.reactorraft.internal.room.Places;
 import io.reactorraft.internal.state.StoreFolder;
 import io.reactorraft.spi.SnapshotStore.Space;
 import java.nio.file.Path;
@@ -35,6 +36,8 @@ final class GroupRoom {
     private final Path folder;
     private final Gauge<Long> storeSize = new Gauge<>();
     private final Gauge<Space> storeDisk = new Gauge<>();
+    private volatile @Nullable Double fileBytesPerByte;
+    private List<Alarm> alarms = List.of();
     private boolean hasEnded;
 
     GroupRoom(NodeContext node, boolean hasStore) {
@@ -144,23 +147,40 @@ final class GroupRoom {
      *
      * @param fileBytes of the snapshot that this node keeps now, which would make room
      */
-    List<Alarm> alarms(long fileBytes, long nowNanos) {
+    synchronized List<Alarm> alarms(long fileBytes, long nowNanos) {
         Space data = dataDisk();
-        long store = storeBytes();
-        if (data == null || store == 0 || host.hasBookings() || host.hasLingeringFiles(nowNanos)) {
-            return List.of();
+        long needed = fileBytesOf(storeBytes());
+        if (data == null || needed == 0 || host.hasBookings() || host.hasLingeringFiles(nowNanos)) {
+            return alarms;
         }
         long floor = host.floor(data);
         long free = data.freeBytes() + fileBytes;
-        return free - floor >= store
+        long margin = alarms.isEmpty() ? 0 : floor / 10; // the free room changes with each compaction of a store
+        alarms = free - floor - margin >= needed
                 ? List.of()
                 : List.of(new Alarm(
                         Alarm.Kind.NO_ROOM_FOR_COPY,
-                        "has too little room to receive a copy of its store, which it needs if it falls far behind: the store takes "
-                                + size(store) + ", the disk of "
-                                + node.settings().dataDir() + " has " + size(free)
-                                + " free, and " + size(floor)
+                        "has too little room to receive a copy of its store, which it needs if it falls far behind: the"
+                                + " copy takes about " + size(needed) + ", the disk of " + folderOn(data) + " has "
+                                + size(free) + " free, and " + size(floor + margin)
                                 + " should stay free. Enlarge the disk, or move a group to another host"));
+        return alarms;
+    }
+
+    /** The snapshot of a store of this size has taken so many bytes. The size of a small store says little of its content. */
+    void learnFileSize(long fileBytes, long storeBytes) {
+        if (storeBytes >= Places.SMALL_BYTES) {
+            fileBytesPerByte = (double) fileBytes / storeBytes;
+        }
+    }
+
+    boolean knowsFileSize() {
+        return fileBytesPerByte != null;
+    }
+
+    /** What the snapshot of a store of this size takes. Until one has travelled, the guess is that it takes as much as the store. */
+    long fileBytesOf(long storeBytes) {
+        return (long) (storeBytes * Objects.requireNonNullElse(fileBytesPerByte, 1.0));
     }
 
     /** A number of bytes, for a message. */

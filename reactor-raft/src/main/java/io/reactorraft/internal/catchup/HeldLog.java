@@ -149,13 +149,16 @@ public final class HeldLog {
         long most = Math.max(kept.budgetBytes(), room.host().storeBytes());
         Space disk = room.dataDisk();
         if (disk != null) { // the files may take half of the room above the floor, and have taken theirs already
-            most = Math.min(most, Math.max(0, disk.freeBytes() - room.host().floor(disk)));
+            long aboveFloor = disk.freeBytes() - room.host().floor(disk);
+            // A large disk that is below its floor can still afford a short restart, and could not afford a copy.
+            long little = Math.min(kept.budgetBytes(), disk.freeBytes() / 2 - disk.reserveBytes());
+            most = Math.min(most, Math.max(0, Math.max(aboveFloor, little)));
         }
         if (kept.bytes() > most) {
             return "they keep " + GroupRoom.size(kept.bytes()) + " of the log's files, and may keep "
                     + GroupRoom.size(most);
         }
-        return kept.fillsMemory() ? "the log's index may take no more memory" : null;
+        return kept.fillsMemory() ? "the log's index takes a quarter of the heap" : null;
     }
 
     private long missedBytes(Lack lack) {

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -50,15 +51,20 @@ final class LaggingFollowers {
         private long aim; // the end of the leader's log when it had last caught up
         private long aimedNanos;
         private long seenNanos;
+        private boolean wasTried; // a snapshot has ended since it last kept up
+        private boolean isLeadersFault;
 
         void failed(String why, long nowNanos) {
             failures++;
             failedNanos = nowNanos;
             cause = why;
+            wasTried = true;
+            isLeadersFault = false;
         }
 
-        void sees(Status.PeerProgress progress, long end, boolean isBusy, boolean isInLine, long nowNanos) {
-            if (isInLine && match >= 0) { // waiting for other groups is no fault of this follower
+        void sees(Status.PeerProgress progress, long end, boolean isBusy, Copy.@Nullable Step step, long nowNanos) {
+            // Waiting for other groups is no fault, and the first copy of a large store may take hours.
+            if (match >= 0 && (step == Copy.Step.WAITING || (step == Copy.Step.SENDING && !wasTried))) {
                 aimedNanos += nowNanos - seenNanos;
             }
             seenNanos = nowNanos;
@@ -68,6 +74,7 @@ final class LaggingFollowers {
             match = progress.match();
             if (progress.state() == Status.ProgressState.REPLICATE) {
                 failures = match >= aim ? 0 : failures;
+                wasTried &= match < aim;
                 arrived = 0;
             }
             if (match >= aim) {
@@ -75,6 +82,12 @@ final class LaggingFollowers {
                 aim = end;
                 aimedNanos = nowNanos;
             }
+        }
+
+        String advice() {
+            return isLeadersFault && failures >= FAILURES
+                    ? "Free room on the leader's disk, or write less until the member has caught up"
+                    : "Look at its alarms, its disk and its log";
         }
 
         @Nullable
@@ -118,6 +131,7 @@ final class LaggingFollowers {
         Follower known = followers.computeIfAbsent(peer, first -> new Follower());
         known.failures = Math.max(known.failures, FAILURES - 1);
         failed(peer, why, nowNanos);
+        known.isLeadersFault = true;
     }
 
     /** The follower needs a snapshot although one has arrived. If it has not even loaded that one, the attempt was in vain. */
@@ -133,6 +147,7 @@ final class LaggingFollowers {
     void arrived(String peer, long index) {
         Follower known = followers.computeIfAbsent(peer, first -> new Follower());
         known.arrived = index;
+        known.wasTried = true;
         known.run = run(peer);
     }
 
@@ -156,14 +171,14 @@ final class LaggingFollowers {
      * @param end of this leader's log: without a majority nothing more is committed
      * @param isThere whether a follower answers; the status shows those that do not
      * @param isBusy whether a snapshot is on its way to it, or is being taken for it
-     * @param isInLine whether its snapshot waits for those of other groups
+     * @param steps the step of its copy, if that is in line or has a place
      */
     List<Alarm> survey(
             Map<String, Status.PeerProgress> progress,
             long end,
             Predicate<String> isThere,
             Predicate<String> isBusy,
-            Predicate<String> isInLine,
+            Function<String, Copy.@Nullable Step> steps,
             long nowNanos) {
         followers.keySet().retainAll(progress.keySet());
         List<Alarm> alarms = new ArrayList<>();
@@ -172,7 +187,7 @@ final class LaggingFollowers {
                 return;
             }
             Follower follower = followers.computeIfAbsent(id, first -> new Follower());
-            follower.sees(seen, end, isBusy.test(id), isInLine.test(id), nowNanos);
+            follower.sees(seen, end, isBusy.test(id), steps.apply(id), nowNanos);
             if (!isThere.test(id)) {
                 follower.aim = 0; // it begins anew once it is back
                 follower.movedNanos = nowNanos;
@@ -183,7 +198,7 @@ final class LaggingFollowers {
                 alarms.add(new Alarm(
                         Alarm.Kind.MEMBER_BEHIND,
                         "cannot bring " + id + " up to date: it " + trouble + ". It is at index " + seen.match()
-                                + " of " + end + ". Look at its alarms, its disk and its log"));
+                                + " of " + end + ". " + follower.advice()));
             }
         });
         return alarms;

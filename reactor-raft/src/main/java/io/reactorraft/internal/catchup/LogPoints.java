@@ -5,7 +5,7 @@ import java.util.List;
 
 /**
  * Tells how many bytes of a group's entries follow an index. It keeps few points, which lie further apart the older they are, so an answer
- * may be too high by a quarter, or by one batch.
+ * may be wrong by a quarter, or by one batch.
  *
  * <p><b>Threads.</b> Any.
  */
@@ -50,7 +50,10 @@ final class LogPoints {
         while (at > 0 && points.get(at).index > index) {
             at--;
         }
-        return last().bytes - points.get(at).bytes;
+        Point before = points.get(at);
+        Point after = points.get(Math.min(at + 1, points.size() - 1));
+        double share = after.index > before.index ? (double) (index - before.index) / (after.index - before.index) : 0;
+        return last().bytes - before.bytes - Math.round(share * (after.bytes - before.bytes));
     }
 
     /** How many bytes were applied in all. */

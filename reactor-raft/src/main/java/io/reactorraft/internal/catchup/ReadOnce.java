@@ -7,6 +7,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import reactor.core.publisher.Sinks;
 import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
 
@@ -20,21 +21,28 @@ import reactor.core.scheduler.Schedulers;
 final class ReadOnce {
     private ReadOnce() {}
 
-    /** However the result ends, the state machine releases its capture, also if {@code reader} never subscribed. */
+    /** However the result ends, the state machine releases its capture, also if {@code reader} never subscribed or cancelled. */
     static Mono<Void> lend(Captured captured, Scheduler timers, Function<Flux<ByteBuffer>, Mono<Void>> reader) {
         Scheduler calls = Schedulers.fromExecutor(
                 task -> timers.schedule(() -> RaftSchedulers.offTimers().schedule(task)), true);
         AtomicBoolean isTaken = new AtomicBoolean();
-        Flux<ByteBuffer> first = Flux.defer(() -> isTaken.getAndSet(true) ? secondReading() : captured.content());
-        Flux<ByteBuffer> once = first.subscribeOn(calls).cancelOn(calls);
+        Flux<ByteBuffer> first = Flux.defer(() -> isTaken.getAndSet(true) ? cut() : captured.content());
+        Sinks.Empty<Void> over = Sinks.empty();
+        AtomicBoolean isOver = new AtomicBoolean();
+        Flux<ByteBuffer> once = first.subscribeOn(calls)
+                .cancelOn(calls)
+                .takeUntilOther(over.asMono())
+                .concatWith(Flux.defer(() -> isOver.get() ? cut() : Flux.empty())); // it must not look whole
         return Mono.defer(() -> reader.apply(once)).doFinally(end -> {
+            isOver.set(true);
+            over.tryEmitEmpty();
             if (!isTaken.getAndSet(true)) {
                 calls.schedule(captured::release);
             }
         });
     }
 
-    private static Flux<ByteBuffer> secondReading() {
+    private static Flux<ByteBuffer> cut() {
         return Flux.error(new IllegalStateException("the transfer was cut, and a store's capture is read only once"));
     }
 }

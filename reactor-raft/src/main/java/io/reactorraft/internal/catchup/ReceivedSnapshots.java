@@ -57,9 +57,18 @@ public final class ReceivedSnapshots {
     /**
      * A snapshot that this node has received.
      *
-     * @param taken whether the core knows of it, and may be about to have it marked
+     * @param offers how many messages name it that the core has yet to see
+     * @param isInstalled whether the core has taken it, and may be about to have it marked
      */
-    private record Received(SnapshotMetadata local, boolean taken, long savedNanos) {}
+    private record Received(SnapshotMetadata local, long savedNanos, int offers, boolean isInstalled) {
+        boolean mayBeMarked() {
+            return offers > 0 || isInstalled;
+        }
+
+        Received with(int moreOffers, boolean installed) {
+            return new Received(local, savedNanos, offers + moreOffers, isInstalled || installed);
+        }
+    }
 
     ReceivedSnapshots(NodeContext node, GroupRoom room) {
         this.node = node;
@@ -98,13 +107,15 @@ public final class ReceivedSnapshots {
         if (received.containsKey(Place.of(sent))) {
             return null;
         }
+        if (arrival != null && arrival.isRestoring() && room.hasStore()) {
+            throw new Transport.BusyException("it is still restoring an earlier snapshot");
+        }
         if (arrival != null) {
-            arrival.release();
+            leave(arrival);
         }
         long now = node.nanoTime();
-        long patience = 2 * node.config().electionTimeout().toNanos();
         Places.Ticket place =
-                room.host().incoming().take(Arrival.expectedBytes(sent), sent.getIsUrgent(), patience, now);
+                room.host().incoming().take(Math.max(sent.getSizeBytes(), sent.getStoreBytes()), sent.getIsUrgent());
         if (!place.hasPlace(now)) {
             throw new Transport.BusyException("it receives the snapshots of other groups first");
         }
@@ -113,13 +124,8 @@ public final class ReceivedSnapshots {
     }
 
     private synchronized void book(Arrival mine) {
-        synchronized (room.host()) { // two groups must not both find themselves alone
-            try {
-                mine.book(node.nanoTime());
-            } catch (RuntimeException noRoom) {
-                room.host().book(mine, Map.of());
-                throw noRoom;
-            }
+        synchronized (room.host()) { // no other group may count on a booking that is refused
+            mine.book(node.nanoTime());
         }
     }
 
@@ -135,13 +141,13 @@ public final class ReceivedSnapshots {
         synchronized (this) {
             refused = 0;
             mine.saved(node.nanoTime());
-            if (received.putIfAbsent(Place.of(local), new Received(local, false, node.nanoTime())) != null) {
+            if (received.putIfAbsent(Place.of(local), new Received(local, node.nanoTime(), 0, false)) != null) {
                 superfluous.add(local);
             }
             while (received.size() > MAX_RECEIVED) {
                 Received oldest = Objects.requireNonNull(
                         received.remove(received.keySet().iterator().next()));
-                if (!oldest.taken) {
+                if (!oldest.mayBeMarked()) {
                     superfluous.add(oldest.local);
                 }
             }
@@ -163,31 +169,38 @@ public final class ReceivedSnapshots {
 
     /**
      * A leader's message that has this node install a snapshot, with the snapshot as this node has stored it; null if
-     * it has not.
+     * it has not. Call {@link #offered} once the core has seen that message, or never will.
      */
     public synchronized @Nullable Message localized(Message install) {
-        Received here = received.computeIfPresent(
-                Place.of(install.getSnapshot()), (place, found) -> new Received(found.local, true, found.savedNanos));
+        Received here =
+                received.computeIfPresent(Place.of(install.getSnapshot()), (place, found) -> found.with(1, false));
         return here == null ? null : install.toBuilder().setSnapshot(here.local).build();
+    }
+
+    /** The core drops the message of a former leader, and the file is then deleted. {@code installed}: see {@link Arrival#tick}. */
+    public synchronized void offered(SnapshotMetadata local, long installed) {
+        received.computeIfPresent(
+                Place.of(local),
+                (place, found) -> found.local.equals(local) ? found.with(-1, installed >= place.index) : found);
     }
 
     /** Once a tick. See {@link Arrival#tick}. */
     void tick(long installed, long applied, long loadedBytes) {
         long now = node.nanoTime();
         Arrival under;
-        String shortage = null;
+        RuntimeException shortage = null;
         List<Received> stale;
         synchronized (this) {
             under = arrival;
             if (under != null && !under.tick(installed, applied, loadedBytes, now)) {
                 leave(under);
             } else if (under != null) {
-                shortage = under.shortageWhileWriting();
+                shortage = under.abortIfShort();
             }
             stale = takeStale(now);
         }
         if (under != null && shortage != null) {
-            under.aborted.tryEmitError(new IllegalStateException(shortage));
+            under.aborted.tryEmitError(shortage);
         }
         stale.forEach(each -> discard(each.local));
     }
@@ -198,7 +211,7 @@ public final class ReceivedSnapshots {
             return List.of();
         }
         List<Received> stale = received.values().stream()
-                .filter(each -> !each.taken && now - each.savedNanos > Arrival.PATIENCE.toNanos() / 2)
+                .filter(each -> !each.mayBeMarked() && now - each.savedNanos > Arrival.PATIENCE.toNanos() / 2)
                 .toList();
         received.values().removeAll(stale);
         return stale;

@@ -16,10 +16,11 @@ final class RoomClaim {
         atTheBeginning.forEach(disk -> room.host().beginCatchUp(disk, nowNanos));
     }
 
-    /** Why no claim can begin now, or null if one can. */
-    static @Nullable String obstacle(GroupRoom room, long nowNanos) {
+    /** Why no claim can begin now, or null if one can. A group without a majority commits nothing, and so takes no room. */
+    static @Nullable String obstacle(GroupRoom room, boolean isUrgent, long nowNanos) {
         for (Space disk : room.disks()) {
-            long needed = room.host().neededToBegin(disk, nowNanos);
+            long needed =
+                    isUrgent ? room.host().neededToContinue(disk) : room.host().neededToBegin(disk, nowNanos);
             if (disk.freeBytes() < needed) {
                 return shortage(room, disk, needed);
             }

@@ -49,6 +49,7 @@ public final class NodeFitness {
     private List<Alarm> alarms = List.of();
     private @Nullable Alarm undone;
     private boolean suspected;
+    private boolean isCopying;
     private volatile boolean slow;
     private volatile boolean halted;
     private volatile boolean restores;
@@ -78,6 +79,7 @@ public final class NodeFitness {
                 subscribers.isBlocked(now),
                 applier.halt());
         lookAtState(core.commitIndex());
+        isCopying = snapshots.catchUps().isCopying();
         raise(snapshots.alarms());
         raise(applier.application().checks().alarms(applier.view()));
     }
@@ -264,6 +266,11 @@ public final class NodeFitness {
     /** Whether this node would get anything done as a leader. */
     boolean isFitToLead() {
         return mayCampaign() && !slow && !halted;
+    }
+
+    /** Whether this leader brings a member up to date by a snapshot, which another leader would begin again. */
+    boolean isCopying() {
+        return isCopying;
     }
 
     boolean isDiskStalled() {

@@ -165,7 +165,10 @@ final class PreferredLeader {
     }
 
     private boolean mayHandOver(RawNode core) {
-        return successors.isAnyPreferred() && leadership.latest().leading() && !handover.isBusy(core);
+        return successors.isAnyPreferred()
+                && leadership.latest().leading()
+                && !handover.isBusy(core)
+                && !handover.health().isCopying();
     }
 
     private boolean isDue(RawNode core, String id, PeerProgress progress) {

@@ -66,8 +66,19 @@ final class PeerGate implements Transport.Receiver {
         } else if (message.getType() == MessageType.MSG_HEARTBEAT) {
             proposals.heard(message.getFrom());
         }
-        Message taken = message.getType() == MessageType.MSG_SNAPSHOT ? snapshots.localized(message) : message;
-        if (taken == null || !filter.mayReceive(taken)) {
+        if (message.getType() != MessageType.MSG_SNAPSHOT) {
+            pass(message);
+            return;
+        }
+        Message install = snapshots.localized(message);
+        if (install != null) {
+            pass(install);
+            node.loop().post(core -> snapshots.offered(install.getSnapshot(), core.restoredIndex()));
+        }
+    }
+
+    private void pass(Message taken) {
+        if (!filter.mayReceive(taken)) {
             return; // refused on purpose, and not dropped for want of room
         }
         lostLeader.heard(taken);

@@ -3,6 +3,7 @@ package io.reactorraft.internal.room;
 import io.reactorraft.spi.SnapshotStore.Space;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -20,13 +21,13 @@ public final class HostRoom {
     static final long MIN_FLOOR_BYTES = 1L << 30;
 
     /** For so long after a catch-up has reached its limit, no other one gets a lower limit. */
-    static final Duration LIMIT_LASTS = Duration.ofMinutes(10);
+    static final Duration LIMIT_LASTS = Duration.ofDays(1);
 
     private final Gauge<Space> dataDisk = new Gauge<>();
     private final Places outgoing = new Places();
     private final Places incoming = new Places();
     private final Map<Object, Long> stores = new HashMap<>();
-    private final Map<Object, Map<Object, Long>> bookings = new HashMap<>();
+    private final Map<Object, Map<Object, Long>> bookings = new LinkedHashMap<>();
     private final Map<Object, Limit> limits = new HashMap<>();
     private long storeBytes;
     private @Nullable Long filesUntilNanos;
@@ -66,18 +67,26 @@ public final class HostRoom {
         return storeBytes;
     }
 
+    /** Whether the host has a store beside that of this node. */
+    public synchronized boolean hasStoresBeside(Object node) {
+        return stores.size() > (stores.containsKey(node) ? 1 : 0);
+    }
+
     public synchronized long floor(Space space) {
         return Math.min(space.totalBytes() / 10, Math.max(MIN_FLOOR_BYTES, storeBytes / 4)) + space.reserveBytes();
     }
 
     /**
      * A leader begins a catch-up, whose held log and open capture take room on this disk. It may take the room down to the floor. A disk
-     * that is that full already must still be able to pass its state on to a larger one, so it gives half of what lies above its reserve.
+     * that is nearly that full already must still be able to pass its state on to a larger one. So it gives half of its floor, or half of
+     * what lies above its reserve if that is less.
      */
     public synchronized void beginCatchUp(Space space, long nowNanos) {
         Limit limit = limit(space, nowNanos);
         if (limit == null) {
-            limit = new Limit(Math.min(floor(space), (space.freeBytes() + space.reserveBytes()) / 2));
+            long free = space.freeBytes();
+            long least = Math.max(0, Math.min(floor(space), free - space.reserveBytes()) / 2);
+            limit = new Limit(Math.min(floor(space), free - least));
             limits.put(space.disk(), limit);
         }
         limit.catchUps++;
@@ -122,6 +131,11 @@ public final class HostRoom {
         } else {
             bookings.put(snapshot, bytesByDisk);
         }
+    }
+
+    /** Whether no other snapshot has booked before this one. */
+    public synchronized boolean isFirstBooking(Object snapshot) {
+        return bookings.isEmpty() || bookings.keySet().iterator().next().equals(snapshot);
     }
 
     public synchronized boolean hasBookings() {

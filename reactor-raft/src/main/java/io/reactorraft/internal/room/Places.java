@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Admits a host's snapshots in one direction: two large ones at a time, or eight small ones. The others wait in the order in which they
- * came, but a group that needs the member for a majority goes first.
+ * Admits a host's snapshots in one direction: two large ones at a time, and eight small ones beside them. The others wait in the order in
+ * which they came. A group that needs the member for a majority goes first, and has one more place: a large copy may take hours.
  *
  * <p><b>Threads.</b> Any. Each node asks at its ticks whether its turn has come.
  */
@@ -16,86 +16,88 @@ public final class Places {
     static final int MAX_SMALL = 8;
 
     /** A snapshot below this size spends most of its time in round trips and fsyncs, and takes little room. */
-    static final long SMALL_BYTES = 4 << 20;
+    public static final long SMALL_BYTES = 4 << 20;
 
-    private final List<Ticket> line = new ArrayList<>();
-    private final Map<String, Long> busyUntilNanos = new HashMap<>();
-    private int free = MAX_SMALL;
-    private boolean hasChanged;
-    private long urgentUntilNanos;
-    private boolean awaitsUrgent;
+    private final Lane large = new Lane(MAX_LARGE);
+    private final Lane small = new Lane(MAX_SMALL);
 
     /** Joins the line for a snapshot to this peer. {@code bytes} is 0 if the size is not known. */
     public synchronized Ticket queue(String peer, long bytes) {
-        Ticket ticket = new Ticket(peer, weight(bytes));
-        line.add(ticket);
-        hasChanged = true;
+        Ticket ticket = new Ticket(lane(bytes), peer);
+        ticket.lane.line.add(ticket);
+        ticket.lane.hasChanged = true;
         return ticket;
     }
 
-    /**
-     * Takes a place at once, or answers a ticket that has none. Senders ask again, so there is no line. An urgent snapshot that is refused
-     * keeps all others out for {@code patienceNanos}, in which its sender asks again.
-     */
-    public synchronized Ticket take(long bytes, boolean isUrgent, long patienceNanos, long nowNanos) {
-        Ticket ticket = new Ticket("", weight(bytes));
-        awaitsUrgent &= nowNanos - urgentUntilNanos < 0;
-        if (ticket.weight <= free && (isUrgent || !awaitsUrgent)) {
-            ticket.admit();
-        } else if (isUrgent) {
-            awaitsUrgent = true;
-            urgentUntilNanos = nowNanos + patienceNanos;
+    /** Takes a place at once, or answers a ticket that has none. A receiver keeps no line, since its senders ask again. */
+    public synchronized Ticket take(long bytes, boolean isUrgent) {
+        Ticket ticket = new Ticket(lane(bytes), "");
+        ticket.isUrgent = isUrgent;
+        ticket.lane.admit(ticket);
+        return ticket;
+    }
+
+    private Lane lane(long bytes) {
+        return bytes > 0 && bytes < SMALL_BYTES ? small : large;
+    }
+
+    /** The places for snapshots of one size, and their line. */
+    private static final class Lane {
+        private final int places;
+        private final List<Ticket> line = new ArrayList<>();
+        private final Map<Target, Long> busyUntilNanos = new HashMap<>();
+        private int taken;
+        private boolean hasChanged;
+
+        Lane(int places) {
+            this.places = places;
         }
-        return ticket;
-    }
 
-    private static int weight(long bytes) {
-        return bytes > 0 && bytes < SMALL_BYTES ? 1 : MAX_SMALL / MAX_LARGE;
-    }
-
-    private void admitNext(long nowNanos) {
-        hasChanged |= busyUntilNanos.values().removeIf(until -> nowNanos - until >= 0);
-        if (hasChanged) {
-            hasChanged = false;
-            if (admitAll(true)) {
+        void admitNext(long nowNanos) {
+            hasChanged |= busyUntilNanos.values().removeIf(until -> nowNanos - until >= 0);
+            if (hasChanged) {
+                hasChanged = false;
+                admitAll(true);
                 admitAll(false);
             }
         }
-    }
 
-    /** No small snapshot overtakes a large one, which would else never find room. Answers whether all have found a place. */
-    private boolean admitAll(boolean urgent) {
-        for (Ticket ticket : line) {
-            if (!ticket.hasPlace && ticket.isUrgent == urgent && !busyUntilNanos.containsKey(ticket.peer)) {
-                if (ticket.weight > free) {
-                    return false;
+        private void admitAll(boolean urgent) {
+            for (Ticket ticket : line) {
+                if (!ticket.hasPlace && ticket.isUrgent == urgent && !busyUntilNanos.containsKey(ticket.target())) {
+                    admit(ticket);
                 }
-                ticket.admit();
             }
         }
-        return true;
+
+        void admit(Ticket ticket) {
+            ticket.hasPlace = taken < places + (ticket.isUrgent ? 1 : 0);
+            taken += ticket.hasPlace ? 1 : 0;
+        }
     }
+
+    /** A peer that is busy may still have its place for an urgent snapshot. */
+    private record Target(String peer, boolean isUrgent) {}
 
     /** One snapshot's place, or its position in the line. */
     public final class Ticket {
+        private final Lane lane;
         private final String peer;
-        private final int weight;
         private boolean isUrgent;
         private boolean hasPlace;
 
-        private Ticket(String peer, int weight) {
+        private Ticket(Lane lane, String peer) {
+            this.lane = lane;
             this.peer = peer;
-            this.weight = weight;
         }
 
-        private void admit() {
-            hasPlace = true;
-            free -= weight;
+        private Target target() {
+            return new Target(peer, isUrgent);
         }
 
         public boolean hasPlace(long nowNanos) {
             synchronized (Places.this) {
-                admitNext(nowNanos);
+                lane.admitNext(nowNanos);
                 return hasPlace;
             }
         }
@@ -103,15 +105,15 @@ public final class Places {
         /** Says whether the group needs the member for a majority. */
         public void setUrgent(boolean urgent) {
             synchronized (Places.this) {
-                hasChanged |= isUrgent != urgent;
+                lane.hasChanged |= isUrgent != urgent;
                 isUrgent = urgent;
             }
         }
 
-        /** The peer is busy. The snapshot keeps its position in the line, and none goes to that peer before this time. */
+        /** The peer is busy. The snapshot keeps its position in the line, and none like it goes to that peer before this time. */
         public void waitUntil(long nanos) {
             synchronized (Places.this) {
-                busyUntilNanos.put(peer, nanos);
+                lane.busyUntilNanos.put(target(), nanos);
                 vacate();
             }
         }
@@ -119,15 +121,15 @@ public final class Places {
         /** Gives the place up, or leaves the line. Idempotent. */
         public void release() {
             synchronized (Places.this) {
-                line.remove(this);
+                lane.line.remove(this);
                 vacate();
             }
         }
 
         private void vacate() {
-            free += hasPlace ? weight : 0;
+            lane.taken -= hasPlace ? 1 : 0;
+            lane.hasChanged = true;
             hasPlace = false;
-            hasChanged = true;
         }
     }
 }

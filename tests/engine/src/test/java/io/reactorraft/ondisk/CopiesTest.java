@@ -3,6 +3,7 @@ package io.reactorraft.ondisk;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.Alarm;
+import io.reactorraft.ClusterSteps;
 import io.reactorraft.MemoryLog;
 import io.reactorraft.RaftStatus.CatchUp;
 import io.reactorraft.proto.MessageType;
@@ -54,8 +55,9 @@ class CopiesTest {
         startFollower();
         write(100);
         log.asksToCompact(log.lastIndex());
-        nodes.pass(120);
+        nodes.pass(700);
 
+        assertThat(nodes.cluster.node(leader).status().alarms()).isEmpty();
         assertThat(nodes.hasThinMark(leader)).isTrue();
         assertThat(log.isKeptForMember()).isTrue();
         assertThat(nodes.catchUps(leader)).singleElement().satisfies(copy -> {
@@ -145,7 +147,7 @@ class CopiesTest {
 
         startFollower();
 
-        assertCatchesUp(List.of(Alarm.Kind.NO_ROOM_FOR_COPY));
+        assertCatchesUp();
     }
 
     @Test
@@ -210,6 +212,46 @@ class CopiesTest {
     }
 
     @Test
+    void aFollowerThatTakesNothingAfterItsSnapshotHoldsNoMoreThanAnAbsentOne() {
+        nodes.cluster.network.lose(message -> message.getTo().equals(behind) && message.getEntriesCount() > 0);
+        startFollower();
+        write(100);
+        log.keeps(new Kept(41 * GIB, GIB, false));
+        readToItsEnd.tryEmitEmpty();
+
+        nodes.pass(25);
+        assertThat(log.firstIndex()).isLessThan(150);
+        nodes.pass(7);
+
+        assertThat(log.firstIndex()).isGreaterThan(150);
+    }
+
+    @Test
+    void aGroupWithoutAMajorityIsRescuedFromANearlyFullDisk() {
+        nodes.freeBytes.put(leader, 200L << 20);
+        startFollower();
+        assertThat(nodes.calls(leader, "snapshot")).isZero();
+
+        nodes.kill(ClusterSteps.third(nodes.cluster, leader, behind));
+
+        assertCatchesUp();
+    }
+
+    @Test
+    void aHandoverForPriorityWaitsForTheCopy() {
+        String preferred = ClusterSteps.third(nodes.cluster, leader, behind);
+        nodes.cluster.network.says(
+                preferred, NodesOnDisk.STANDING.toBuilder().setLeaderPriority(1).build());
+        startFollower();
+
+        nodes.pass(60);
+        assertThat(nodes.cluster.leader()).isEqualTo(leader);
+
+        assertCatchesUp();
+        assertThat(nodes.cluster.leader()).isEqualTo(preferred);
+    }
+
+    @Test
     void aLeaderThatLosesItsOfficeReleasesItsCapture() {
         startFollower();
 
@@ -237,9 +279,15 @@ class CopiesTest {
         assertThat(alarms(leader, Alarm.Kind.NO_ROOM_FOR_COPY))
                 .singleElement()
                 .asString()
-                .contains("takes 40960 MiB", "has 51200 MiB free", "10368 MiB should stay free");
+                .contains("takes about 40960 MiB", "has 51200 MiB free");
 
         nodes.freeBytes.put(leader, 51 * GIB);
+        nodes.pass(31);
+        assertThat(alarms(leader, Alarm.Kind.NO_ROOM_FOR_COPY))
+                .as("it does not flicker")
+                .hasSize(1);
+
+        nodes.freeBytes.put(leader, 52 * GIB);
         nodes.pass(31);
         assertThat(alarms(leader, Alarm.Kind.NO_ROOM_FOR_COPY)).isEmpty();
     }
@@ -254,17 +302,11 @@ class CopiesTest {
     }
 
     private void assertCatchesUp() {
-        assertCatchesUp(List.of());
-    }
-
-    private void assertCatchesUp(List<Alarm.Kind> alarmsThatStay) {
         readToItsEnd.tryEmitEmpty();
         nodes.pass(80);
         assertThat(nodes.store(behind).commands).isEqualTo(written);
         assertThat(nodes.calls(behind, "restore")).isOne();
-        assertThat(nodes.cluster.node(leader).status().alarms())
-                .extracting(Alarm::kind)
-                .isEqualTo(alarmsThatStay);
+        assertThat(alarms(leader, Alarm.Kind.MEMBER_BEHIND)).isEmpty();
         assertThat(nodes.ids).allMatch(id -> nodes.catchUps(id).isEmpty());
     }
 

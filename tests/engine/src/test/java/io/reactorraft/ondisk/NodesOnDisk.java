@@ -30,6 +30,12 @@ final class NodesOnDisk {
     static final RaftConfig SHORT_LOG =
             RaftConfig.defaults().withSnapshotLogBytes(1_000).withKeepEntries(0);
 
+    static final Standing STANDING = Standing.newBuilder()
+            .setRole(Role.FOLLOWER.name())
+            .setRuntimeVersion(KnownRules.LATEST)
+            .setStateMachine(StateMachineKind.STATE_MACHINE_PRESENT)
+            .build();
+
     final VirtualCluster cluster;
     final List<String> ids;
     final Map<String, Long> freeBytes = new HashMap<>();
@@ -40,12 +46,7 @@ final class NodesOnDisk {
         this.root = root;
         this.cluster = new VirtualCluster(73, size).config(config);
         this.ids = IntStream.rangeClosed(1, size).mapToObj(i -> "n" + i).toList();
-        Standing standing = Standing.newBuilder()
-                .setRole(Role.FOLLOWER.name())
-                .setRuntimeVersion(KnownRules.LATEST)
-                .setStateMachine(StateMachineKind.STATE_MACHINE_PRESENT)
-                .build();
-        ids.forEach(id -> cluster.network.says(id, standing));
+        ids.forEach(id -> cluster.network.says(id, STANDING));
         ids.forEach(id -> cluster.dataDirs.put(id, root.resolve(id)));
     }
 

@@ -12,13 +12,18 @@ class LogPointsTest {
     void fewPointsAnswerForALongLogWithinAQuarter() {
         LogPoints points = new LogPoints();
         for (int index = 1; index <= ENTRIES; index++) {
-            points.applied(index, index * ENTRY_BYTES);
+            points.applied(index, bytesUpTo(index));
         }
 
         assertThat(points.size()).isLessThan(256);
         for (long missed = 0; missed <= ENTRIES; missed = missed * 9 / 8 + 1) {
-            long bytes = missed * ENTRY_BYTES;
-            assertThat(points.bytesAfter(ENTRIES - missed)).isBetween(bytes, bytes + bytes / 4);
+            long bytes = bytesUpTo(ENTRIES) - bytesUpTo(ENTRIES - missed);
+            assertThat(points.bytesAfter(ENTRIES - missed)).isBetween(bytes - bytes / 4, bytes + bytes / 4);
         }
+    }
+
+    /** Each thousandth entry is large. */
+    private static long bytesUpTo(long index) {
+        return index * ENTRY_BYTES + index / 1_000 * 1_000_000;
     }
 }

@@ -167,7 +167,7 @@ class ReceivedSnapshotsTest {
     @Test
     void aRestoreKeepsItsPlaceForAsLongAsItGetsFurther() {
         received.receive(ofStore(9, GIB), Flux.just(ByteBuffer.allocate(100))).block(SOON);
-        received.localized(install(9));
+        received.offered(Objects.requireNonNull(received.localized(install(9))).getSnapshot(), 9);
         begin(second, GIB);
 
         for (int bytes = 0; bytes < 3; bytes++) {
@@ -182,16 +182,93 @@ class ReceivedSnapshotsTest {
     }
 
     @Test
-    void aCopyNeedsRoomForItsFileAndItsStore() {
+    void aFileOfKnownSizeNeedsRoomBesideItsStore() {
+        SnapshotMetadata file =
+                ofStore(9, 50 * GIB).toBuilder().setSizeBytes(50 * GIB).build();
+
         for (int attempt = 0; attempt < LaggingFollowers.FAILURES; attempt++) {
-            StepVerifier.create(received.receive(ofStore(9, 50 * GIB), Flux.never()))
-                    .expectErrorMatches(refused -> refused.getMessage().contains("need 102400 MiB more"))
-                    .verify(SOON);
+            assertRefused(file, "need 102400 MiB more");
         }
 
         assertThat(store.tried()).isZero();
         assertThat(received.alarms(0)).singleElement().asString().contains("no room for a copy");
-        assertThat(begin(received, 49 * GIB)).isNotDone();
+    }
+
+    @Test
+    void aStreamIsTriedOnceAndAbortedWhileItsStoreStillFits() {
+        CompletableFuture<Void> arriving = begin(received, 60 * GIB);
+        assertThat(arriving).as("its file may be smaller than its store").isNotDone();
+
+        shrinkTo(60 * GIB);
+
+        assertThat(arriving).isCompletedExceptionally();
+        assertThat(host.hasBookings()).isFalse();
+        free = 100 * GIB;
+        assertRefused(ofStore(9, 60 * GIB), "need 122880 MiB more");
+    }
+
+    @Test
+    void halfOfTheFloorStaysFreeBesideAnotherStore() {
+        host.storeHas("another group", 50 * GIB);
+        free = 50 * GIB;
+        CompletableFuture<Void> arriving = begin(received, 10 * GIB);
+
+        shrinkTo(16 * GIB);
+        assertThat(arriving).isNotDone();
+
+        shrinkTo(15 * GIB);
+        assertThat(arriving).isCompletedExceptionally();
+    }
+
+    @Test
+    void theLaterOfTwoSnapshotsGivesWayAtTheFloor() {
+        CompletableFuture<Void> first = begin(received, 10 * GIB);
+        CompletableFuture<Void> later = begin(second, 10 * GIB);
+
+        shrinkTo(41 * GIB);
+
+        assertThat(first).isNotDone();
+        assertThat(later).failsWithin(SOON).withThrowableThat().withCauseInstanceOf(BusyException.class);
+    }
+
+    @Test
+    void aRestoreKeepsItsBookingWhateverComes() {
+        received.receive(ofStore(8, 30 * GIB), Flux.empty()).block(SOON);
+        received.tick(8, 0, 0);
+
+        assertBusy(received, GIB);
+        time.advanceTimeBy(Arrival.PATIENCE.multipliedBy(2));
+        received.tick(8, 0, 0);
+
+        assertBusy(second, 35 * GIB);
+    }
+
+    @Test
+    void theFileOfAFormerLeaderIsDeletedAlthoughItsMessageCame() {
+        received.receive(ofStore(9, GIB), Flux.empty()).block(SOON);
+        SnapshotMetadata local =
+                Objects.requireNonNull(received.localized(install(9))).getSnapshot();
+        time.advanceTimeBy(Arrival.PATIENCE);
+        received.tick(0, 0, 0);
+        assertThat(store.kept()).as("the core has yet to see the message").isOne();
+
+        received.offered(local, 0);
+        received.tick(0, 0, 0);
+
+        assertThat(store.kept()).isZero();
+    }
+
+    private void shrinkTo(long freeBytes) {
+        free = freeBytes;
+        host.dataDisk().renew(0, () -> store.space(Path.of("nowhere"))).block(SOON);
+        received.tick(0, 0, 0);
+        second.tick(0, 0, 0);
+    }
+
+    private void assertRefused(SnapshotMetadata sent, String why) {
+        StepVerifier.create(received.receive(sent, Flux.never()))
+                .expectErrorSatisfies(refused -> assertThat(refused).hasMessageContaining(why))
+                .verify(SOON);
     }
 
     @Test
@@ -210,18 +287,6 @@ class ReceivedSnapshotsTest {
         first.cancel(false);
 
         assertThat(begin(second, 30 * GIB)).isNotDone();
-    }
-
-    @Test
-    void aFileThatOutgrowsItsBookingIsAbortedWhileTheStoreStillFits() {
-        CompletableFuture<Void> arriving = begin(received, 30 * GIB);
-
-        free = 60 * GIB;
-        assertBusy(second, GIB); // measures the disk again
-        received.tick(0, 0, 0);
-
-        assertThat(arriving).isCompletedExceptionally();
-        assertThat(host.hasBookings()).isFalse();
     }
 
     private static CompletableFuture<Void> begin(ReceivedSnapshots group, long storeBytes) {

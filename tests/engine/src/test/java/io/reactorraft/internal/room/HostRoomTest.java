@@ -41,6 +41,15 @@ class HostRoomTest {
         assertThat(room.neededToBegin(withFree(half), later)).isEqualTo(2 * RESERVE);
     }
 
+    @Test
+    void aDiskWellAboveItsFloorKeepsAllOfIt() {
+        room.storeHas("a", 80 * GIB);
+
+        room.beginCatchUp(withFree(16 * GIB), 0);
+
+        assertThat(room.neededToContinue(withFree(0))).isEqualTo(10 * GIB + RESERVE);
+    }
+
     private static Space withFree(long bytes) {
         return new Space("disk", bytes, 100 * GIB, RESERVE);
     }

@@ -26,28 +26,24 @@ class PlacesTest {
     }
 
     @Test
-    void eightSmallOnesGoAtATimeAndNoneOvertakesALargeOne() {
-        List<Ticket> small = queue(Places.MAX_SMALL, SMALL);
-        Ticket large = places.queue("n3", LARGE);
-        Ticket late = places.queue("n3", SMALL);
-        assertThat(admitted(small)).isEqualTo(small);
+    void eightSmallOnesGoBesideTheLargeOnes() {
+        List<Ticket> large = queue(3, LARGE);
+        List<Ticket> small = queue(Places.MAX_SMALL + 1, SMALL);
 
-        small.subList(0, 3).forEach(Ticket::release);
-        assertThat(admitted(List.of(large, late))).isEmpty();
-
-        small.get(3).release();
-        assertThat(admitted(List.of(large, late))).containsExactly(large);
+        assertThat(admitted(large)).hasSize(Places.MAX_LARGE);
+        assertThat(admitted(small)).isEqualTo(small.subList(0, Places.MAX_SMALL));
     }
 
     @Test
-    void aGroupThatNeedsTheMemberForAMajorityGoesFirst() {
-        List<Ticket> line = queue(4, LARGE);
+    void aGroupThatNeedsTheMemberForAMajorityHasOneMorePlaceAndGoesFirst() {
+        List<Ticket> line = queue(5, LARGE);
         admitted(line);
-        line.get(3).setUrgent(true);
+
+        line.subList(3, 5).forEach(each -> each.setUrgent(true));
+        assertThat(admitted(line)).containsExactly(line.get(0), line.get(1), line.get(3));
 
         line.get(0).release();
-
-        assertThat(admitted(line)).containsExactly(line.get(1), line.get(3));
+        assertThat(admitted(line)).containsExactly(line.get(1), line.get(3), line.get(4));
     }
 
     @Test
@@ -64,17 +60,13 @@ class PlacesTest {
     }
 
     @Test
-    void aReceiverKeepsItsNextPlaceForAnUrgentSnapshotThatItHasRefused() {
-        Ticket first = places.take(LARGE, false, 10, 0);
-        places.take(LARGE, false, 10, 0);
-        assertThat(places.take(LARGE, true, 10, 0).hasPlace(0)).isFalse();
+    void aReceiverHasOneMorePlaceForAnUrgentSnapshot() {
+        places.take(LARGE, false);
+        places.take(LARGE, false);
 
-        first.release();
-
-        assertThat(places.take(LARGE, false, 10, 9).hasPlace(9)).isFalse();
-        assertThat(places.take(LARGE, false, 10, 10).hasPlace(10))
-                .as("its sender has not come back")
-                .isTrue();
+        assertThat(places.take(LARGE, false).hasPlace(0)).isFalse();
+        assertThat(places.take(LARGE, true).hasPlace(0)).isTrue();
+        assertThat(places.take(LARGE, true).hasPlace(0)).isFalse();
     }
 
     private List<Ticket> queue(int count, long bytes) {

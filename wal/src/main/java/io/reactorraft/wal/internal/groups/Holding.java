@@ -8,7 +8,7 @@ package io.reactorraft.wal.internal.groups;
  * @param dueIndex up to where the group has to compact for the log's budget; 0: nothing is due
  * @param dueIndexIfFull the same while the disk is full, when all full segments are to go
  * @param exceedsBudget whether the kept bytes are more than the log's budget
- * @param fillsMemory whether the index of the whole log is twice as large as the budget allows
+ * @param fillsMemory whether the index of the whole log takes all the memory that it may
  */
 public record Holding(
         long keptBytes,
