@@ -23,6 +23,7 @@ import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import reactor.core.Disposable;
+import reactor.core.Disposable;
 import reactor.core.Exceptions;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -248,6 +249,25 @@ class LogBudgetTest {
 
         assertThat(holdersAfter(Duration.ofSeconds(1))).isEmpty();
         assertThat(holdersAfter(HolderWatch.TIMEOUT)).containsExactly("halted with a node");
+    }
+
+    @Test
+    void aGroupThatKeepsEntriesForAMemberLearnsTheirCostAndIsNotNamed() {
+        open(CONFIG);
+        store.attach(Logs.GROUP);
+        store.attach("quiet");
+        Disposable kept = store.keepForMember("quiet");
+        write(List.of("quiet"), 1, 10);
+        write(List.of(Logs.GROUP), 18 * ENTRIES_A_SEGMENT, ENTRY);
+        obey(List.of(Logs.GROUP));
+
+        assertThat(store.kept("quiet").bytes()).isGreaterThan(store.kept("quiet").budgetBytes());
+        assertThat(holdersAfter(Duration.ofSeconds(1))).isEmpty();
+        assertThat(holdersAfter(HolderWatch.TIMEOUT)).isEmpty();
+
+        kept.dispose();
+        assertThat(holdersAfter(Duration.ofSeconds(1))).isEmpty();
+        assertThat(holdersAfter(HolderWatch.TIMEOUT)).containsExactly("quiet with a node");
     }
 
     private void open(WalConfig config) {
