@@ -82,7 +82,7 @@ public record RaftStatus(
             String memberId, Phase phase, long bytes, long expectedBytes, long bytesPerSecond, Duration duration) {
         /** The phases in their order. The member itself shows {@code RECEIVING} and {@code RESTORING}, and its leader the others. */
         public enum Phase {
-            /** The member does not answer, and the leader keeps the entries that it lacks. */
+            /** The member does not answer, and the leader has put a compaction off in order to keep the entries that it lacks. */
             ABSENT,
             /** The member needs a snapshot. Other snapshots go first, or the last attempt has failed, or the snapshot is being taken. */
             WAITING,

@@ -267,11 +267,52 @@ class SnapshotTest {
         leader.raw().step(Messages.reject("n3", "n1", 2, 3, 0));
         assertThat(only(leader.raw().ready().messages(), MessageType.MSG_SNAPSHOT))
                 .isEmpty();
-        assertThat(leader.raw().takeSnapshotWishes()).hasSize(1);
+        assertThat(leader.raw().takeSnapshotWishes()).containsExactly("n3");
         assertThat(leader.raw().takeSnapshotWishes()).as("said once").isEmpty();
         leader.log().offer(snapshot);
         leader.raw().step(heartbeatResponse("n3", "n1", 2));
         assertThat(only(leader.settle(), MessageType.MSG_SNAPSHOT)).hasSize(1);
+    }
+
+    private static TestNode leaderThatWishesASnapshotForN3() {
+        TestNode leader = compactedLeader();
+        leader.log().offer(null);
+        leader.raw().step(Messages.reject("n3", "n1", 2, 3, 0));
+        return leader;
+    }
+
+    @Test
+    void aFollowerWaitsForAStateThatWasOfferedUntilItsTransferHasEnded() {
+        TestNode leader = leaderThatWishesASnapshotForN3();
+        SnapshotMetadata captured = snapshotAt(4, 2, MEMBERS);
+
+        Message install = Objects.requireNonNull(leader.raw().offerSnapshot("n3", 2, captured));
+
+        assertThat(install.getType()).isEqualTo(MessageType.MSG_SNAPSHOT);
+        assertThat(install.getSnapshot()).isEqualTo(captured);
+        assertThat(progress(leader, "n3").state()).isEqualTo(ProgressState.SNAPSHOT);
+        assertThat(leader.raw().takeSnapshotWishes()).isEmpty();
+        assertThat(leader.raw().offerSnapshot("n3", 2, captured)).isNull();
+
+        leader.raw().reportSnapshot("n3", false);
+        assertThat(leader.raw().offerSnapshot("n3", 2, captured)).isNotNull();
+    }
+
+    @Test
+    void anOfferIsRefusedUnlessTheFollowerNeedsItAndCanContinueFromIt() {
+        RawNode leader = leaderThatWishesASnapshotForN3().raw();
+        SnapshotMetadata captured = snapshotAt(4, 2, MEMBERS);
+        ConfState withoutN3 = ConfState.newBuilder().addVoters("n1").addVoters("n2").build();
+
+        assertThat(leader.offerSnapshot("n3", 1, captured)).as("of an earlier term").isNull();
+        assertThat(leader.offerSnapshot("n2", 2, captured)).as("to an up-to-date member").isNull();
+        assertThat(leader.offerSnapshot("n9", 2, captured)).as("to a stranger").isNull();
+        assertThat(List.of(
+                        snapshotAt(3, 1, MEMBERS),
+                        snapshotAt(5, 2, MEMBERS),
+                        snapshotAt(4, 2, withoutN3),
+                        captured.toBuilder().setThinFormat(1).build()))
+                .allMatch(useless -> leader.offerSnapshot("n3", 2, useless) == null);
     }
 
     @Test

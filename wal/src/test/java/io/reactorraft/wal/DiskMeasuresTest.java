@@ -47,7 +47,8 @@ class DiskMeasuresTest {
     void twoFoldersOfOneDiskHaveTheSameSpace() throws IOException {
         Space ofData = Objects.requireNonNull(store.space(directory).block(Logs.SOON));
 
-        assertThat(store.space(Files.createDirectory(directory.resolve("store"))).block(Logs.SOON))
+        assertThat(store.space(Files.createDirectory(directory.resolve("store")))
+                        .block(Logs.SOON))
                 .isEqualTo(new Space(ofData.disk(), 4_096, 1_000_000, 100_000));
     }
 
@@ -58,7 +59,10 @@ class DiskMeasuresTest {
         Files.write(inner.resolveSibling("b"), new byte[20]);
         Path link = Files.createSymbolicLink(directory.resolve("store"), directory.resolve("elsewhere"));
 
-        StepVerifier.create(store.sizeOf(link)).expectNext(320L).expectComplete().verify(Logs.SOON);
+        StepVerifier.create(store.sizeOf(link))
+                .expectNext(320L)
+                .expectComplete()
+                .verify(Logs.SOON);
     }
 
     @Test

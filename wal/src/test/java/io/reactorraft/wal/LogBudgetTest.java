@@ -23,7 +23,6 @@ import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import reactor.core.Disposable;
-import reactor.core.Disposable;
 import reactor.core.Exceptions;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -261,7 +260,8 @@ class LogBudgetTest {
         write(List.of(Logs.GROUP), 18 * ENTRIES_A_SEGMENT, ENTRY);
         obey(List.of(Logs.GROUP));
 
-        assertThat(store.kept("quiet").bytes()).isGreaterThan(store.kept("quiet").budgetBytes());
+        assertThat(store.kept("quiet").bytes())
+                .isGreaterThan(store.kept("quiet").budgetBytes());
         assertThat(holdersAfter(Duration.ofSeconds(1))).isEmpty();
         assertThat(holdersAfter(HolderWatch.TIMEOUT)).isEmpty();
 

@@ -199,8 +199,10 @@ final class Copies implements Transfers.Listener {
         if (why instanceof Transport.BusyException) {
             waitForMember(copy, why);
         } else {
-            countFailure(copy, why.toString());
-            followers.failed(copy.peer, Objects.requireNonNullElse(why.getMessage(), why.toString()), node.nanoTime());
+            String cause = Objects.requireNonNullElse(why.getMessage(), why.toString());
+            countFailure(copy, "could not send " + copy.peer + " a snapshot, and tries again: " + cause);
+            LOG.debug("why", why);
+            followers.failed(copy.peer, cause, node.nanoTime());
             end(copy);
         }
     }

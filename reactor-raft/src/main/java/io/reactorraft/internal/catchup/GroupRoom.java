@@ -38,6 +38,7 @@ final class GroupRoom {
     private final Gauge<Space> storeDisk = new Gauge<>();
     private volatile @Nullable Double fileBytesPerByte;
     private List<Alarm> alarms = List.of();
+    private boolean hadCopies;
     private boolean hasEnded;
 
     GroupRoom(NodeContext node, boolean hasStore) {
@@ -65,6 +66,10 @@ final class GroupRoom {
         }
         if (hasStore) {
             storeDisk.isAsOf(nowNanos - (copies ? OFTEN : SELDOM).toNanos(), nowNanos, this::measureStoreDisk);
+            if (hadCopies && !copies) { // a restore may have replaced the store
+                storeSize.renew(nowNanos, this::measureStore).subscribe();
+            }
+            hadCopies = copies;
             knowsStoreAsOf(nowNanos - SELDOM.toNanos(), nowNanos);
         }
     }

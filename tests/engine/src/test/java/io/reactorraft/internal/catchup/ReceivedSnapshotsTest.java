@@ -127,7 +127,7 @@ class ReceivedSnapshotsTest {
     @Test
     void aThirdGroupIsRefusedUntilARestoreHasEnded() {
         received.receive(ofStore(9, GIB), Flux.empty()).block(SOON);
-        begin(second, GIB);
+        assertThat(begin(second, GIB)).isNotDone();
         received.tick(9, 0, 0);
 
         assertThat(received.status()).extracting(CatchUp::phase).containsExactly(CatchUp.Phase.RESTORING);
@@ -141,8 +141,8 @@ class ReceivedSnapshotsTest {
 
     @Test
     void waitingRaisesNoAlarm() {
-        begin(received, GIB);
-        begin(second, GIB);
+        assertThat(begin(received, GIB)).isNotDone();
+        assertThat(begin(second, GIB)).isNotDone();
 
         for (int attempt = 0; attempt < LaggingFollowers.FAILURES; attempt++) {
             assertBusy(third, GIB);
@@ -154,7 +154,7 @@ class ReceivedSnapshotsTest {
     @Test
     void aSnapshotThatNobodyInstallsLosesItsFileAndItsPlace() {
         received.receive(ofStore(9, GIB), Flux.empty()).block(SOON);
-        begin(second, GIB);
+        assertThat(begin(second, GIB)).isNotDone();
 
         time.advanceTimeBy(Arrival.PATIENCE.plusSeconds(1));
         received.tick(0, 0, 0);
@@ -168,7 +168,7 @@ class ReceivedSnapshotsTest {
     void aRestoreKeepsItsPlaceForAsLongAsItGetsFurther() {
         received.receive(ofStore(9, GIB), Flux.just(ByteBuffer.allocate(100))).block(SOON);
         received.offered(Objects.requireNonNull(received.localized(install(9))).getSnapshot(), 9);
-        begin(second, GIB);
+        assertThat(begin(second, GIB)).isNotDone();
 
         for (int bytes = 0; bytes < 3; bytes++) {
             received.tick(9, 0, bytes);
