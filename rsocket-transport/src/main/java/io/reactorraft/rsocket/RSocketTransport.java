@@ -195,11 +195,21 @@ public final class RSocketTransport implements Transport {
 
     @Override
     public Mono<Void> sendSnapshot(String peerId, SnapshotMetadata metadata, Flux<ByteBuffer> content) {
+        return sending(snapshots -> snapshots.send(peerId, metadata, content));
+    }
+
+    /** After a broken connection the transfer continues from its latest chunks. If those do not suffice, it fails. */
+    @Override
+    public Mono<Void> streamSnapshot(String peerId, SnapshotMetadata metadata, Flux<ByteBuffer> content) {
+        return sending(snapshots -> snapshots.stream(peerId, metadata, content));
+    }
+
+    private Mono<Void> sending(Function<SnapshotSender, Mono<Void>> transfer) {
         return Mono.defer(() -> {
             StartedTransport started = running;
             return started == null
                     ? Mono.error(new IllegalStateException("the transport is not running"))
-                    : started.snapshots().send(peerId, metadata, content);
+                    : transfer.apply(started.snapshots());
         });
     }
 
@@ -260,7 +270,9 @@ public final class RSocketTransport implements Transport {
         if (closing == null) {
             StartedTransport started = running;
             running = null;
-            closing = started == null ? Mono.empty() : started.close().cache();
+            closing = started == null
+                    ? Mono.empty()
+                    : started.close().doFirst(started.snapshots()::close).cache();
         }
         return closing;
     }

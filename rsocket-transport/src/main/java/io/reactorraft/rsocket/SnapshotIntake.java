@@ -3,12 +3,15 @@ package io.reactorraft.rsocket;
 import com.google.protobuf.ByteString;
 import io.reactorraft.proto.SnapshotOpening;
 import io.reactorraft.rsocket.internal.frames.Chunk;
+import io.reactorraft.rsocket.internal.frames.Credits;
 import io.reactorraft.rsocket.internal.frames.FrameConnection;
 import io.reactorraft.rsocket.internal.frames.HostilePeerException;
 import io.reactorraft.spi.SnapshotStore;
+import io.reactorraft.spi.Transport.BusyException;
 import io.reactorraft.spi.Transport.Receiver;
 import io.rsocket.Payload;
 import io.rsocket.exceptions.ApplicationErrorException;
+import io.rsocket.exceptions.RejectedException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,11 +33,12 @@ import reactor.core.publisher.Sinks;
  */
 final class SnapshotIntake {
 
-    /** Chunks that are asked for ahead; more would only fill the sockets in between. */
-    static final int PREFETCH = 16;
+    /** Begins the text with which a busy receiver rejects an opening. Senders up to 0.6 take that for a failure, and log it. */
+    static final String BUSY = "the receiver is busy: ";
 
     private final SnapshotOpening opening;
     private final Wiring wiring;
+    private final Credits credits;
     private final Sinks.Many<Part> parts = Sinks.many().unicast().onBackpressureBuffer();
     private final Sinks.Empty<Void> stored = Sinks.empty();
     private final List<ByteBuffer> unfinished = new ArrayList<>();
@@ -45,7 +49,8 @@ final class SnapshotIntake {
     private volatile @Nullable Disposable storing;
     private @Nullable Part latest;
 
-    SnapshotIntake(SnapshotOpening opening, Wiring wiring) {
+    SnapshotIntake(SnapshotOpening opening, Wiring wiring, Credits credits) {
+        this.credits = credits;
         this.opening = opening;
         this.wiring = wiring;
     }
@@ -67,7 +72,8 @@ final class SnapshotIntake {
     /** Gives it up; the group gets the error, and so does whoever still waits. */
     synchronized void fail(Throwable reason) {
         done = true;
-        stored.tryEmitError(reason);
+        stored.tryEmitError(
+                reason instanceof BusyException ? new RejectedException(BUSY + reason.getMessage()) : reason);
         Disposable started = storing;
         if (whole && started != null) {
             started.dispose();
@@ -166,7 +172,7 @@ final class SnapshotIntake {
         Mono<Void> receive(Publisher<Payload> payloads) {
             Flux<Payload> chunks = Flux.from(payloads);
             if (whole || done) {
-                return chunks.limitRate(PREFETCH).then(stored.asMono()); // few at a time, so that none pile up
+                return Mono.when(chunks.limitRate(Credits.FIRST_WINDOW), stored.asMono()); // none of them is kept
             }
             attached.tryEmitValue(chunks);
             // What the sender itself said went wrong it need not be told.
@@ -185,7 +191,9 @@ final class SnapshotIntake {
                     .flatMapMany(chunks -> chunks)
                     .onErrorResume(error -> !(error instanceof ApplicationErrorException), error -> Flux.empty())
                     .takeUntilOther(ended.asMono())
-                    .limitRate(PREFETCH)
+                    .transform(credits::ahead)
+                    .takeUntilOther(
+                            stored.asMono().onErrorComplete()) // frees the credits of a group that never cancels
                     .concatMapIterable(SnapshotIntake.this::take, 1)
                     .doOnComplete(this::giveUpUnlessContinued);
         }

@@ -2,6 +2,7 @@ package io.reactorraft.rsocket;
 
 import io.reactorraft.proto.SnapshotMetadata;
 import io.reactorraft.proto.SnapshotOpening;
+import io.reactorraft.rsocket.internal.frames.Credits;
 import io.reactorraft.spi.Transport.Receiver;
 import io.rsocket.exceptions.RejectedException;
 import java.util.HashMap;
@@ -17,6 +18,7 @@ final class SnapshotIntakes {
     static final int MAX_INTAKES = 64;
 
     private final Map<Key, SnapshotIntake> intakes = new HashMap<>();
+    private final Credits credits = new Credits(System::nanoTime);
 
     /** The snapshot that is opened, or opened again; begun where it is new. */
     synchronized SnapshotIntake open(String peerId, SnapshotOpening opening, Wiring wiring) {
@@ -40,7 +42,7 @@ final class SnapshotIntakes {
                 throw new RejectedException("more than " + MAX_INTAKES + " snapshots are on their way here");
             }
         }
-        SnapshotIntake intake = new SnapshotIntake(opening, wiring);
+        SnapshotIntake intake = new SnapshotIntake(opening, wiring, credits);
         intakes.put(key, intake);
         intake.begin(receiver);
         return intake;

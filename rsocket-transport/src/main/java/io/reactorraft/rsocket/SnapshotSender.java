@@ -7,31 +7,34 @@ import io.reactorraft.proto.SnapshotProgress;
 import io.reactorraft.rsocket.internal.frames.Chunk;
 import io.reactorraft.rsocket.internal.frames.LateErrors;
 import io.reactorraft.rsocket.internal.frames.Purpose;
+import io.reactorraft.rsocket.internal.frames.RecentChunks;
 import io.reactorraft.rsocket.internal.frames.RequestRoute;
 import io.reactorraft.rsocket.internal.network.Backoff;
 import io.reactorraft.spi.Metric;
 import io.reactorraft.spi.SnapshotStore;
+import io.reactorraft.spi.Transport.BusyException;
 import io.rsocket.Payload;
 import io.rsocket.exceptions.ApplicationErrorException;
 import io.rsocket.exceptions.RejectedException;
-import io.rsocket.util.ByteBufPayload;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.SplittableRandom;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import reactor.core.publisher.Sinks;
 import reactor.util.retry.Retry;
 
 /**
  * Streams snapshots to peers (§7), each on a connection and a thread apart from the messages: on theirs, heartbeats
  * would wait for bulk and leadership would change hands for it.
  *
- * <p>The receiver asks for a few chunks at a time, as fast as it makes them durable. Where the connection breaks, another
- * one goes on after the last chunk that the receiver took, for which the content is read anew. Where nothing moves for a
- * while, neither disk nor network nor receiver, the transfer fails, so that Raft hears of it.
+ * <p>The receiver asks for chunks as fast as it makes them durable. If the connection breaks, another one continues after the last
+ * chunk that the receiver took. A file is read again for that, and a stream continues from its {@link RecentChunks}. If nothing moves for
+ * a while, neither disk nor network nor receiver, the transfer fails, so that Raft hears of it.
  */
 final class SnapshotSender {
 
@@ -43,24 +46,39 @@ final class SnapshotSender {
 
     private final Wiring wiring;
     private final PeerLinks links;
+    private final RecentChunks recent = new RecentChunks();
+    private final Sinks.Empty<Void> closed = Sinks.empty();
 
     SnapshotSender(Wiring wiring, PeerLinks links) {
         this.wiring = wiring;
         this.links = links;
     }
 
+    /** Sends a content that can be read again. Its store may use a buffer again, so each is copied. */
     Mono<Void> send(String peerId, SnapshotMetadata metadata, Flux<ByteBuffer> content) {
         return Mono.defer(() -> {
-                    Transfer transfer = new Transfer(peerId, metadata, content);
-                    Mono<Void> attempts = Mono.defer(transfer::attempt).retryWhen(Retry.from(transfer::whenToGoOn));
-                    return Mono.firstWithSignal(attempts, transfer.stall());
-                })
-                .onErrorMap(error -> new IllegalStateException(
-                        "the snapshot at index " + metadata.getIndex() + " did not reach '" + peerId + "'"
-                                + at(links.find(peerId)) + ": " + error.getMessage(),
-                        error))
-                .doOnError(error ->
-                        wiring.groups().record(Metric.PEER_DROPPED_SNAPSHOTS, metadata.getGroupId(), peerId, 1));
+            Transfer transfer = new Transfer(peerId, metadata);
+            Flux<ByteBuffer> copies = content.map(buffer -> ByteBuffer.allocate(buffer.remaining())
+                    .put(buffer.duplicate())
+                    .flip());
+            return transfer.run(from -> transfer.chunks(copies, from).map(Chunk::encode));
+        });
+    }
+
+    /** Sends a content that can be read only once. */
+    Mono<Void> stream(String peerId, SnapshotMetadata metadata, Flux<ByteBuffer> content) {
+        return Mono.defer(() -> {
+            Transfer transfer = new Transfer(peerId, metadata);
+            return Mono.using(
+                    () -> recent.ring(transfer.chunks(content, 0)),
+                    ring -> transfer.run(ring::from),
+                    RecentChunks.Ring::close);
+        });
+    }
+
+    /** Fails all transfers. Their timers end with the transport's threads, so nothing else would cancel their contents. */
+    void close() {
+        closed.tryEmitError(new IllegalStateException("the transport was closed"));
     }
 
     private static String at(@Nullable PeerLink link) {
@@ -70,7 +88,6 @@ final class SnapshotSender {
     /** One snapshot to one peer, over as many connections as it takes. */
     private final class Transfer {
         private final String peerId;
-        private final Flux<ByteBuffer> content;
         private final SnapshotOpening opening;
         private volatile long lastMoveNanos = System.nanoTime();
         private final Backoff backoff =
@@ -80,9 +97,8 @@ final class SnapshotSender {
         private volatile long takenUpTo = -1;
         private final AtomicInteger inVain = new AtomicInteger();
 
-        Transfer(String peerId, SnapshotMetadata metadata, Flux<ByteBuffer> content) {
+        Transfer(String peerId, SnapshotMetadata metadata) {
             this.peerId = peerId;
-            this.content = content.doOnNext(buffer -> moved());
             byte[] id = new byte[TRANSFER_ID_BYTES];
             // No secret, only another one each time; what is truly random may block.
             ThreadLocalRandom.current().nextBytes(id);
@@ -96,7 +112,30 @@ final class SnapshotSender {
             lastMoveNanos = System.nanoTime();
         }
 
-        Mono<Void> attempt() {
+        Flux<Chunk> chunks(Flux<ByteBuffer> content, long from) {
+            return Chunk.chunks(content.doOnNext(buffer -> moved()), from, SnapshotStore.MAX_BUFFER_BYTES);
+        }
+
+        /** @param source the encoded chunks from a number on; asked once for each connection that the receiver has accepted */
+        Mono<Void> run(LongFunction<Flux<byte[]>> source) {
+            Mono<Void> attempts = Mono.defer(() -> attempt(source)).retryWhen(Retry.from(this::whenToGoOn));
+            return Mono.firstWithSignal(closed.asMono(), attempts, stall()).onErrorMap(this::ended);
+        }
+
+        private Throwable ended(Throwable error) {
+            String reason = String.valueOf(error.getMessage());
+            if (error instanceof RejectedException && reason.startsWith(SnapshotIntake.BUSY)) {
+                return new BusyException(reason.substring(SnapshotIntake.BUSY.length()));
+            }
+            SnapshotMetadata metadata = opening.getMetadata();
+            wiring.groups().record(Metric.PEER_DROPPED_SNAPSHOTS, metadata.getGroupId(), peerId, 1);
+            return new IllegalStateException(
+                    "the snapshot at index " + metadata.getIndex() + " did not reach '" + peerId + "'"
+                            + at(links.find(peerId)) + ": " + reason,
+                    error);
+        }
+
+        private Mono<Void> attempt(LongFunction<Flux<byte[]>> source) {
             PeerLink link = links.find(peerId);
             String address = link == null ? null : link.address();
             if (address == null) {
@@ -109,7 +148,7 @@ final class SnapshotSender {
                             Purpose.SNAPSHOTS,
                             opening.getMetadata().getGroupId())
                     .flatMap(session -> open(session)
-                            .flatMap(position -> stream(session, position.getNextChunk()))
+                            .flatMap(position -> carry(session, source.apply(position.getNextChunk())))
                             .doFinally(signal -> session.connection().dispose())
                             .contextWrite(LateErrors::ignored));
         }
@@ -137,9 +176,8 @@ final class SnapshotSender {
             }
         }
 
-        private Mono<Void> stream(WelcomedConnection session, long from) {
-            Flux<Payload> chunks = Chunk.chunks(content, from, SnapshotStore.MAX_BUFFER_BYTES)
-                    .map(chunk -> ByteBufPayload.create(chunk.encode()))
+        private Mono<Void> carry(WelcomedConnection session, Flux<byte[]> encoded) {
+            Flux<Payload> chunks = Chunk.paced(encoded, session.connection())
                     .doOnError(error -> contentFailed = true)
                     .doOnRequest(n -> moved())
                     .doOnNext(chunk -> moved());

@@ -12,8 +12,8 @@
  * <li><em>messages</em>: two channels, one for each {@code Lane}, whose payloads are batches of Raft messages, each
  *     after its length as a varint; and requests, routed by metadata of one byte and the group's id, among them probes
  * <li><em>requests</em> alone, for a caller that is not a peer, for instance to join
- * <li><em>snapshots</em>: one request, a {@code SnapshotOpening}, answered by the number of the chunk to begin with;
- *     then one channel of {@code Chunk}s, which completes once the receiver has made all of it durable
+ * <li><em>snapshots</em>: one request, a {@code SnapshotOpening}, answered by the number of the chunk to begin with,
+ *     or rejected by a busy receiver; then one channel of {@code Chunk}s, which completes once the receiver has made all of it durable
  * </ul>
  *
  * <p>The member that dials opens every stream; answers to messages travel on the other member's own connection.
@@ -49,7 +49,8 @@
  * <li><b>Requests</b> wait in a {@code RequestQueue} while the socket is full, and take turns with appends. Forwarded
  *     proposals go after other requests, and the groups take turns.
  * <li><b>Snapshots</b> have a connection of their own. If that connection breaks, the next connection continues after
- *     the last chunk that arrived.
+ *     the last chunk that arrived. {@code Credits} bounds the chunks that a transport asks for ahead, and {@code RecentChunks}
+ *     those that it keeps of contents that it can read only once.
  * <li><b>Probes.</b> Every 4 s a member asks its peers whether they live, what time they have, and where they stand. A
  *     peer that does not answer by the next probe is dialled anew.
  * <li><b>Checks.</b> Every frame is checked before RSocket sees it. A frame that no member sends closes its connection.

@@ -4,9 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.reactorraft.proto.SnapshotMetadata;
+import io.reactorraft.rsocket.fixtures.LogCapture;
 import io.reactorraft.rsocket.fixtures.TcpProxy;
 import io.reactorraft.rsocket.internal.frames.Chunk;
+import io.reactorraft.rsocket.internal.frames.Credits;
 import io.reactorraft.rsocket.internal.frames.HostilePeerException;
+import io.reactorraft.spi.Metric;
+import io.reactorraft.spi.RaftSchedulers;
+import io.reactorraft.spi.Transport.BusyException;
 import io.reactorraft.testkit.TransportNode;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -15,6 +20,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
@@ -25,6 +31,7 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 import reactor.test.StepVerifier;
+import reactor.test.publisher.PublisherProbe;
 
 @Tag("campaign")
 class SnapshotsTest {
@@ -194,6 +201,84 @@ class SnapshotsTest {
     }
 
     @Test
+    void aStreamContinuesFromItsRecentChunksWhenItsConnectionBreaks() {
+        Cluster.introduce(a, b);
+        PublisherProbe<ByteBuffer> content = PublisherProbe.of(numbered(600).subscribeOn(RaftSchedulers.blocking()));
+        for (int breakAt : new int[] {3, 200, 201, 400, 590}) {
+            b.ear().onSnapshotBuffer(breakAt, () -> Cluster.cutOff(b));
+        }
+
+        a.transport().streamSnapshot("b", SNAPSHOT, content.flux()).block(Cluster.SOON);
+
+        assertThat(b.ear().snapshotBuffers())
+                .extracting(buffer -> ByteBuffer.wrap(buffer).getInt())
+                .containsExactlyElementsOf(IntStream.range(0, 600).boxed().toList());
+        assertThat(content.subscribeCount()).isOne();
+    }
+
+    @Test
+    void aStreamFailsAndIsCancelledIfItsReceiverHasLostMoreThanTheRecentChunks() {
+        Cluster.introduce(a, b);
+        PublisherProbe<ByteBuffer> content = PublisherProbe.of(numbered(200).concatWith(Mono.never()));
+        var sent = a.transport().streamSnapshot("b", SNAPSHOT, content.flux()).toFuture();
+        b.await("has 200 buffers", node -> node.ear().snapshotBuffers().size() == 200);
+
+        b.transport().close().block(Cluster.SOON);
+        TransportNode again = cluster.start("b", b.address());
+
+        assertThat(sent).failsWithin(Cluster.SOON).withThrowableThat().withMessageContaining("needs chunk 0");
+        assertThat(again.ear().snapshotBuffers()).isEmpty();
+        assertThat(content.subscribeCount()).isOne();
+        content.assertWasCancelled();
+    }
+
+    @Test
+    void aStreamWaitsForItsReceiverAndIsCancelledWhenItsTransportCloses() {
+        Cluster.introduce(a, b);
+        b.ear().snapshotPacedBy(Mono.never());
+        AtomicInteger read = new AtomicInteger();
+        PublisherProbe<ByteBuffer> content =
+                PublisherProbe.of(numbered(10_000).doOnNext(buffer -> read.incrementAndGet()));
+        var sent = a.transport().streamSnapshot("b", SNAPSHOT, content.flux()).toFuture();
+        b.await("has a first buffer", node -> !node.ear().snapshotBuffers().isEmpty());
+
+        a.transport().close().block(Cluster.SOON);
+
+        assertThat(sent).failsWithin(Cluster.SOON).withThrowableThat().withMessageContaining("transport was closed");
+        assertThat(read).hasValueLessThan(2 * Credits.FIRST_WINDOW);
+        content.assertWasCancelled();
+    }
+
+    @Test
+    void aBusyReceiverCostsNoReadNoWarningAndNoDroppedSnapshotHoweverOftenItIsAsked() {
+        Cluster.introduce(a, b);
+        b.ear().snapshotAdmittedAfter(Mono.error(new BusyException("two others go first")));
+        List<Metric> recorded = new CopyOnWriteArrayList<>();
+        a.transport().measure((metric, group, peer, value) -> recorded.add(metric));
+        PublisherProbe<ByteBuffer> content = PublisherProbe.empty();
+
+        try (LogCapture log = LogCapture.of("ROOT")) {
+            for (int i = 0; i <= SnapshotIntakes.MAX_INTAKES; i++) {
+                StepVerifier.create(a.transport().streamSnapshot("b", SNAPSHOT, content.flux()))
+                        .expectError(BusyException.class)
+                        .verify(Cluster.SOON);
+            }
+            b.await(
+                    "has one connection",
+                    node -> Cluster.inside(node).listener().openConnections() == 1);
+            assertThat(log.lines()).noneMatch(line -> line.startsWith("WARN") || line.startsWith("ERROR"));
+        }
+
+        content.assertWasNotSubscribed();
+        assertThat(recorded).doesNotContain(Metric.PEER_DROPPED_SNAPSHOTS);
+    }
+
+    private static Flux<ByteBuffer> numbered(int buffers) {
+        return Flux.range(0, buffers)
+                .map(i -> ByteBuffer.allocate(Chunk.FULL_BYTES).putInt(0, i));
+    }
+
+    @Test
     void aSnapshotIsGivenUpWhereItIsReadAgainAndAgainAndGetsNoFurther() {
         RSocketTransportConfig hurried = Cluster.PATIENT.withRedialDelay(Duration.ofMillis(5), Duration.ofMillis(20));
         try (Cluster patient = new Cluster(hurried);
@@ -321,15 +406,13 @@ class SnapshotsTest {
         assertThat(Chunk.chunks(buffers, 2, 1 << 20).collectList().block(Cluster.SOON))
                 .isEqualTo(chunks.subList(2, 4));
         assertThat(chunks)
-                .allSatisfy(chunk ->
-                        assertThat(Chunk.decode(chunk.encode().nioBuffer())).isEqualTo(chunk));
+                .allSatisfy(chunk -> assertThat(Chunk.decode(ByteBuffer.wrap(chunk.encode())))
+                        .isEqualTo(chunk));
     }
 
     @Test
     void aTruncatedOrChangedChunkIsRefused() {
-        byte[] whole = new Chunk(5, false, List.of(new Chunk.Piece(ByteBuffer.allocate(20), false)))
-                .encode()
-                .array();
+        byte[] whole = new Chunk(5, false, List.of(new Chunk.Piece(ByteBuffer.allocate(20), false))).encode();
         for (int length = 0; length < whole.length; length++) {
             byte[] torn = Arrays.copyOf(whole, length);
             assertThatThrownBy(() -> Chunk.decode(ByteBuffer.wrap(torn))).isInstanceOf(HostilePeerException.class);

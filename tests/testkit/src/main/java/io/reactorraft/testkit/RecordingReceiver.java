@@ -46,6 +46,7 @@ public final class RecordingReceiver implements Receiver {
     private volatile Standing standing = Standing.getDefaultInstance();
     private final Map<Integer, Runnable> onSnapshotBuffer = new ConcurrentHashMap<>();
     private volatile Consumer<Throwable> onSnapshotError = error -> {};
+    private volatile Mono<Void> snapshotAdmitted = Mono.empty();
     private volatile Mono<Void> snapshotDurable = Mono.empty();
     private volatile Mono<Void> snapshotPace = Mono.empty();
 
@@ -76,6 +77,12 @@ public final class RecordingReceiver implements Receiver {
     /** How to answer requests; by default with an error. */
     public RecordingReceiver answering(Function<ByteBuffer, Mono<ByteBuffer>> answer) {
         this.answer = answer;
+        return this;
+    }
+
+    /** What a snapshot waits for before its content is subscribed to; by default nothing. */
+    public RecordingReceiver snapshotAdmittedAfter(Mono<Void> snapshotAdmitted) {
+        this.snapshotAdmitted = snapshotAdmitted;
         return this;
     }
 
@@ -151,7 +158,9 @@ public final class RecordingReceiver implements Receiver {
 
     @Override
     public Mono<Void> snapshot(SnapshotMetadata metadata, Flux<ByteBuffer> content) {
-        return content.concatMap(
+        return snapshotAdmitted
+                .thenMany(content)
+                .concatMap(
                         buffer -> {
                             byte[] copy = new byte[buffer.remaining()];
                             buffer.duplicate().get(copy);

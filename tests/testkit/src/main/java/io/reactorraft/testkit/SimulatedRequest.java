@@ -1,6 +1,7 @@
 package io.reactorraft.testkit;
 
 import io.reactorraft.spi.DialRefusedException;
+import io.reactorraft.spi.Transport.BusyException;
 import io.reactorraft.spi.Transport.NotSentException;
 import io.reactorraft.spi.Transport.Receiver;
 import io.reactorraft.spi.Transport.Refusal;
@@ -88,7 +89,9 @@ final class SimulatedRequest<T> {
                 ? Mono.error(new NotSentException("whoever answers does not take part in the group yet"))
                 : Mono.defer(() -> question.apply(receiver))
                         .switchIfEmpty(Mono.error(() -> new Unanswered("no answer was given")))
-                        .onErrorMap(error -> new Unanswered(String.valueOf(error.getMessage())));
+                        .onErrorMap(
+                                error -> !(error instanceof BusyException),
+                                error -> new Unanswered(String.valueOf(error.getMessage())));
     }
 
     /** The request may have been carried out. Without a stack trace, which would cost more than the rest of the request. */

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.reactorraft.proto.SnapshotMetadata;
+import io.reactorraft.spi.RaftSchedulers;
 import io.reactorraft.spi.Transport;
+import io.reactorraft.spi.Transport.BusyException;
 import io.reactorraft.spi.Transport.NotSentException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -13,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -160,6 +163,80 @@ abstract class TransportExchangesContract extends TransportScenery {
                 .hasMessageContaining("damaged");
         a.send(b, 1);
         b.awaitHeard(1);
+    }
+
+    @Test
+    void aStreamedSnapshotIsReadOnceAndArrivesBufferByBuffer() {
+        TransportNode a = start("a");
+        TransportNode b = start("b");
+        introduce(a, b);
+        List<byte[]> buffers = snapshotBuffers();
+        AtomicInteger subscriptions = new AtomicInteger();
+        Flux<ByteBuffer> content = Flux.fromIterable(buffers)
+                .map(ByteBuffer::wrap)
+                .subscribeOn(RaftSchedulers.blocking())
+                .doOnSubscribe(subscription -> subscriptions.incrementAndGet());
+
+        a.transport().streamSnapshot("b", SNAPSHOT, content).block(SOON);
+
+        assertThat(subscriptions).hasValue(1);
+        assertThat(b.ear().snapshotBuffers())
+                .zipSatisfy(buffers, (heard, emitted) -> assertThat(heard).isEqualTo(emitted));
+    }
+
+    @Test
+    void aStreamedSnapshotThatCannotBeReadFailsForItsSender() {
+        TransportNode a = start("a");
+        TransportNode b = start("b");
+        introduce(a, b);
+        Flux<ByteBuffer> content =
+                Flux.just(ByteBuffer.allocate(1 << 20)).concatWith(Flux.error(new IOException("damaged")));
+
+        assertThatThrownBy(() ->
+                        a.transport().streamSnapshot("b", SNAPSHOT, content).block(SOON))
+                .hasMessageContaining("damaged");
+    }
+
+    @Test
+    void aStreamedSnapshotThatIsCancelledCancelsItsContent() {
+        TransportNode a = start("a");
+        TransportNode b = start("b");
+        introduce(a, b);
+        CountDownLatch subscribed = new CountDownLatch(1);
+        CountDownLatch cancelled = new CountDownLatch(1);
+        Flux<ByteBuffer> content = Flux.<ByteBuffer>never()
+                .doOnSubscribe(subscription -> subscribed.countDown())
+                .doOnCancel(cancelled::countDown);
+
+        var sent = a.transport().streamSnapshot("b", SNAPSHOT, content).toFuture();
+        await(subscribed);
+        sent.cancel(false);
+
+        await(cancelled);
+    }
+
+    @Test
+    void theSenderOfASnapshotIsToldThatItsReceiverIsBusyAndMayTryAgain() {
+        TransportNode a = start("a");
+        TransportNode b = start("b");
+        introduce(a, b);
+        Flux<ByteBuffer> content = Flux.just(ByteBuffer.allocate(1));
+        Mono<Void> atOnce = Mono.error(new BusyException("two others go first"));
+
+        for (Mono<Void> busy : List.of(atOnce, atOnce.subscribeOn(RaftSchedulers.blocking()))) {
+            b.ear().snapshotAdmittedAfter(busy);
+            for (Mono<Void> transfer : List.of(
+                    a.transport().sendSnapshot("b", SNAPSHOT, content),
+                    a.transport().streamSnapshot("b", SNAPSHOT, content))) {
+                assertThatThrownBy(() -> transfer.block(SOON))
+                        .isInstanceOf(BusyException.class)
+                        .hasMessageContaining("two others go first");
+            }
+        }
+        b.ear().snapshotAdmittedAfter(Mono.empty());
+        a.transport().streamSnapshot("b", SNAPSHOT, content).block(SOON);
+
+        assertThat(b.ear().snapshotBuffers()).hasSize(1);
     }
 
     @Test

@@ -1,12 +1,13 @@
 package io.reactorraft.rsocket.internal.frames;
 
-import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
+import io.rsocket.Payload;
+import io.rsocket.util.DefaultPayload;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.zip.CRC32C;
 import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
 
 /**
  * One payload of a snapshot transfer. It holds its number, a checksum, and buffers. Each buffer follows its length in
@@ -27,6 +28,9 @@ public record Chunk(long number, boolean last, List<Piece> pieces) {
     /** Bytes before the pieces: checksum, number, whether it is the last. */
     static final int HEAD_BYTES = Integer.BYTES + Long.BYTES + 1;
 
+    /** No chunk is larger: a full piece after nearly as many bytes, and the lengths of all buffers. */
+    static final int MAX_BYTES = HEAD_BYTES + 2 * FULL_BYTES + FULL_BUFFERS * Integer.BYTES;
+
     private static final int MORE = 1 << 31;
 
     /**
@@ -37,8 +41,8 @@ public record Chunk(long number, boolean last, List<Piece> pieces) {
     public record Piece(ByteBuffer bytes, boolean more) {}
 
     /**
-     * The buffers in chunks, in their order, from a number on; the same content gives the same chunks. Each buffer is copied
-     * as it comes.
+     * The buffers in chunks, in their order, from a number on; the same content gives the same chunks. The chunks share
+     * the bytes of the buffers.
      */
     public static Flux<Chunk> chunks(Flux<ByteBuffer> content, long from, int maxBufferBytes) {
         return Flux.defer(() -> {
@@ -60,30 +64,45 @@ public record Chunk(long number, boolean last, List<Piece> pieces) {
             throw new IllegalArgumentException(
                     "a buffer of the snapshot has " + size + " bytes, and " + maxBufferBytes + " are the limit");
         }
-        ByteBuffer copy = ByteBuffer.allocate(size).put(buffer.duplicate()).flip();
+        ByteBuffer rest = buffer.duplicate();
         List<Piece> pieces = new ArrayList<>();
         do {
-            int length = Math.min(FULL_BYTES, copy.remaining());
-            ByteBuffer bytes = copy.slice(copy.position(), length);
-            copy.position(copy.position() + length);
-            pieces.add(new Piece(bytes, copy.hasRemaining()));
-        } while (copy.hasRemaining());
+            int length = Math.min(FULL_BYTES, rest.remaining());
+            ByteBuffer bytes = rest.slice(rest.position(), length);
+            rest.position(rest.position() + length);
+            pieces.add(new Piece(bytes, rest.hasRemaining()));
+        } while (rest.hasRemaining());
         return pieces;
     }
 
-    public ByteBuf encode() {
+    /**
+     * Encoded chunks as payloads, no faster than the socket takes them. Credits alone would let a whole window wait in the connection.
+     */
+    public static Flux<Payload> paced(Flux<byte[]> chunks, FrameConnection connection) {
+        Mono<Void> written = Mono.create(sink -> connection.execute(() -> connection.afterBacklog(sink::success)));
+        return chunks.delayUntil(
+                        chunk -> connection.backlogBytes() < FrameConnection.CONGESTED_BYTES ? Mono.empty() : written)
+                .map(DefaultPayload::create);
+    }
+
+    /** On the heap, so that nothing has to be released. */
+    public byte[] encode() {
         int bytes = HEAD_BYTES;
         for (Piece piece : pieces) {
             bytes += Integer.BYTES + piece.bytes().remaining();
         }
-        ByteBuf chunk =
-                Unpooled.buffer(bytes, bytes).writeInt(0).writeLong(number).writeBoolean(last);
+        ByteBuffer chunk = ByteBuffer.allocate(bytes).putInt(0).putLong(number).put((byte) (last ? 1 : 0));
         for (Piece piece : pieces) {
             int length = piece.bytes().remaining();
-            chunk.writeInt(piece.more() ? length | MORE : length)
-                    .writeBytes(piece.bytes().duplicate());
+            chunk.putInt(piece.more() ? length | MORE : length)
+                    .put(piece.bytes().duplicate());
         }
-        return chunk.setInt(0, checksum(chunk.nioBuffer(Integer.BYTES, bytes - Integer.BYTES)));
+        return chunk.putInt(0, checksum(chunk.slice(Integer.BYTES, bytes - Integer.BYTES)))
+                .array();
+    }
+
+    static boolean isLast(byte[] encoded) {
+        return encoded[HEAD_BYTES - 1] != 0;
     }
 
     /** Reads a chunk, whose pieces share the bytes of the payload. */

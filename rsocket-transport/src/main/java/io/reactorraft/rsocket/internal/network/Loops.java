@@ -64,7 +64,7 @@ public final class Loops {
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, Math.toIntExact(connectTimeout.toMillis()))
                 .resolver(names);
         ioClient = client.runOn(io, preferNative);
-        snapshotClient = client.runOn(snapshots, preferNative);
+        snapshotClient = SendBuffer.enlarged(client.runOn(snapshots, preferNative));
     }
 
     /** A client that got the description, not the resolver, would leave one in a static cache of Reactor Netty for each transport. */

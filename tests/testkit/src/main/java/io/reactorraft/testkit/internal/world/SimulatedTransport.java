@@ -358,7 +358,13 @@ public final class SimulatedTransport implements Transport {
             call.apply(receiver)
                     .subscribe(
                             answer -> network.time().after(network.travel(), () -> returned(answer)),
-                            error -> network.time().after(network.travel(), () -> settle(new LostException(to))));
+                            error -> network.time()
+                                    .after(
+                                            network.travel(),
+                                            () -> settle(
+                                                    error instanceof BusyException busy
+                                                            ? busy
+                                                            : new LostException(to))));
         }
 
         private void returned(T answer) {

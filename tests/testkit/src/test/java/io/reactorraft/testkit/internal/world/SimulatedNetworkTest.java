@@ -135,6 +135,16 @@ class SimulatedNetworkTest {
     }
 
     @Test
+    void theSenderOfASnapshotIsToldThatItsReceiverIsBusy() {
+        ear2.isBusy = true;
+        List<Throwable> told = new ArrayList<>();
+        n1.streamSnapshot("n2", SnapshotMetadata.getDefaultInstance(), Flux.just(bytes("one")))
+                .subscribe(nothing -> {}, told::add);
+        pass(100);
+        assertThat(told).singleElement().isInstanceOf(Transport.BusyException.class);
+    }
+
+    @Test
     void aRefusedNodeExchangesNoMessagesAndIsToldOnce() {
         ear2.against = "n1";
         sendHundred();
@@ -218,6 +228,7 @@ class SimulatedNetworkTest {
         private Runnable whenAsked = () -> {};
         private int requests;
         private boolean silent;
+        private boolean isBusy;
 
         @Override
         public void receive(Message message) {
@@ -253,7 +264,9 @@ class SimulatedNetworkTest {
 
         @Override
         public Mono<Void> snapshot(SnapshotMetadata metadata, Flux<ByteBuffer> content) {
-            return content.doOnNext(buffer -> snapshots.add(text(buffer))).then();
+            return isBusy
+                    ? Mono.error(new Transport.BusyException("others go first"))
+                    : content.doOnNext(buffer -> snapshots.add(text(buffer))).then();
         }
     }
 }

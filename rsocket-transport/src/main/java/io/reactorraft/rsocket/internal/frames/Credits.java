@@ -1,0 +1,155 @@
+package io.reactorraft.rsocket.internal.frames;
+
+import io.rsocket.Payload;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import org.reactivestreams.Subscription;
+import reactor.core.publisher.BaseSubscriber;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.FluxSink;
+import reactor.util.context.Context;
+
+/**
+ * Decides how many chunks the senders of snapshots may send ahead, within one budget for the transport. A credit is held from the
+ * request for a chunk until the group has taken that chunk, and counts as the largest chunk.
+ *
+ * <p>A transfer asks for as many chunks ahead as its group has taken in about a second. So its window doubles with each round trip on a
+ * long and fast link. Behind a slow link or disk it stays small: a queue would only delay the appends beside it, and the sender would
+ * wait for the end of that queue without a sign of progress.
+ *
+ * <p>Thread-safe. The chunks signal on the event loop of their connection, or on the thread that asks for more.
+ */
+public final class Credits {
+
+    /** What all transfers may ask for ahead, in equal shares. A transfer that finds nothing left still gets one chunk at a time. */
+    static final int MAX_AHEAD_BYTES = 32 << 20;
+
+    /** The window with which a transfer begins. */
+    public static final int FIRST_WINDOW = 16;
+
+    /** The largest window. A sender that reads its content once must keep so many chunks: see {@link RecentChunks}. */
+    static final int MAX_WINDOW = 128;
+
+    private static final int ALL = MAX_AHEAD_BYTES / Chunk.MAX_BYTES;
+    private static final long PERIOD_NANOS = Duration.ofSeconds(1).toNanos();
+
+    /** Credits are renewed in parts of the window, so that a fast transfer needs few frames, and a slow one still shows progress. */
+    private static final int RENEWALS_PER_WINDOW = 16;
+
+    private final LongSupplier nanoTime;
+    private int transfers;
+    private int held;
+
+    public Credits(LongSupplier nanoTime) {
+        this.nanoTime = nanoTime;
+    }
+
+    /** Asks for the chunks ahead of the subscriber. The chunks that have arrived come before an error. */
+    public Flux<Payload> ahead(Flux<Payload> chunks) {
+        return Flux.using(
+                this::open,
+                window ->
+                        Flux.<Payload>create(sink -> window.fill(sink, chunks)).doOnNext(chunk -> window.ask(1)),
+                this::close);
+    }
+
+    private synchronized Window open() {
+        transfers++;
+        return new Window();
+    }
+
+    private synchronized void close(Window window) {
+        transfers--;
+        held -= window.credits;
+        window.isClosed = true;
+    }
+
+    /** Takes back the credits of chunks that were taken, and answers how many more chunks to ask for. */
+    private synchronized int renew(Window window, int taken) {
+        if (window.isClosed) {
+            return 0;
+        }
+        window.credits -= taken;
+        held -= taken;
+        int size = Math.min(Math.min(MAX_WINDOW, ALL / transfers), FIRST_WINDOW + window.takenLately(taken));
+        int more = Math.min(size - window.credits, ALL - held);
+        window.takenInSilence += taken;
+        if (more < Math.max(1, size / RENEWALS_PER_WINDOW)) {
+            boolean showsProgress = window.takenInSilence >= MAX_WINDOW / RENEWALS_PER_WINDOW && held < ALL;
+            more = window.credits == 0 || showsProgress ? 1 : 0; // also while the window shrinks
+        }
+        window.takenInSilence = more > 0 ? 0 : window.takenInSilence;
+        window.credits += more;
+        held += more;
+        return more;
+    }
+
+    /** The credits of one transfer. No operator of Reactor has a prefetch that changes, hence a subscriber. */
+    private final class Window extends BaseSubscriber<Payload> {
+        private volatile @Nullable FluxSink<Payload> arrived;
+
+        // Guarded by the lock of all credits.
+        private int credits;
+        private boolean isClosed;
+        private long periodBeganNanos = nanoTime.getAsLong();
+        private int takenInPeriod;
+        private int takenBefore;
+        private int takenInSilence;
+
+        void fill(FluxSink<Payload> sink, Flux<Payload> chunks) {
+            arrived = sink.onCancel(this);
+            chunks.subscribe(this);
+        }
+
+        void ask(int taken) {
+            int more = renew(this, taken);
+            if (more > 0) {
+                request(more);
+            }
+        }
+
+        int takenLately(int taken) {
+            long age = nanoTime.getAsLong() - periodBeganNanos;
+            if (age >= PERIOD_NANOS) {
+                takenBefore = age < 2 * PERIOD_NANOS ? takenInPeriod : 0;
+                takenInPeriod = 0;
+                periodBeganNanos += age;
+            }
+            takenInPeriod += taken;
+            return Math.max(takenInPeriod, takenBefore);
+        }
+
+        @Override
+        protected void hookOnSubscribe(Subscription subscription) {
+            ask(0);
+        }
+
+        @Override
+        protected void hookOnNext(Payload chunk) {
+            int bytes = chunk.getData().remaining();
+            if (bytes > Chunk.MAX_BYTES) {
+                throw new HostilePeerException(
+                        HostilePeerException.Kind.PAYLOAD,
+                        "sent a chunk of " + bytes + " bytes, and " + Chunk.MAX_BYTES + " are the limit");
+            }
+            Objects.requireNonNull(arrived).next(chunk);
+        }
+
+        @Override
+        protected void hookOnError(Throwable error) {
+            Objects.requireNonNull(arrived).error(error);
+        }
+
+        @Override
+        protected void hookOnComplete() {
+            Objects.requireNonNull(arrived).complete();
+        }
+
+        @Override
+        public Context currentContext() {
+            return LateErrors.ignored(Context.empty());
+        }
+    }
+}

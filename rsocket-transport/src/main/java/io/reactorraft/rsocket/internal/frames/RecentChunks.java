@@ -1,0 +1,161 @@
+package io.reactorraft.rsocket.internal.frames;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import org.reactivestreams.Subscription;
+import reactor.core.publisher.BaseSubscriber;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+import reactor.core.publisher.Sinks;
+import reactor.util.context.Context;
+
+/**
+ * The latest chunks of the snapshots that a transport can read only once, so that a transfer continues after a broken connection.
+ * Reading such a content again could splice two states unnoticed.
+ *
+ * <p>Thread-safe. A chunk signals on the thread of its content, or on the thread that asks for it.
+ */
+public final class RecentChunks {
+
+    /** The chunks that one transfer keeps: the receiver's largest window, and the few that wait for a credit. */
+    static final int MAX_RECENT_CHUNKS = Credits.MAX_WINDOW + 8;
+
+    /** What all transfers keep. Beyond it, the transfer that keeps most loses its oldest chunk. */
+    static final int MAX_RECENT_BYTES = 36 << 20;
+
+    private final List<Ring> rings = new ArrayList<>();
+    private long allBytes;
+
+    /** A ring that subscribes to the chunks when the first one is asked for. It must be closed. */
+    public synchronized Ring ring(Flux<Chunk> chunks) {
+        Ring ring = new Ring(chunks);
+        rings.add(ring);
+        return ring;
+    }
+
+    /** The latest chunks of one transfer. Its state is guarded by the lock of all rings, under which nothing is signalled. */
+    public final class Ring {
+        private final Flux<Chunk> source;
+        private final Reader reader = new Reader();
+        private final List<byte[]> kept = new ArrayList<>();
+        private long first;
+        private long bytes;
+
+        /** The chunk after the kept ones. */
+        private Sinks.One<byte[]> upcoming = Sinks.one();
+
+        private boolean isUpcomingAsked;
+
+        private Ring(Flux<Chunk> source) {
+            this.source = source;
+        }
+
+        /** The encoded chunks from this number on. The content is read only as fast as they are asked for. */
+        public Flux<byte[]> from(long number) {
+            return Flux.defer(() -> {
+                long[] next = {number};
+                return Mono.defer(() -> chunk(next[0]++)).repeat().takeUntil(Chunk::isLast);
+            });
+        }
+
+        private Mono<byte[]> chunk(long number) {
+            Mono<byte[]> answer;
+            synchronized (RecentChunks.this) {
+                long end = first + kept.size();
+                if (number < first || number > end) {
+                    return Mono.error(new IllegalStateException(
+                            "the receiver needs chunk " + number + ", but only the " + kept.size()
+                                    + " chunks before chunk " + end + " are kept, and the state cannot be read again"));
+                }
+                if (number < end) {
+                    return Mono.just(kept.get((int) (number - first)));
+                }
+                answer = upcoming.asMono();
+                if (isUpcomingAsked || reader.isDisposed()) {
+                    return answer;
+                }
+                isUpcomingAsked = true;
+            }
+            if (number == 0) {
+                source.subscribe(reader);
+            } else {
+                reader.request(1);
+            }
+            return answer;
+        }
+
+        /** Keeps the upcoming chunk, and answers the sink that waits for it. */
+        private Sinks.One<byte[]> keep(byte[] chunk) {
+            synchronized (RecentChunks.this) {
+                if (rings.contains(this)) {
+                    kept.add(chunk);
+                    count(chunk.length);
+                }
+                if (kept.size() > MAX_RECENT_CHUNKS) {
+                    dropOldest();
+                }
+                while (allBytes > MAX_RECENT_BYTES) {
+                    Collections.max(rings, Comparator.comparingLong(ring -> ring.bytes))
+                            .dropOldest();
+                }
+                Sinks.One<byte[]> asked = upcoming;
+                upcoming = Sinks.one();
+                isUpcomingAsked = false;
+                return asked;
+            }
+        }
+
+        private Sinks.One<byte[]> upcoming() {
+            synchronized (RecentChunks.this) {
+                return upcoming;
+            }
+        }
+
+        private void dropOldest() {
+            count(-kept.remove(0).length);
+            first++;
+        }
+
+        private void count(long more) {
+            bytes += more;
+            allBytes += more;
+        }
+
+        /** Cancels the content, and forgets its chunks. */
+        public void close() {
+            reader.dispose();
+            synchronized (RecentChunks.this) {
+                rings.remove(this);
+                while (!kept.isEmpty()) {
+                    dropOldest();
+                }
+            }
+        }
+
+        /** The one subscription, which outlives the connections. Reactor's {@code replay} has no bound in bytes, and reads ahead. */
+        private final class Reader extends BaseSubscriber<Chunk> {
+            @Override
+            protected void hookOnSubscribe(Subscription subscription) {
+                request(1);
+            }
+
+            @Override
+            protected void hookOnNext(Chunk chunk) {
+                byte[] encoded = chunk.encode();
+                keep(encoded).tryEmitValue(encoded);
+            }
+
+            @Override
+            protected void hookOnError(Throwable error) {
+                upcoming().tryEmitError(error);
+            }
+
+            @Override
+            public Context currentContext() {
+                return LateErrors.ignored(Context.empty());
+            }
+        }
+    }
+}
