@@ -3,6 +3,7 @@ package io.reactorraft.benchmarks;
 import io.reactorraft.benchmarks.compare.CompareCommand;
 import io.reactorraft.benchmarks.compare.DiskCommand;
 import io.reactorraft.benchmarks.compare.GroupsCommand;
+import io.reactorraft.benchmarks.compare.SnapshotCommand;
 import io.reactorraft.benchmarks.load.BenchmarkException;
 import java.io.PrintStream;
 import picocli.CommandLine;
@@ -36,6 +37,7 @@ public final class BenchmarksMain {
         line.addSubcommand(new IdleCommand(out));
         line.addSubcommand(new GroupsCommand(out, progress));
         line.addSubcommand(new DiskCommand(out));
+        line.addSubcommand(new SnapshotCommand(out));
         line.addSubcommand(new WatchersCommand(out));
         line.addSubcommand(new CoordinationCommand(out));
         line.addSubcommand(new NodeCommand());
