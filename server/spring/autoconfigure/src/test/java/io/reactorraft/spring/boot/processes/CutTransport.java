@@ -39,7 +39,7 @@ final class CutTransport {
                     return null;
                 }
             }
-            case "request", "requestInTurn", "snapshot", "sendSnapshot" -> {
+            case "request", "requestInTurn", "snapshot", "sendSnapshot", "streamSnapshot" -> {
                 if (Files.exists(cut)) {
                     return Mono.delay(SILENCE).then(Mono.error(new IOException("nobody answers")));
                 }
