@@ -79,9 +79,14 @@ public final class Accounts implements DiskStateMachine<Transfer, Long> {
             throw new IllegalStateException("a snapshot needs a commit first: call RaftNode.backup");
         }
         Database reader = new Database(file);
-        // The first query fixes what the transaction sees, so it runs before this method returns.
-        long count = reader.query("SELECT max(number) FROM transfers", row -> row.getLong(1))
-                .get(0);
+        long count;
+        try { // The first query fixes what the transaction sees, so it runs before this method returns.
+            count = reader.query("SELECT max(number) FROM transfers", row -> row.getLong(1))
+                    .get(0);
+        } catch (RuntimeException failed) {
+            reader.close();
+            throw failed;
+        }
         return Flux.range(0, Math.toIntExact((count + PAGE - 1) / PAGE))
                 .map(page -> Transfer.encode(page(reader, (long) page * PAGE)))
                 .doFinally(end -> reader.close());

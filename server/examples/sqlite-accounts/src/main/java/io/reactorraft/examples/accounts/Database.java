@@ -7,11 +7,14 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import org.sqlite.SQLiteCommitListener;
 import org.sqlite.SQLiteConfig;
+import org.sqlite.SQLiteConnection;
 
 /** A connection to SQLite that is always in a transaction. It knows nothing of accounts, so you can copy it as it is. */
 final class Database {
     private final Connection connection;
+    private boolean isRolledBack;
 
     interface Row<T> {
         T read(ResultSet row) throws SQLException;
@@ -25,6 +28,15 @@ final class Database {
         try {
             connection = config.createConnection("jdbc:sqlite:" + file.toUri());
             connection.setAutoCommit(false);
+            connection.unwrap(SQLiteConnection.class).addCommitListener(new SQLiteCommitListener() {
+                @Override
+                public void onCommit() {}
+
+                @Override
+                public void onRollback() {
+                    isRolledBack = true;
+                }
+            });
         } catch (SQLException failed) {
             throw new IllegalStateException("cannot open " + file + ": " + failed.getMessage(), failed);
         }
@@ -45,7 +57,9 @@ final class Database {
             }
             return found;
         } catch (SQLException failed) {
-            throw closeAfter(failed);
+            // Most errors fail one statement. But after an I/O error, even in a query, SQLite may have rolled the whole
+            // transaction back. No command must be applied to what is left.
+            throw isRolledBack ? closeAfter(failed) : unchecked(failed);
         }
     }
 
@@ -70,9 +84,13 @@ final class Database {
         }
     }
 
-    /** After an I/O error, even in a query, SQLite may have rolled the transaction back. No command must be applied to what is left. */
+    /** All later calls fail. */
     private IllegalStateException closeAfter(SQLException failed) {
         close();
+        return unchecked(failed);
+    }
+
+    private static IllegalStateException unchecked(SQLException failed) {
         return new IllegalStateException("SQLite failed: " + failed.getMessage(), failed);
     }
 }
