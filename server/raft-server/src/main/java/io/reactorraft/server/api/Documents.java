@@ -250,7 +250,18 @@ public final class Documents {
         rules(body.putObject("rules"), status.rules());
         ArrayNode parts = body.putArray("parts");
         status.parts().forEach(part -> part(parts.addObject(), part));
+        ArrayNode catchUps = body.putArray("catchUps");
+        status.catchUps().forEach(catchUp -> catchUp(catchUps.addObject(), catchUp));
         return body;
+    }
+
+    private static void catchUp(ObjectNode body, RaftStatus.CatchUp catchUp) {
+        body.put("member", catchUp.memberId())
+                .put("phase", EnumNames.of(catchUp.phase()))
+                .put("bytes", catchUp.bytes())
+                .put("expectedBytes", catchUp.expectedBytes())
+                .put("bytesPerSecond", catchUp.bytesPerSecond())
+                .put("durationMillis", catchUp.duration().toMillis());
     }
 
     private static void timers(ObjectNode body, RaftStatus.@Nullable Timers timers) {

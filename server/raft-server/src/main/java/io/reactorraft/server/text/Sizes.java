@@ -56,6 +56,16 @@ public final class Sizes {
         return bytes(text, binary);
     }
 
+    /** For people to read, in the largest unit that fits: 512 bytes, 1.5 MiB. */
+    public static String rounded(long bytes) {
+        int power = Math.min((Long.SIZE - 1 - Long.numberOfLeadingZeros(bytes)) / BITS, PREFIXES.length());
+        if (power == 0) {
+            return bytes + " bytes";
+        }
+        double amount = (double) bytes / (1L << (BITS * power));
+        return String.format(Locale.ROOT, "%.1f %CiB", amount, PREFIXES.charAt(power - 1));
+    }
+
     private static long bytes(String text, BigDecimal number) {
         if (number.stripTrailingZeros().scale() > 0) {
             throw SettingText.refused(text, "is not a whole number of bytes");

@@ -1,6 +1,6 @@
 // The table of the members, as the member that is asked sees them.
 
-import { byId, clock, duration, element, renew, say, whole } from './text.js';
+import { byId, clock, duration, element, renew, say, size, whole } from './text.js';
 
 const UNKNOWN = '–';
 
@@ -79,7 +79,24 @@ function note(status) {
     : ['Only the leader knows how far the others are: see ', link(leader, `${leader.id}'s page`), '.'];
 }
 
+function progress({ phase, bytes, expectedBytes }) {
+  if (phase === 'waiting') {
+    return '';
+  }
+  if (phase === 'absent' || phase === 'replicating') {
+    return `, ${size(bytes)} behind`;
+  }
+  return `, ${size(bytes)}${expectedBytes > 0 ? ` of ${size(expectedBytes)}` : ''}`;
+}
+
+function catchUp(each) {
+  const rate = each.bytesPerSecond > 0 ? `, ${size(each.bytesPerSecond)}/s` : '';
+  const time = duration(each.durationMillis / 1000);
+  return element('p', {}, `Catch-up of ${each.member}: ${each.phase} for ${time}${progress(each)}${rate}`);
+}
+
 export function show(status) {
+  renew(byId('catch-ups'), (status.catchUps ?? []).map(catchUp)); // behind a proxy, a member of 0.6 may answer
   renew(byId('member-rows'), status.members.map(member => row(member, status)));
   const line = element('p', {}, ...note(status));
   if (byId('members-note').innerText !== line.textContent) {

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.reactorraft.Alarm;
 import io.reactorraft.Member;
 import io.reactorraft.Peer;
+import io.reactorraft.RaftStatus.CatchUp;
 import io.reactorraft.Role;
 import io.reactorraft.harness.FullCampaign;
 import io.reactorraft.server.access.SecurityFiles;
@@ -56,6 +57,15 @@ class PageInBrowserTest extends InBrowser {
         browser.await("#alarm-list", "A member cannot be reached: n2");
         browser.await("#alarm-list .message", "connection refused " + MARKUP);
         browser.await("#member-rows .lost", "lost at");
+    }
+
+    @Test
+    void aCatchUpHasALineAndItsMemberStaysText() {
+        http.node.catchUps(
+                new CatchUp(MARKUP, CatchUp.Phase.SENDING, 3 << 20, 8 << 20, 1 << 20, Duration.ofSeconds(3)));
+        browser.await("#catch-ups", "Catch-up of " + MARKUP + ": sending for 3 s, 3 MiB of 8 MiB, 1 MiB/s");
+        http.node.catchUps(new CatchUp("n2", CatchUp.Phase.ABSENT, 600, 0, 0, Duration.ofSeconds(9)));
+        browser.await("#catch-ups", "Catch-up of n2: absent for 9 s, 600 bytes behind");
     }
 
     @Test

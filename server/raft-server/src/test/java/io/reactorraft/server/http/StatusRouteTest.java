@@ -4,11 +4,13 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.Member;
+import io.reactorraft.RaftStatus.CatchUp;
 import io.reactorraft.RaftVersion;
 import io.reactorraft.Role;
 import io.reactorraft.coordination.store.Commands;
 import io.reactorraft.coordination.store.proto.Command;
 import io.reactorraft.coordination.store.proto.HashReport;
+import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -32,7 +34,17 @@ class StatusRouteTest {
                             + "{\"id\":\"n2\",\"address\":\"127.0.0.1:7002\",\"http\":null,"
                             + "\"rsocket\":null,\"voter\":false,\"match\":4,\"state\":\"probe\",\"active\":false,\"silentMillis\":null}],"
                             + "\"rules\":{\"version\":1,\"latestVersion\":2,\"heldUpBy\":[\"n2\"]},"
-                            + "\"parts\":[{\"name\":\"coordination\",\"version\":2,\"heldUpBy\":[]}]}");
+                            + "\"parts\":[{\"name\":\"coordination\",\"version\":2,\"heldUpBy\":[]}],\"catchUps\":[]}");
+        }
+    }
+
+    @Test
+    void aCatchUpIsShownWithItsProgress() {
+        try (HttpFixture http = new HttpFixture().running()) {
+            http.node.catchUps(new CatchUp("n2", CatchUp.Phase.SENDING, 100, 300, 40, Duration.ofMillis(2_500)));
+            assertThat(http.get("/v1/status").json().path("catchUps"))
+                    .hasToString("[{\"member\":\"n2\",\"phase\":\"sending\",\"bytes\":100,\"expectedBytes\":300,"
+                            + "\"bytesPerSecond\":40,\"durationMillis\":2500}]");
         }
     }
 

@@ -65,6 +65,7 @@ public final class FakeNode implements RaftNode<Command, Result> {
     private volatile Peer.@Nullable Contact contact;
     private volatile Peer.@Nullable Standing standing;
     private volatile List<Alarm> alarms = List.of();
+    private volatile List<RaftStatus.CatchUp> catchUps = List.of();
     private volatile RaftStatus.Part part = new RaftStatus.Part("coordination", 2, List.of());
     private long index;
 
@@ -143,6 +144,11 @@ public final class FakeNode implements RaftNode<Command, Result> {
         alarms = List.of(now);
     }
 
+    /** The members that are brought up to date from now on. */
+    public void catchUps(RaftStatus.CatchUp... now) {
+        catchUps = List.of(now);
+    }
+
     /** The version of the coordination from now on, and who keeps the group from the latest version. */
     public void rules(int version, String... heldUpBy) {
         part = new RaftStatus.Part("coordination", version, List.of(heldUpBy));
@@ -196,6 +202,7 @@ public final class FakeNode implements RaftNode<Command, Result> {
                 new RaftStatus.Timers(Duration.ofMillis(1_500), leads ? Duration.ofMillis(100) : null),
                 List.of(part),
                 new RaftStatus.Rules(1, 2, List.of("n2")),
+                catchUps,
                 System.nanoTime() - silence.toNanos());
     }
 

@@ -7,6 +7,8 @@ import io.reactorraft.server.cli.console.Table;
 import io.reactorraft.server.cli.options.FlagValues;
 import io.reactorraft.server.cli.remote.ClientCommand;
 import io.reactorraft.server.cli.remote.Endpoints;
+import io.reactorraft.server.text.SettingText;
+import io.reactorraft.server.text.Sizes;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -14,6 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -166,8 +169,26 @@ public final class StatusCommand extends ClientCommand {
                         .append('\n');
             }
         }
+        Stream.concat(Stream.of(status), others.values().stream())
+                .forEach(own -> own.path("catchUps").forEach(each -> text.append(catchUp(each))));
         alarms.forEach(alarm -> text.append("ALARM ").append(alarm).append('\n'));
         return text.toString();
+    }
+
+    /** The leader tells what it sends, and the member itself what it receives and restores. */
+    private static String catchUp(JsonNode catchUp) {
+        String phase = catchUp.path("phase").asText();
+        long expected = catchUp.path("expectedBytes").asLong();
+        long rate = catchUp.path("bytesPerSecond").asLong();
+        String bytes = Sizes.rounded(catchUp.path("bytes").asLong());
+        String progress = switch (phase) {
+            case "waiting" -> "";
+            case "absent", "replicating" -> ", " + bytes + " behind";
+            default -> ", " + bytes + (expected > 0 ? " of " + Sizes.rounded(expected) : "");
+        };
+        return SettingText.shown("Catch-up of " + catchUp.path("member").asText() + ": " + phase) + " for "
+                + catchUp.path("durationMillis").asLong() / 1000 + " s" + progress
+                + (rate > 0 ? ", " + Sizes.rounded(rate) + "/s\n" : "\n");
     }
 
     private static @Nullable String wrong(JsonNode status, List<String> alarms) {

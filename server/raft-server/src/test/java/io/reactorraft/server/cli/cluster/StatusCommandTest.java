@@ -72,6 +72,24 @@ class StatusCommandTest {
     }
 
     @Test
+    void eachCatchUpHasALineWhoeverTellsOfIt() {
+        String ofLeader = """
+                "catchUps":[{"member":"n3\\u001b[2J","phase":"absent","bytes":600,"durationMillis":9000},
+                {"member":"n4","phase":"waiting","bytes":0,"expectedBytes":5000,"durationMillis":1000}],"alarms":""";
+        String ofMember = """
+                "catchUps":[{"member":"n2","phase":"restoring","bytes":1572864,"expectedBytes":2147483648,
+                "bytesPerSecond":1024,"durationMillis":2500}],"alarms":""";
+        tells(leader, status("n1", "leader", "", url(leader)).replace("\"alarms\":", ofLeader));
+        tells(follower, status("n2", "follower", "", url(leader)).replace("\"alarms\":", ofMember));
+
+        assertThat(run(leader, "status").out()).doesNotContain("\u001b").endsWith("""
+                : absent for 9 s, 600 bytes behind
+                Catch-up of n4: waiting for 1 s
+                Catch-up of n2: restoring for 2 s, 1.5 MiB of 2.0 GiB, 1.0 KiB/s
+                """);
+    }
+
+    @Test
     void aLeaderWithoutAnAddressForClientsIsTheReasonThatIsGiven() {
         tells(follower, status("n2", "follower", "", null));
 
