@@ -121,13 +121,23 @@ groups:
           summary: "A subscriber of {{ $labels.instance }} blocks the thread that signals"
           action: Read the log, which shows the subscriber, and move its work to another thread.
       - alert: RaftMemberFallsBehind
-        expr: (raft_peer_lag > 10000 and deriv(raft_peer_lag[10m]) >= 0) or raft_alarm{kind="member-behind"} == 1
+        expr: >-
+          (raft_peer_lag > 10000 and deriv(raft_peer_lag[10m]) >= 0) or raft_alarm{kind="member-behind"} == 1
+          or ignoring (kind) raft_member_behind == 1
         for: 10m
         labels:
           severity: ticket
         annotations:
           summary: "{{ $labels.instance }} knows a member that does not catch up"
           action: Ask /v1/status which one it is, and look at its log, disk, CPU and network.
+      - alert: RaftHasNoRoomForCopy
+        expr: raft_no_room_for_copy == 1
+        for: 10m
+        labels:
+          severity: ticket
+        annotations:
+          summary: "{{ $labels.instance }} has no room to receive the store of group {{ $labels.group }} again"
+          action: Enlarge its disk, or move a group to another host.
       - alert: RaftIsNotMeasured
         expr: up == 0 and on (job, instance) max_over_time(raft_has_leader[1d])
         for: 5m

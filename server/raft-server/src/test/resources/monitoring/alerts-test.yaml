@@ -17,6 +17,8 @@ tests:
         values: 1x90
       - series: 'raft_disk_full{job="raft",instance="a",group="default"}'
         values: 1x90
+      - series: 'raft_no_room_for_copy{job="raft",instance="a",group="default"}'
+        values: 1x90
       - series: 'raft_log_bytes{job="raft",instance="a",group="default"}'
         values: 60000000000x90
       - series: 'raft_leader_changes_total{job="raft",instance="a",group="default"}'
@@ -99,6 +101,7 @@ tests:
           - {labels: '{alertname="RaftOutcomesUnknown"}', value: 1}
           - {labels: '{alertname="RaftSubscriberBlocks"}', value: 1}
           - {labels: '{alertname="RaftMemberFallsBehind"}', value: 1}
+          - {labels: '{alertname="RaftHasNoRoomForCopy"}', value: 1}
           - {labels: '{alertname="RaftIsNotMeasured"}', value: 1}
           - {labels: '{alertname="RaftRestartsOften"}', value: 1}
           - {labels: '{alertname="RaftClocksDiffer"}', value: 1}
@@ -229,3 +232,19 @@ tests:
       - expr: max_over_time(ALERTS{alertstate="firing"}[80m])
         eval_time: 80m
         exp_samples: []
+
+  # An application has one gauge for a member that is behind. A server has two, and raises one alert.
+  - interval: 1m
+    input_series:
+      - series: 'raft_member_behind{job="application",instance="a",group="shard-7"}'
+        values: 1x30
+      - series: 'raft_member_behind{job="server",instance="a",group="default"}'
+        values: 1x30
+      - series: 'raft_alarm{job="server",instance="a",group="default",kind="member-behind"}'
+        values: 1x30
+    promql_expr_test:
+      - expr: count by (job) (ALERTS{alertname="RaftMemberFallsBehind", alertstate="firing"})
+        eval_time: 20m
+        exp_samples:
+          - {labels: '{job="application"}', value: 1}
+          - {labels: '{job="server"}', value: 1}

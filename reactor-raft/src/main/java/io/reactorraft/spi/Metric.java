@@ -108,7 +108,11 @@ public enum Metric {
      * Applied entries that the slowest subscription to the commands has yet to pass, counted from its next command. One that was cancelled
      * counts for 30 s more.
      */
-    STREAMS_LAG(Kind.GAUGE);
+    STREAMS_LAG(Kind.GAUGE),
+    /** One while this node raises the alarm that a member cannot be brought up to date, else zero. */
+    MEMBER_BEHIND(Kind.GAUGE),
+    /** One while this node raises the alarm that its disk could not receive the group's store again, else zero. */
+    NO_ROOM_FOR_COPY(Kind.GAUGE);
 
     private final Kind kind;
 

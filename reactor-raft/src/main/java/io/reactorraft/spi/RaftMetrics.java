@@ -23,4 +23,7 @@ public interface RaftMetrics {
 
     /** The peer has left the group. Its meters should go, or they show their last values for ever. */
     default void forget(String groupId, String peerId) {}
+
+    /** The host has deleted the group. All its meters should go, or they show a group without a leader for ever. */
+    default void forgetGroup(String groupId) {}
 }

@@ -7,7 +7,6 @@ import io.reactorraft.internal.loop.Ticker;
 import io.reactorraft.internal.threads.NodeThreads;
 import io.reactorraft.internal.threads.SerialQueue;
 import io.reactorraft.spi.Metric;
-import io.reactorraft.spi.RaftMetrics;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
@@ -83,7 +82,7 @@ public record NodeContext(
 
     /** Measures the time since then, if anybody wants to know: asking the clock takes as long as a short read. */
     public void recordSince(Metric metric, long sinceNanos) {
-        if (services.metrics() != RaftMetrics.NONE) {
+        if (!HostMetrics.measureNothing(services.metrics())) {
             record(metric, nanoTime() - sinceNanos);
         }
     }

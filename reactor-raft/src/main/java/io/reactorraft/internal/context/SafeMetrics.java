@@ -18,7 +18,7 @@ public record SafeMetrics(RaftMetrics metrics, AtomicBoolean said) implements Ra
 
     /** The same metrics, whose exceptions reach nobody. */
     public static RaftMetrics of(RaftMetrics metrics) {
-        return metrics == NONE || metrics instanceof SafeMetrics
+        return metrics == NONE || metrics instanceof SafeMetrics || metrics instanceof HostMetrics
                 ? metrics
                 : new SafeMetrics(metrics, new AtomicBoolean());
     }
@@ -36,6 +36,15 @@ public record SafeMetrics(RaftMetrics metrics, AtomicBoolean said) implements Ra
     public void forget(String groupId, String peerId) {
         try {
             metrics.forget(groupId, peerId);
+        } catch (RuntimeException broken) {
+            warnOnce(broken);
+        }
+    }
+
+    @Override
+    public void forgetGroup(String groupId) {
+        try {
+            metrics.forgetGroup(groupId);
         } catch (RuntimeException broken) {
             warnOnce(broken);
         }

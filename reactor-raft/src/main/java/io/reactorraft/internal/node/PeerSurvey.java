@@ -10,6 +10,7 @@ import io.reactorraft.internal.loop.RunLoop;
 import io.reactorraft.internal.snapshot.SnapshotTransfers;
 import io.reactorraft.internal.status.NodeStatus;
 import io.reactorraft.replicated.Roster;
+import io.reactorraft.spi.Metric;
 import io.reactorraft.spi.PeerStatus;
 import java.time.Duration;
 import java.util.List;
@@ -69,7 +70,13 @@ final class PeerSurvey implements RunLoop.Turn {
             surveyedNanos = now;
             listen(core);
             status.measure(core);
+            measure(Alarm.Kind.MEMBER_BEHIND, Metric.MEMBER_BEHIND);
+            measure(Alarm.Kind.NO_ROOM_FOR_COPY, Metric.NO_ROOM_FOR_COPY);
         }
+    }
+
+    private void measure(Alarm.Kind kind, Metric gauge) {
+        node.record(gauge, status.latest().alarms().stream().anyMatch(alarm -> alarm.kind() == kind) ? 1 : 0);
     }
 
     /** On a host with many groups, an idle group polls less often, because its peers report news only at each probe. */

@@ -19,6 +19,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Makes each measurement of a node a meter: {@code raft.proposals.applied} for {@link Metric#PROPOSALS_APPLIED} and so on,
@@ -32,9 +34,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class MicrometerMetrics implements RaftMetrics {
 
-    /** Meters that are registered; more groups and peers than that are not measured. */
+    /** Meters that are registered unless set otherwise; more groups and peers than that are not measured. */
     static final int MAX_METERS = 10_000;
 
+    private static final Logger LOG = LoggerFactory.getLogger(MicrometerMetrics.class);
     private static final String SECONDS = ".seconds";
 
     /** Counters with the tag {@code peer}. */
@@ -50,13 +53,28 @@ public final class MicrometerMetrics implements RaftMetrics {
             .collect(Collectors.toUnmodifiableSet());
 
     private final MeterRegistry registry;
+    private final int maxMeters;
+    private volatile boolean hasWarned;
     private final Map<Key, LongConsumer> meters = new ConcurrentHashMap<>();
 
-    private record Key(Metric metric, String group, String peer) {}
+    private record Key(Metric metric, String group, String peer) {
+        Tags tags() {
+            return peer.isEmpty() ? Tags.of("group", group) : Tags.of("group", group, "peer", peer);
+        }
+    }
 
     /** Measures into this registry. */
     public MicrometerMetrics(MeterRegistry registry) {
+        this(registry, MAX_METERS);
+    }
+
+    /** The same with another limit than 10,000 meters, for a host with many groups. */
+    public MicrometerMetrics(MeterRegistry registry, int maxMeters) {
+        if (maxMeters < 1) {
+            throw new IllegalArgumentException("maxMeters must be positive, got " + maxMeters);
+        }
         this.registry = registry;
+        this.maxMeters = maxMeters;
     }
 
     /** The name under which a metric is registered. */
@@ -72,6 +90,7 @@ public final class MicrometerMetrics implements RaftMetrics {
         if (meter == null) {
             meter = meter(key);
             if (meter == null) {
+                warnOnce(groupId);
                 return;
             }
             countersOf(key).forEach(counter -> meter(new Key(counter, key.group, key.peer)));
@@ -79,19 +98,35 @@ public final class MicrometerMetrics implements RaftMetrics {
         meter.accept(value);
     }
 
+    private void warnOnce(String groupId) {
+        if (!hasWarned) {
+            hasWarned = true;
+            LOG.warn(
+                    "The limit of {} meters is reached, so group '{}' and all later groups lack meters. Raise it with new MicrometerMetrics(registry, maxMeters)",
+                    maxMeters,
+                    groupId);
+        }
+    }
+
     @Override
     public void forget(String groupId, String peerId) {
         for (Metric metric : Metric.values()) {
-            meters.computeIfPresent(new Key(metric, groupId, peerId), (key, meter) -> {
-                for (String name : List.of(name(metric), name(metric) + SECONDS)) {
-                    registry.find(name)
-                            .tags("group", groupId, "peer", peerId)
-                            .meters()
-                            .forEach(registry::remove);
-                }
-                return null;
-            });
+            remove(new Key(metric, groupId, peerId));
         }
+    }
+
+    @Override
+    public void forgetGroup(String groupId) {
+        meters.keySet().stream().filter(key -> key.group.equals(groupId)).forEach(this::remove);
+    }
+
+    private void remove(Key key) {
+        meters.computeIfPresent(key, (same, meter) -> {
+            for (String name : List.of(name(key.metric), name(key.metric) + SECONDS)) {
+                registry.find(name).tags(key.tags()).meters().forEach(registry::remove);
+            }
+            return null;
+        });
     }
 
     /** All begin at zero. Prometheus sees no increase in a counter whose first value is its first event. */
@@ -101,12 +136,11 @@ public final class MicrometerMetrics implements RaftMetrics {
 
     private @Nullable LongConsumer meter(Key key) {
         LongConsumer meter = meters.get(key);
-        return meter == null && meters.size() < MAX_METERS ? meters.computeIfAbsent(key, this::register) : meter;
+        return meter == null && meters.size() < maxMeters ? meters.computeIfAbsent(key, this::register) : meter;
     }
 
     private LongConsumer register(Key key) {
-        Tags tags = Tags.of("group", key.group);
-        Tags all = key.peer.isEmpty() ? tags : tags.and("peer", key.peer);
+        Tags all = key.tags();
         return switch (key.metric.kind()) {
             case COUNTER -> Counter.builder(name(key.metric)).tags(all).register(registry)::increment;
             case TIMER -> {

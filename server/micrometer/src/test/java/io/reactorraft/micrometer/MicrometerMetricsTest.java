@@ -44,6 +44,25 @@ class MicrometerMetricsTest {
     }
 
     @Test
+    void aDeletedGroupLeavesNoMetersAndGivesItsRoomBack() {
+        metrics.record(Metric.HAS_LEADER, "other", null, 1);
+        int ofOneGroup = registry.getMeters().size();
+        registry.clear();
+        MicrometerMetrics limited = new MicrometerMetrics(registry, ofOneGroup + 1);
+        limited.record(Metric.HAS_LEADER, "deleted", null, 0);
+        limited.record(Metric.PEER_CLOCK_SKEW, "deleted", "n2", 7);
+        limited.record(Metric.HAS_LEADER, "next", null, 1);
+        assertThat(registry.find("raft.has.leader").tag("group", "next").gauge())
+                .isNull();
+
+        limited.forgetGroup("deleted");
+        assertThat(registry.getMeters()).isEmpty();
+        limited.record(Metric.HAS_LEADER, "next", null, 1);
+        limited.forgetGroup("deleted");
+        assertThat(registry.getMeters()).hasSize(ofOneGroup);
+    }
+
+    @Test
     void countersAddUp() {
         metrics.record(Metric.PROPOSALS_APPLIED, "default", null, 2);
         metrics.record(Metric.PROPOSALS_APPLIED, "default", null, 3);

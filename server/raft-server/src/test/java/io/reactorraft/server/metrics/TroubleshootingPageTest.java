@@ -29,9 +29,9 @@ class TroubleshootingPageTest {
             Alarm.Kind.STORE_UNREADABLE,
             Alarm.Kind.STORE_TURNED_BACK);
 
-    /** The server's state machines have no hash and no evolving codec. */
+    /** The server's state machines have no hash, no evolving codec and no store on disk. */
     private static final Set<Alarm.Kind> OF_APPLICATIONS =
-            Set.of(Alarm.Kind.STATE_DIFFERS, Alarm.Kind.PROPERTY_DROPPED);
+            Set.of(Alarm.Kind.STATE_DIFFERS, Alarm.Kind.PROPERTY_DROPPED, Alarm.Kind.NO_ROOM_FOR_COPY);
 
     private static List<String> headings() {
         return Pattern.compile("(?m)^### (.+)")
