@@ -29,7 +29,7 @@ record PackageOrder(String top, List<String> packages, String wiring) {
                     "spring.boot",
                     "internal.runs internal.schedules API internal.form internal.host internal.leader internal.jobs"
                             + " internal.placement internal.lifecycle internal.database internal.discovery internal.node"
-                            + " internal.client internal.locks internal.integration internal.shedlock internal.monitoring"
+                            + " internal.groups internal.client internal.locks internal.integration internal.shedlock internal.monitoring"
                             + " internal.web internal.diagnostics",
                     ".*AutoConfiguration|.*Beans|FrozenChoices.*|ActuatorProcedures|RaftLockProvider"),
             of(

@@ -1,5 +1,6 @@
 package io.reactorraft.spring.boot;
 
+import java.util.Map;
 import io.reactorraft.RaftConfig;
 import io.reactorraft.spring.RaftLeadership;
 import io.reactorraft.spring.boot.internal.form.Runner;
@@ -90,8 +91,8 @@ class ApplicationBeans {
 
     @Bean
     @Lazy(false)
-    NodeShutdown raftLastStop(Runner runner, DestructionOrder others, Shutdown shutdown) {
-        return new NodeShutdown(runner, others, shutdown);
+    NodeShutdown raftLastStop(Map<String, Runner> runners, DestructionOrder others, Shutdown shutdown, ApplicationContext context) {
+        return new NodeShutdown(Runner.ownOf(runners, context), others, shutdown);
     }
 
     @Bean

@@ -1,8 +1,11 @@
 package io.reactorraft.spring.boot;
 
+import java.util.Map;
+import org.springframework.context.ApplicationContext;
 import io.reactorraft.spring.boot.internal.form.HealthReport;
 import io.reactorraft.spring.boot.internal.form.Runner;
 import io.reactorraft.spring.boot.internal.monitoring.WaitingStatus;
+import java.util.List;
 import org.springframework.boot.actuate.autoconfigure.health.ConditionalOnEnabledHealthIndicator;
 import org.springframework.boot.actuate.health.Health;
 import org.springframework.boot.actuate.health.HealthEndpointGroup;
@@ -15,8 +18,9 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.context.annotation.Bean;
 
-/** Says in the health of a Spring Boot 3 application how the node or the client is. */
-@AutoConfiguration(after = {RaftAutoConfiguration.class, RaftClientAutoConfiguration.class})
+/** Says in the health of a Spring Boot 3 application how the node, the client or the host is. */
+@AutoConfiguration(
+        after = {RaftAutoConfiguration.class, RaftClientAutoConfiguration.class, RaftHostAutoConfiguration.class})
 @ConditionalOnClass({HealthIndicator.class, ConditionalOnEnabledHealthIndicator.class})
 @ConditionalOnBean(Runner.class)
 @ConditionalOnEnabledHealthIndicator("raft")
@@ -24,9 +28,10 @@ public class Boot3HealthAutoConfiguration {
 
     @Bean
     @ConditionalOnMissingBean(name = "raftHealthIndicator")
-    HealthIndicator raftHealthIndicator(Runner runner) {
+    HealthIndicator raftHealthIndicator(Map<String, Runner> injected, ApplicationContext context) {
+        List<Runner> runners = Runner.ownOf(injected, context);
         return () -> {
-            HealthReport report = runner.health();
+            HealthReport report = HealthReport.of(runners);
             return Health.status(report.status().name())
                     .withDetails(report.details())
                     .build();

@@ -65,8 +65,11 @@ public final class FrozenChoices implements BeanFactoryPostProcessor {
         if (!isEnabled) {
             return;
         }
-        if (now.form != form && (now.form == Form.FIXED || now.form == Form.SERVERS || form == Form.SERVERS)) {
+        if (now.form != form && !(now.form.hasNode() && form.hasNode() && now.form != Form.FIXED)) {
             throw refusal(propertyOf(now.form, beans), "for another form of the group");
+        }
+        if (form == Form.HOST) {
+            return;
         }
         if (now.form == Form.FIXED && now.hasBundle != hasBundle) {
             throw refusal(BundleManagers.BUNDLE, hasBundle ? "with TLS" : "without TLS");
@@ -91,7 +94,7 @@ public final class FrozenChoices implements BeanFactoryPostProcessor {
 
     private static String propertyOf(Form form, ConfigurableListableBeanFactory beans) {
         return switch (form) {
-            case FIXED -> "reactor-raft.members";
+            case FIXED, HOST -> "reactor-raft.members";
             case DISCOVERY -> Form.hasDatabase(environmentOf(beans)) ? Form.DATABASE_PROPERTY : Form.DISCOVERY_PROPERTY;
             case STANDALONE -> Form.STANDALONE_PROPERTY;
             case SERVERS -> Form.SERVERS_PROPERTY;

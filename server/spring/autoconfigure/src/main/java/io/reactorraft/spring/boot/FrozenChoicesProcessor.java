@@ -1,6 +1,7 @@
 package io.reactorraft.spring.boot;
 
 import io.reactorraft.spring.boot.internal.form.Instance;
+import io.reactorraft.spring.boot.internal.groups.HostRunner;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.aot.BeanFactoryInitializationAotContribution;
@@ -13,7 +14,7 @@ final class FrozenChoicesProcessor implements BeanFactoryInitializationAotProces
     @Override
     public @Nullable BeanFactoryInitializationAotContribution processAheadOfTime(
             ConfigurableListableBeanFactory beans) {
-        if (Stream.of(Instance.class, RaftDisabledAutoConfiguration.class)
+        if (Stream.of(Instance.class, HostRunner.class, RaftDisabledAutoConfiguration.class)
                 .allMatch(type -> beans.getBeanNamesForType(type, true, false).length == 0)) {
             return null; // a slice of a test, or the context of the management port
         }

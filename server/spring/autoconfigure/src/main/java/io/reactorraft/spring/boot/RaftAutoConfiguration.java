@@ -35,6 +35,7 @@ import io.reactorraft.spring.boot.internal.node.NodeReadiness;
 import io.reactorraft.spring.boot.internal.node.NodeRunner;
 import io.reactorraft.spring.boot.internal.node.NodeTypes;
 import io.reactorraft.spring.boot.internal.node.OutcomeProperties;
+import java.util.List;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -47,6 +48,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Lazy;
+import org.springframework.context.annotation.Primary;
 import org.springframework.core.annotation.Order;
 import org.springframework.core.env.Environment;
 
@@ -81,7 +83,7 @@ public class RaftAutoConfiguration {
                         discovered(beans, environment, stateMachine),
                         TestWithoutGroup.hasOwnRecords(beans, environment));
             case STANDALONE -> assembly.standalone(stateMachine.getIfAvailable());
-            case SERVERS -> throw new AssertionError("a client has no node");
+            case SERVERS, HOST -> throw new AssertionError("this form has no node");
         };
         return injected.of(assembly.build(
                 builder.config(OutcomeProperties.applyTo(config, environment)),
@@ -146,6 +148,7 @@ public class RaftAutoConfiguration {
     }
 
     @Bean
+    @Primary
     NodeRunner raftNodeRunner(
             RaftNode<?, ?> node,
             RaftProperties properties,
@@ -175,7 +178,7 @@ public class RaftAutoConfiguration {
 
     @Bean
     DifferingInstance raftDifferingInstance(RaftNode<?, ?> node, Shutdown shutdown, ApplicationContext context) {
-        return new DifferingInstance(node, shutdown, context);
+        return new DifferingInstance(() -> List.of(node), shutdown, context);
     }
 
     @Bean

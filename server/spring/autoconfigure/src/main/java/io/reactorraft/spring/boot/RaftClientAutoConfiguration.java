@@ -37,6 +37,7 @@ import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Lazy;
+import org.springframework.context.annotation.Primary;
 import org.springframework.core.env.Environment;
 
 /** Makes the application a client of {@code raft-server}, if {@code reactor-raft.servers} is set. It has no node then. */
@@ -100,6 +101,7 @@ public class RaftClientAutoConfiguration {
         }
 
         @Bean
+        @Primary
         ClientRunner raftClientRunner(RaftClient client, RaftConfig config, Environment environment) {
             return new ClientRunner(client, config.stopGrace(), KeepAlive.isWanted(environment));
         }

@@ -1,8 +1,12 @@
 package io.reactorraft.spring.boot;
 
 import io.reactorraft.RaftNode;
+import io.reactorraft.spring.boot.internal.form.OnForm;
+import io.reactorraft.spring.boot.internal.groups.HostRunner;
 import io.reactorraft.spring.boot.internal.monitoring.EndpointAccess;
+import io.reactorraft.spring.boot.internal.monitoring.HostEndpoint;
 import io.reactorraft.spring.boot.internal.monitoring.RaftEndpoint;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;
 import org.springframework.boot.actuate.endpoint.web.annotation.WebEndpoint;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -14,20 +18,28 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
 
 /** Adds {@code /actuator/raft}, where the application exposes it. */
-@AutoConfiguration(after = RaftAutoConfiguration.class)
+@AutoConfiguration(after = {RaftAutoConfiguration.class, RaftHostAutoConfiguration.class})
 @ConditionalOnClass({WebEndpoint.class, ConditionalOnAvailableEndpoint.class})
-@ConditionalOnBean(RaftNode.class)
 @ConditionalOnAvailableEndpoint(endpoint = RaftEndpoint.class)
 public class RaftEndpointAutoConfiguration {
 
     @Bean
-    @ConditionalOnMissingBean
+    @ConditionalOnBean(HostRunner.class)
+    @Conditional({OnForm.Host.class, EndpointAccess.ToRaft.class})
+    HostEndpoint raftHostEndpoint(HostRunner runner) {
+        return new HostEndpoint(runner.host());
+    }
+
+    @Bean
+    @ConditionalOnBean(RaftNode.class)
+    @ConditionalOnMissingBean({RaftEndpoint.class, HostEndpoint.class})
     @Conditional(EndpointAccess.ToRaft.class)
-    RaftEndpoint raftEndpoint(RaftNode<?, ?> node, ApplicationContext context) {
+    RaftEndpoint raftEndpoint(RaftNode<?, ?> node, ObjectProvider<HostRunner> hosts, ApplicationContext context) {
         EndpointAccess access = EndpointAccess.ofRaft(context.getEnvironment());
         access.warnIfOpen(
                 context,
                 node.selfManaged().isPresent() ? "move the leadership and force a bootstrap" : "remove members");
-        return new RaftEndpoint(node, access);
+        HostRunner runner = hosts.getIfAvailable();
+        return new RaftEndpoint(node, runner == null ? null : runner.host(), access);
     }
 }

@@ -242,7 +242,8 @@ class DiscoveryTest {
 
         assertThat(first.health().details().get("reason")).asString().startsWith("this instance has no group");
 
-        RaftEndpoint endpoint = new RaftEndpoint(first.node, EndpointAccess.ofRaft(first.context.getEnvironment()));
+        RaftEndpoint endpoint =
+                new RaftEndpoint(first.node, null, EndpointAccess.ofRaft(first.context.getEnvironment()));
         assertThat(endpoint.act("bootstrap-without", "127.0.0.1:1", null).getStatus())
                 .isEqualTo(422);
         assertThat(endpoint.act("bootstrap-without", silent, null).getStatus()).isEqualTo(200);

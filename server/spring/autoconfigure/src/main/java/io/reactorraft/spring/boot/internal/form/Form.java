@@ -4,14 +4,15 @@ import io.reactorraft.Discovery;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.env.Environment;
 import org.springframework.util.StringUtils;
 
 /**
- * The way in which an application gets its group: with fixed members, by discovery, standalone, or as a client of
- * servers.
+ * The way in which an application gets its group: with fixed members, by discovery, standalone, as a client of
+ * servers, or from a host of its own.
  */
 public enum Form {
     /** Each instance is a member with an id and a data directory that outlive a restart. */
@@ -21,7 +22,9 @@ public enum Form {
     /** A group of one, without port or directory. */
     STANDALONE,
     /** The instance has no node, and is a client of {@code raft-server}. */
-    SERVERS;
+    SERVERS,
+    /** The application builds all its nodes on a {@code RaftHost} bean, and none of them is the node of the whole application. */
+    HOST;
 
     public static final String STANDALONE_PROPERTY = "reactor-raft.standalone";
     public static final String SERVERS_PROPERTY = "reactor-raft.servers";
@@ -51,10 +54,16 @@ public enum Form {
             return DISCOVERY;
         }
         boolean hasBean = beans != null && beans.getBeanNamesForType(Discovery.class, true, false).length > 0;
+        boolean discovers = hasBean || Exclusions.isSet(environment, DISCOVERY_PROPERTY);
+        if (!discovers
+                && beans instanceof ConfigurableListableBeanFactory all
+                && OnHostBean.hasOnlyHost(all, environment)) {
+            return HOST;
+        }
         if (!hasBean && beans != null && TestWithoutGroup.isIn(beans, environment)) {
             return STANDALONE;
         }
-        return hasBean || Exclusions.isSet(environment, DISCOVERY_PROPERTY) ? DISCOVERY : FIXED;
+        return discovers ? DISCOVERY : FIXED;
     }
 
     /** Whether the properties ask for a group that meets in the database. */
@@ -75,6 +84,11 @@ public enum Form {
      */
     public boolean remembersJobs(Environment environment) {
         return Binder.get(environment).bind(MEMORY_PROPERTY, Boolean.class).orElse(this != FIXED);
+    }
+
+    /** Whether one node belongs to the whole application. */
+    public boolean hasNode() {
+        return this != SERVERS && this != HOST;
     }
 
     /** Whether a test plays the other members. */

@@ -1,11 +1,26 @@
 package io.reactorraft.spring.boot.internal.form;
 
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 
 /** The health of a node or a client, for the health contributors of Spring Boot 3 and 4. */
 public record HealthReport(Status status, Map<String, Object> details) {
 
-    /** The codes of Spring Boot, and one more. */
+    /** The worst status of these runners, with its reason, and the details of all. */
+    public static HealthReport of(List<Runner> runners) {
+        return runners.stream().map(Runner::health).reduce(HealthReport::and).orElseThrow();
+    }
+
+    private HealthReport and(HealthReport other) {
+        HealthReport worse = other.status.compareTo(status) > 0 ? other : this;
+        Map<String, Object> both = new LinkedHashMap<>(details);
+        both.putAll(other.details);
+        both.putAll(worse.details);
+        return new HealthReport(worse.status, both);
+    }
+
+    /** The codes of Spring Boot, and one more. The best comes first. */
     public enum Status {
         /** A leader is known, and this instance can use its group. */
         UP,

@@ -40,6 +40,13 @@ public abstract class OnForm extends SpringBootCondition implements Configuratio
         }
     }
 
+    /** The instance has a host, and no node of the whole application. */
+    public static final class Host extends OnForm {
+        Host() {
+            super(Form.HOST);
+        }
+    }
+
     /** The instance is a client of servers. */
     public static final class Servers extends OnForm {
         Servers() {

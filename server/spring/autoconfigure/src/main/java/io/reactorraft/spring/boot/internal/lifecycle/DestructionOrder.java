@@ -1,6 +1,7 @@
 package io.reactorraft.spring.boot.internal.lifecycle;
 
 import io.reactorraft.Discovery;
+import io.reactorraft.RaftHost;
 import io.reactorraft.StateMachine;
 import io.reactorraft.spi.LogStore;
 import io.reactorraft.spi.RaftMetrics;
@@ -15,6 +16,7 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.DefaultSingletonBeanRegistry;
@@ -84,6 +86,11 @@ public final class DestructionOrder implements BeanPostProcessor, PriorityOrdere
         Set<String> needed = new HashSet<>();
         addBeansOf(Runner.class, needed);
         PARTS_OF_THE_NODE.forEach(type -> addBeansOf(type, needed));
+        // A bean that injects the host builds state machines from the other beans that it injects.
+        Stream.of(beans.getBeanNamesForType(RaftHost.class, false, false))
+                .flatMap(host -> Stream.of(beans.getDependentBeans(host)))
+                .flatMap(builder -> Stream.of(beans.getDependenciesForBean(builder)))
+                .forEach(name -> addWithDependencies(name, needed));
         return needed;
     }
 

@@ -7,6 +7,7 @@ import io.reactorraft.Leadership;
 import io.reactorraft.Member;
 import io.reactorraft.Peer;
 import io.reactorraft.RaftException;
+import io.reactorraft.RaftHost;
 import io.reactorraft.RaftNode;
 import io.reactorraft.RaftStatus;
 import io.reactorraft.RaftVersion;
@@ -47,15 +48,25 @@ public final class RaftEndpoint {
     private static final Duration MAX_DURATION = Duration.ofMinutes(5);
 
     private final RaftNode<?, ?> node;
+    private final @Nullable RaftHost host;
     private final EndpointAccess access;
 
-    public RaftEndpoint(RaftNode<?, ?> node, EndpointAccess access) {
+    public RaftEndpoint(RaftNode<?, ?> node, @Nullable RaftHost host, EndpointAccess access) {
         this.node = node;
+        this.host = host;
         this.access = access;
     }
 
     @ReadOperation
     public Map<String, Object> status() {
+        Map<String, Object> document = document(node);
+        if (host != null) {
+            document.put("groups", HostEndpoint.groups(host));
+        }
+        return document;
+    }
+
+    static Map<String, Object> document(RaftNode<?, ?> node) {
         RaftStatus status = node.status();
         Leadership leadership = status.leadership();
         Map<String, Object> document = new LinkedHashMap<>();
@@ -77,6 +88,9 @@ public final class RaftEndpoint {
         document.put("alarms", status.alarms().stream().map(RaftEndpoint::alarm).toList());
         document.put(
                 "members", status.peers().stream().map(RaftEndpoint::member).toList());
+        document.put(
+                "catchUps",
+                status.catchUps().stream().map(RaftEndpoint::catchUp).toList());
         node.selfManaged().ifPresent(group -> document.put("discovery", DiscoveryReport.document(group)));
         return document;
     }
@@ -94,6 +108,17 @@ public final class RaftEndpoint {
         document.put("name", part.name());
         document.put("version", part.version());
         document.put("heldUpBy", part.heldUpBy());
+        return document;
+    }
+
+    private static Map<String, Object> catchUp(RaftStatus.CatchUp catchUp) {
+        Map<String, Object> document = new LinkedHashMap<>();
+        document.put("member", catchUp.memberId());
+        document.put("phase", catchUp.phase().name());
+        document.put("bytes", catchUp.bytes());
+        document.put("expectedBytes", catchUp.expectedBytes());
+        document.put("bytesPerSecond", catchUp.bytesPerSecond());
+        document.put("durationMillis", catchUp.duration().toMillis());
         return document;
     }
 

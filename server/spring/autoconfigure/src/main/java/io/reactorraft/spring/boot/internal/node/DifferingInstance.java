@@ -6,7 +6,9 @@ import io.reactorraft.spi.RaftSchedulers;
 import io.reactorraft.spring.boot.internal.host.ReadinessEvents;
 import io.reactorraft.spring.boot.internal.lifecycle.Shutdown;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
@@ -17,7 +19,7 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * Withdraws the application's readiness when its node halts because it decides commands otherwise than its group. The load balancer
+ * Withdraws the application's readiness when its node, or a node of its host, halts because it decides commands otherwise than its group. The load balancer
  * then sends requests elsewhere, and a rollout stops. Other halts leave the readiness alone, since they may hit all instances at once.
  */
 public final class DifferingInstance implements ApplicationListener<AvailabilityChangeEvent<?>> {
@@ -29,7 +31,7 @@ public final class DifferingInstance implements ApplicationListener<Availability
     /** The other listeners hear meanwhile that the application is ready, so that they hear of the refusal after that. */
     private static final Duration FIRST_POLL = Duration.ofMillis(20);
 
-    private final RaftNode<?, ?> node;
+    private final Supplier<Collection<RaftNode<?, ?>>> nodes;
     private final Shutdown shutdown;
     private final ApplicationContext context;
     private boolean isWatching;
@@ -40,8 +42,9 @@ public final class DifferingInstance implements ApplicationListener<Availability
     /** Whether the latest event was this object's refusal. A refusal of the application's own must not be taken back. */
     private volatile boolean hasWithdrawn;
 
-    public DifferingInstance(RaftNode<?, ?> node, Shutdown shutdown, ApplicationContext context) {
-        this.node = node;
+    public DifferingInstance(
+            Supplier<Collection<RaftNode<?, ?>>> nodes, Shutdown shutdown, ApplicationContext context) {
+        this.nodes = nodes;
         this.shutdown = shutdown;
         this.context = context;
     }
@@ -75,6 +78,10 @@ public final class DifferingInstance implements ApplicationListener<Availability
     }
 
     boolean differs() {
+        return nodes.get().stream().anyMatch(DifferingInstance::hasHalted);
+    }
+
+    private static boolean hasHalted(RaftNode<?, ?> node) {
         return node.status().alarms().stream()
                 .map(Alarm::kind)
                 .toList()

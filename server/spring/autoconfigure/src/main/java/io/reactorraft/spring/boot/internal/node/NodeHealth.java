@@ -14,21 +14,51 @@ import io.reactorraft.spring.boot.internal.form.HealthReport.Status;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /** The health of the node. */
-final class NodeHealth {
+public final class NodeHealth {
     /** While one of these lasts, this instance applies nothing, so no job can run on it. */
     private static final Set<Alarm.Kind> STOP_WORK =
             Set.of(Alarm.Kind.DISK_FULL, Alarm.Kind.DISK_STALLED, Alarm.Kind.SLOW_APPLY);
 
+    private static final String ADVICE =
+            ". Start them. Only if a majority has lost its data for good, let one survivor go on alone with "
+                    + RecoveryProperties.FORCE;
+
     private final RaftNode<?, ?> node;
-    private final NodeRunner runner;
+    private final @Nullable String ended;
+    private final @Nullable NodeRunner runner;
 
     NodeHealth(RaftNode<?, ?> node, NodeRunner runner) {
+        this(node, runner.ended(), runner);
+    }
+
+    private NodeHealth(RaftNode<?, ?> node, @Nullable String ended, @Nullable NodeRunner runner) {
         this.node = node;
+        this.ended = ended;
         this.runner = runner;
+    }
+
+    /** The health of a node on a host. It has no runner of its own, and no property applies to it. */
+    public static HealthReport ofHosted(RaftNode<?, ?> node) {
+        Throwable failure = failureOf(node);
+        return new NodeHealth(node, failure == null ? null : "the node failed: " + reason(failure), null).report();
+    }
+
+    /** What has ended the node; null if it has not failed. A node that has ended tells that at once. */
+    public static @Nullable Throwable failureOf(RaftNode<?, ?> node) {
+        AtomicReference<Throwable> failure = new AtomicReference<>();
+        node.closed().subscribe(ending -> {}, failure::set).dispose();
+        return failure.get();
+    }
+
+    /** The message, or the class of a failure that has none. */
+    public static String reason(Throwable failure) {
+        return Objects.requireNonNullElseGet(failure.getMessage(), failure::toString);
     }
 
     HealthReport report() {
@@ -47,7 +77,6 @@ final class NodeHealth {
             details.put("alarms", alarms);
         }
         node.selfManaged().ifPresent(group -> details.put("discovery", DiscoveryReport.document(group)));
-        String ended = runner.ended();
         String missing = ended != null ? ended : missing(status);
         if (missing != null) {
             details.put("reason", missing);
@@ -58,12 +87,12 @@ final class NodeHealth {
         if (missing == null) {
             return new HealthReport(Status.UP, details);
         }
-        boolean waits = runner.isGroupComing() && obstacle(status) == null;
+        boolean waits = runner != null && runner.isGroupComing() && obstacle(status) == null;
         return new HealthReport(waits ? Status.WAITING : Status.OUT_OF_SERVICE, details);
     }
 
     private @Nullable String missing(RaftStatus status) {
-        String waits = runner.waitsFor();
+        String waits = runner == null ? null : runner.waitsFor();
         if (waits != null) {
             return waits;
         }
@@ -91,6 +120,9 @@ final class NodeHealth {
                 return alarm.message();
             }
         }
+        if (runner == null && status.timers() == null) {
+            return "the node was not started, or is still starting";
+        }
         List<String> unreachable = status.peers().stream()
                 .filter(peer -> peer.contact() != null && !peer.contact().reachable())
                 .map(peer -> peer.member().id() + " at " + peer.member().address())
@@ -98,8 +130,7 @@ final class NodeHealth {
         return unreachable.isEmpty()
                 ? "no leader is known"
                 : "no leader is known; these members cannot be reached: " + String.join(", ", unreachable)
-                        + ". Start them. Only if a majority has lost its data for good, let one survivor go on alone with "
-                        + RecoveryProperties.FORCE;
+                        + (runner == null ? "" : ADVICE);
     }
 
     private static @Nullable String obstacle(RaftStatus status) {

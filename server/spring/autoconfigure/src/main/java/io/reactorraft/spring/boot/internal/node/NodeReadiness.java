@@ -26,6 +26,9 @@ import org.springframework.core.Ordered;
  */
 public final class NodeReadiness
         implements ApplicationRunner, ApplicationListener<AvailabilityChangeEvent<?>>, Ordered {
+    /** The name of the runner that waits for a host. It never uses the node, even if the host's bean injects the node. */
+    public static final String OF_HOST = "raftHostLifecycle";
+
     private static final Logger LOG = LoggerFactory.getLogger(NodeReadiness.class);
 
     /** {@code SpringApplication} adds this bean to the contexts that it runs. It calls the runners of these contexts alone. */
@@ -82,6 +85,7 @@ public final class NodeReadiness
 
     private boolean isRunner(String name) {
         return beans.containsSingleton(name)
+                && !name.equals(OF_HOST)
                 && !(beans.getSingleton(name) instanceof NodeReadiness)
                 && (beans.isTypeMatch(name, ApplicationRunner.class)
                         || beans.isTypeMatch(name, CommandLineRunner.class));

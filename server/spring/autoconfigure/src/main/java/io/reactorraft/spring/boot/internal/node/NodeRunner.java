@@ -160,7 +160,7 @@ public final class NodeRunner implements Runner, SmartLifecycle, DisposableBean 
      * Threads of shared pools may be made here, and outlive the application. They must not hold its class loader, of which the
      * developer tools make a new one at each restart.
      */
-    private static void asLibrary(Runnable work) {
+    public static void asLibrary(Runnable work) {
         Thread thread = Thread.currentThread();
         ClassLoader application = thread.getContextClassLoader();
         thread.setContextClassLoader(RaftNode.class.getClassLoader());
@@ -226,6 +226,10 @@ public final class NodeRunner implements Runner, SmartLifecycle, DisposableBean 
                 "this instance is not ready after " + timeouts.start() + ": "
                         + DiscoveryReport.reason(group, node.status().alarms()),
                 "Remove that cause. If the state takes longer to copy, give the start more time.");
+    }
+
+    public RaftNode<?, ?> node() {
+        return node;
     }
 
     public FirstGroup firstGroup() {

@@ -6,10 +6,13 @@ import io.reactorraft.Alarm;
 import io.reactorraft.Codec;
 import io.reactorraft.Committed;
 import io.reactorraft.RaftException;
+import io.reactorraft.RaftHost;
 import io.reactorraft.RaftNode;
 import io.reactorraft.StateMachine;
 import io.reactorraft.spring.boot.RaftAutoConfiguration;
+import io.reactorraft.spring.boot.RaftHostAutoConfiguration;
 import io.reactorraft.spring.boot.Soon;
+import io.reactorraft.spring.boot.internal.groups.HostRunner;
 import io.reactorraft.testkit.FreePorts;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -82,6 +85,41 @@ class DifferingInstanceTest {
 
             assertThat(second.getBean(DifferingInstance.class).differs()).isFalse();
             assertThat(readiness(second)).isEqualTo(ReadinessState.ACCEPTING_TRAFFIC);
+        }
+    }
+
+    @Test
+    void aShardThatDecidesOtherwiseRefusesTrafficToo() throws Exception {
+        try (ConfigurableApplicationContext second = new SpringApplicationBuilder(WithHost.class)
+                .web(WebApplicationType.NONE)
+                .registerShutdownHook(false)
+                .properties("port=" + port, "directory=" + directory, "spring.main.banner-mode=off")
+                .run()) {
+            Soon.until("it refuses traffic", () -> readiness(second) == ReadinessState.REFUSING_TRAFFIC);
+
+            assertThat(second.getBean(HostRunner.class).health().details())
+                    .containsEntry(
+                            "reason",
+                            "group 'default' is DOWN: this instance decides commands otherwise than its group");
+        }
+    }
+
+    /** The later release has moved its group to a host. */
+    @Configuration(proxyBeanMethods = false)
+    @ImportAutoConfiguration({
+        RaftAutoConfiguration.class,
+        RaftHostAutoConfiguration.class,
+        ApplicationAvailabilityAutoConfiguration.class
+    })
+    static class WithHost {
+        @Bean
+        RaftHost host(Environment environment) {
+            RaftHost host = RaftHost.builder("n1")
+                    .members("n1=127.0.0.1:" + environment.getRequiredProperty("port"))
+                    .dataDir(Path.of(environment.getRequiredProperty("directory")))
+                    .build();
+            host.group("default", new Limited(2)).build();
+            return host;
         }
     }
 

@@ -1,0 +1,111 @@
+package io.reactorraft.spring.boot.internal.groups;
+
+import io.reactorraft.RaftHost;
+import io.reactorraft.RaftNode;
+import io.reactorraft.spring.boot.internal.node.Handover;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.ApplicationArguments;
+import org.springframework.boot.ApplicationRunner;
+import org.springframework.context.SmartLifecycle;
+import org.springframework.core.Ordered;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+
+/**
+ * Keeps the application unready until the nodes of its host have started. Hands their leaderships over before everything else stops. The
+ * nodes continue as followers, so requests under way get their answers.
+ */
+public final class HostLifecycle implements SmartLifecycle, ApplicationRunner, Ordered {
+    private final RaftHost host;
+    private final HostRunner runner;
+    private final @Nullable RaftNode<?, ?> ofApplication;
+    private final Duration grace;
+    private final boolean hasRunners;
+    private volatile boolean running;
+
+    /**
+     * A life cycle that has not started.
+     *
+     * @param ofApplication the node that {@code @LeaderOnly} follows, which keeps its leadership until those methods have ended
+     * @param hasRunners whether the context calls {@link #run}. If not, the start of the context waits
+     */
+    public HostLifecycle(
+            RaftHost host,
+            HostRunner runner,
+            @Nullable RaftNode<?, ?> ofApplication,
+            Duration grace,
+            boolean hasRunners) {
+        this.host = host;
+        this.runner = runner;
+        this.ofApplication = ofApplication;
+        this.grace = grace;
+        this.hasRunners = hasRunners;
+    }
+
+    @Override
+    public void start() {
+        if (!hasRunners) {
+            runner.awaitStarted();
+        }
+        running = true;
+    }
+
+    @Override
+    public void run(ApplicationArguments arguments) {
+        runner.awaitStarted();
+    }
+
+    @Override
+    public void stop() {
+        stop(() -> {});
+    }
+
+    @Override
+    public void stop(Runnable callback) {
+        running = false;
+        Flux.fromIterable(host.nodes().values())
+                .filter(node -> !isOfApplication(node))
+                .flatMap(HostLifecycle::handOver, Integer.MAX_VALUE)
+                .take(grace)
+                .doFinally(signal -> callback.run())
+                .subscribe();
+    }
+
+    /** By its ids, since the bean may be a proxy. */
+    private boolean isOfApplication(RaftNode<?, ?> node) {
+        return ofApplication != null
+                && node.groupId().equals(ofApplication.groupId())
+                && node.id().equals(ofApplication.id());
+    }
+
+    /** If a handover fails, the stop of the host tries again. */
+    private static Mono<?> handOver(RaftNode<?, ?> node) {
+        return node.prepareToStop()
+                .then(Mono.defer(
+                        () -> node.status().leadership().leading() ? Handover.toBestVoter(node) : Mono.empty()))
+                .onErrorComplete();
+    }
+
+    @Override
+    public boolean isRunning() {
+        return running;
+    }
+
+    /** What starts last stops first. */
+    @Override
+    public int getPhase() {
+        return Integer.MAX_VALUE;
+    }
+
+    /** Before the application's own runners. */
+    @Override
+    public int getOrder() {
+        return HIGHEST_PRECEDENCE;
+    }
+
+    /** For Spring 7, which pauses the contexts of tests: a node that has prepared to stop gets no leadership back. */
+    public boolean isPauseable() {
+        return false;
+    }
+}

@@ -1,0 +1,35 @@
+package io.reactorraft.spring.boot.internal.groups;
+
+import io.reactorraft.RaftHost;
+import io.reactorraft.spring.boot.Boot;
+import io.reactorraft.spring.boot.Soon;
+import io.reactorraft.testkit.FreePorts;
+import java.nio.file.Path;
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+
+/** Applications with a host on real files and a real port. */
+final class Hosts {
+    private Hosts() {}
+
+    /** The only member of its groups. */
+    static RaftHost alone(Path directory) {
+        return RaftHost.builder("h1")
+                .members("h1=127.0.0.1:" + FreePorts.one())
+                .dataDir(directory.resolve("h1"))
+                .build();
+    }
+
+    static ApplicationContextRunner application(RaftHost host) {
+        return new ApplicationContextRunner()
+                .withConfiguration(Boot.configurations(
+                        "Raft", "RaftHost", "RaftEndpoint", "RaftMetrics", Boot.either("Boot3Health", "Boot4Health")))
+                .withPropertyValues("management.endpoints.web.exposure.include=raft")
+                .withBean("shards", RaftHost.class, () -> host);
+    }
+
+    static Boot.Health await(BeanFactory beans, String status) throws Exception {
+        Soon.until(status, () -> Boot.health(beans).status().equals(status));
+        return Boot.health(beans);
+    }
+}
