@@ -1,6 +1,5 @@
 package io.reactorraft.spring.boot;
 
-import java.util.Map;
 import io.reactorraft.RaftConfig;
 import io.reactorraft.spring.RaftLeadership;
 import io.reactorraft.spring.boot.internal.form.Runner;
@@ -19,6 +18,7 @@ import io.reactorraft.spring.boot.internal.lifecycle.Shutdown;
 import io.reactorraft.spring.boot.internal.node.NodeConfig;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -91,7 +91,8 @@ class ApplicationBeans {
 
     @Bean
     @Lazy(false)
-    NodeShutdown raftLastStop(Map<String, Runner> runners, DestructionOrder others, Shutdown shutdown, ApplicationContext context) {
+    NodeShutdown raftLastStop(
+            Map<String, Runner> runners, DestructionOrder others, Shutdown shutdown, ApplicationContext context) {
         return new NodeShutdown(Runner.ownOf(runners, context), others, shutdown);
     }
 

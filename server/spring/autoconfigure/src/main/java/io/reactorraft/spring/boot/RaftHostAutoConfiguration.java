@@ -1,6 +1,5 @@
 package io.reactorraft.spring.boot;
 
-import java.util.Map;
 import io.reactorraft.RaftConfig;
 import io.reactorraft.RaftHost;
 import io.reactorraft.RaftNode;
@@ -21,7 +20,7 @@ import io.reactorraft.spring.boot.internal.lifecycle.Shutdown;
 import io.reactorraft.spring.boot.internal.node.DifferingInstance;
 import io.reactorraft.spring.boot.internal.node.NodeReadiness;
 import io.reactorraft.spring.boot.internal.node.NodeRunner;
-import java.util.List;
+import java.util.Map;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -86,7 +85,8 @@ public class RaftHostAutoConfiguration {
     @Bean
     @Lazy(false)
     @Conditional(OnForm.Host.class)
-    NodeShutdown raftLastStop(Map<String, Runner> runners, DestructionOrder others, Shutdown shutdown, ApplicationContext context) {
+    NodeShutdown raftLastStop(
+            Map<String, Runner> runners, DestructionOrder others, Shutdown shutdown, ApplicationContext context) {
         return new NodeShutdown(Runner.ownOf(runners, context), others, shutdown);
     }
 

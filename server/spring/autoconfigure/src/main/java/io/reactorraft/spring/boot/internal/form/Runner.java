@@ -10,7 +10,10 @@ import reactor.core.publisher.Mono;
 public interface Runner {
     /** Of the runners that Spring injects by their names, those of this context. A parent context runs its own. */
     static List<Runner> ownOf(Map<String, Runner> injected, HierarchicalBeanFactory beans) {
-        return injected.keySet().stream().filter(beans::containsLocalBean).map(injected::get).toList();
+        return injected.keySet().stream()
+                .filter(beans::containsLocalBean)
+                .map(injected::get)
+                .toList();
     }
 
     /** Whether the context has stopped all beans with a life cycle. */

@@ -1,6 +1,5 @@
 package io.reactorraft.spring.boot.internal.groups;
 
-import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.micrometer.core.instrument.MeterRegistry;
@@ -26,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.beans.factory.config.BeanDefinitionCustomizer;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
 /** An application with a host keeps the node that it has had in release 0.6, and all that depends on this node. */
 @Tag("slow")
