@@ -2,11 +2,12 @@ package io.reactorraft;
 
 import static io.reactorraft.BuilderChecks.refuse;
 
+import io.reactorraft.internal.context.HostMetrics;
 import io.reactorraft.internal.context.NodeServices;
 import io.reactorraft.internal.context.NodeSettings;
-import io.reactorraft.internal.context.SafeMetrics;
 import io.reactorraft.internal.context.TypedAddresses;
 import io.reactorraft.internal.node.HostedNodes;
+import io.reactorraft.internal.node.ListedNodes;
 import io.reactorraft.internal.state.StoreFolder;
 import io.reactorraft.spi.LogStore;
 import io.reactorraft.spi.RaftMetrics;
@@ -18,6 +19,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -36,7 +38,8 @@ final class LocalHost implements RaftHost {
     private final Transport transport;
     private final LogStore log;
     private final SnapshotStore snapshots;
-    private final RaftMetrics metrics;
+    private final HostMetrics metrics;
+    private final ListedNodes listed = new ListedNodes();
     private final HostedNodes nodes;
     private final Mono<Void> stop;
 
@@ -56,7 +59,7 @@ final class LocalHost implements RaftHost {
         this.transport = transport;
         this.log = log;
         this.snapshots = snapshots;
-        this.metrics = metrics;
+        this.metrics = new HostMetrics(metrics);
         this.isNew = !TypedAddresses.hasData(settings.dataDir);
         this.nodes = new HostedNodes(settings.id, transport, settings.maxPendingBytes);
         this.stop = Flux.concatDelayError(
@@ -117,7 +120,17 @@ final class LocalHost implements RaftHost {
                 largest > settings.maxPendingBytes / 2,
                 "maxProposalBytes=" + largest,
                 "is more than half of the host's maxPendingBytes=" + settings.maxPendingBytes);
-        return nodes.create(node, services, stateMachine, parts, signals);
+        return listed.add(nodes.create(node, services, stateMachine, parts, signals));
+    }
+
+    @Override
+    public SortedMap<String, RaftNode<?, ?>> nodes() {
+        return listed.byGroup();
+    }
+
+    @Override
+    public void useDefaultMetrics(RaftMetrics metrics) {
+        this.metrics.offer(metrics);
     }
 
     @Override
@@ -132,7 +145,13 @@ final class LocalHost implements RaftHost {
         // snapshot is damage.
         Mono<Void> deletion =
                 open().then(Mono.defer(() -> log.delete(groupId))).then(Mono.defer(() -> deleteState(groupId)));
-        return nodes.withoutNode(groupId, "delete the group", deletion).publishOn(RaftSchedulers.blocking());
+        return nodes.withoutNode(groupId, "delete the group", deletion.doOnSuccess(done -> forget(groupId)))
+                .publishOn(RaftSchedulers.blocking());
+    }
+
+    private void forget(String groupId) {
+        listed.forget(groupId);
+        metrics.forgetGroup(groupId);
     }
 
     @Override
@@ -156,7 +175,7 @@ final class LocalHost implements RaftHost {
     private Mono<Void> open() {
         return Mono.defer(() -> {
                     nodes.requireNotStopped();
-                    log.measure(SafeMetrics.of(metrics));
+                    log.measure(metrics);
                     return log.open(settings.dataDir, settings.clusterId, settings.id);
                 })
                 .flatMap(owner -> snapshots.open(settings.dataDir, owner, log));

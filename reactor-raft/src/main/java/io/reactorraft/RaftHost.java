@@ -1,5 +1,8 @@
 package io.reactorraft;
 
+import io.reactorraft.spi.RaftMetrics;
+import java.util.Collections;
+import java.util.SortedMap;
 import java.util.SortedSet;
 import reactor.core.publisher.Mono;
 
@@ -40,6 +43,21 @@ public interface RaftHost {
      * again, or to delete.
      */
     Mono<SortedSet<String>> groups();
+
+    /**
+     * This host's nodes at this moment, by the ids of their groups, whether they were started or not. A node that was stopped or removed is
+     * left out. A node that has failed stays until its group gets another node or is deleted, and {@link RaftNode#closed} tells why it
+     * failed. Never blocks.
+     */
+    default SortedMap<String, RaftNode<?, ?>> nodes() {
+        return Collections.emptySortedMap();
+    }
+
+    /**
+     * Sends the measurements of this host to these metrics from now on, also those of nodes that are built already. Does nothing if the host
+     * has metrics, from {@link RaftHostBuilder#metrics} or from an earlier call.
+     */
+    default void useDefaultMetrics(RaftMetrics metrics) {}
 
     /**
      * Deletes this host's log, snapshots and store of a group for good. Other hosts keep theirs. A group without data is no error. The host has
