@@ -55,13 +55,13 @@ public enum Form {
         }
         boolean hasBean = beans != null && beans.getBeanNamesForType(Discovery.class, true, false).length > 0;
         boolean discovers = hasBean || Exclusions.isSet(environment, DISCOVERY_PROPERTY);
+        if (!hasBean && beans != null && TestWithoutGroup.isIn(beans, environment)) {
+            return STANDALONE;
+        }
         if (!discovers
                 && beans instanceof ConfigurableListableBeanFactory all
                 && OnHostBean.hasOnlyHost(all, environment)) {
             return HOST;
-        }
-        if (!hasBean && beans != null && TestWithoutGroup.isIn(beans, environment)) {
-            return STANDALONE;
         }
         return discovers ? DISCOVERY : FIXED;
     }

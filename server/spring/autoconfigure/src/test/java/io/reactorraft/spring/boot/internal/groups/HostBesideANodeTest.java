@@ -12,6 +12,7 @@ import io.reactorraft.spring.boot.FrozenChoices;
 import io.reactorraft.spring.boot.Soon;
 import io.reactorraft.spring.boot.Total;
 import io.reactorraft.spring.boot.internal.form.Runner;
+import io.reactorraft.spring.boot.internal.form.TestWithoutGroup;
 import io.reactorraft.spring.boot.internal.monitoring.RaftEndpoint;
 import io.reactorraft.spring.boot.internal.node.NodeRunner;
 import io.reactorraft.testkit.FreePorts;
@@ -67,6 +68,17 @@ class HostBesideANodeTest {
                     assertThat(Boot.health(context).status()).isEqualTo("OUT_OF_SERVICE");
                 });
         assertThat(shard.closed().block(Soon.LIMIT)).isNotNull();
+    }
+
+    @Test
+    void aTestWithoutPropertiesStillGetsAGroupOfOne() {
+        host.group("shard").build();
+        Hosts.application(host)
+                .withInitializer(context -> TestWithoutGroup.addTo(context.getBeanFactory()))
+                .run(context -> {
+                    assertThat(Hosts.await(context, "UP").details()).containsEntry("groups", Map.of("UP", 1L));
+                    assertThat(context.getBean(Runner.class)).isInstanceOf(NodeRunner.class);
+                });
     }
 
     @Test
