@@ -140,6 +140,21 @@ final class BuilderChecks {
                 .toList();
     }
 
+    /** This node as a member. Its own address counts before the one that is listed. */
+    static Member self(
+            String id,
+            @Nullable Member listed,
+            @Nullable String address,
+            boolean joinsAsLearner,
+            Map<String, String> tags) {
+        String own = address == null && listed != null ? listed.address() : address;
+        if (own == null) {
+            throw new SettingRefusedException(
+                    "address", "node '" + id + "' joins a group and needs an address(...) at which it is reached");
+        }
+        return new Member(id, own, listed == null ? joinsAsLearner : listed.learner(), tags);
+    }
+
     /** What {@code members} say of this node; null if the node is none of them, and joins. */
     static @Nullable Member listed(String id, List<Member> members, boolean joins) {
         if (members.isEmpty() && !joins) {

@@ -137,10 +137,26 @@ final class LocalHost implements RaftHost {
 
     @Override
     public Mono<Void> reuse(String groupId) {
-        // A deletion that broke off may have left snapshots, or a store.
-        Mono<Void> leftovers = Mono.defer(() -> log.groups().contains(groupId) ? Mono.empty() : deleteState(groupId));
-        Mono<Void> reuse = open().then(leftovers).then(Mono.defer(() -> log.reuse(groupId)));
+        Mono<Void> reuse = open().then(deleteLeftovers(groupId)).then(Mono.defer(() -> log.reuse(groupId)));
         return nodes.withoutNode(groupId, "reuse its id", reuse).publishOn(RaftSchedulers.blocking());
+    }
+
+    @Override
+    public Mono<Void> rejoin(String groupId) {
+        if (!transport.supportsRejoin()) {
+            return Mono.error(() ->
+                    new UnsupportedOperationException(transport.getClass().getName() + " cannot let a group rejoin"));
+        }
+        Mono<Void> rejoin = open().then(deleteLeftovers(groupId)).then(Mono.defer(() -> log.rejoin(groupId)));
+        return nodes.withoutNode(groupId, "let it rejoin", rejoin).publishOn(RaftSchedulers.blocking());
+    }
+
+    /** An aborted deletion may have left snapshots, or a store. A log that cannot list its groups still tells their terms. */
+    private Mono<Void> deleteLeftovers(String groupId) {
+        return Mono.defer(
+                () -> log.groups().contains(groupId) || log.hardState(groupId).getTerm() > 0
+                        ? Mono.empty()
+                        : deleteState(groupId));
     }
 
     /** Deletes the snapshots, and the store of a {@link DiskStateMachine}. */

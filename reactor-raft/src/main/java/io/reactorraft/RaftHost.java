@@ -28,6 +28,9 @@ public interface RaftHost {
      * Begins this host's node of a group. The builder has the host's settings. A group may have members, a config, parts and a {@linkplain
      * RaftNodeBuilder#leaderPriority priority} of its own.
      *
+     * <p>If the host has an {@linkplain RaftHostBuilder#address address}, a group that has data here needs neither members nor {@link
+     * RaftNodeBuilder#join}.
+     *
      * <p>{@link RaftNodeBuilder#build} throws an {@link IllegalStateException} while the group has a node here that has not stopped.
      */
     <C, R> RaftNodeBuilder<C, R> group(String groupId, StateMachine<C, R> stateMachine);
@@ -36,18 +39,39 @@ public interface RaftHost {
     RaftNodeBuilder<Void, Void> group(String groupId);
 
     /**
-     * The groups that have data in this host's directory, whether they have a node or not. After a restart, these are the groups to build
-     * again, or to delete.
+     * The groups that have data in this host's directory or have {@linkplain #rejoin rejoined}, whether they have a node or not. After a
+     * restart, these are the groups to build again, or to delete.
      */
     Mono<SortedSet<String>> groups();
 
     /**
      * Deletes this host's log, snapshots and store of a group for good. Other hosts keep theirs. A group without data is no error. The host has
-     * then forgotten its votes in that group, so it refuses to start a node of the group until {@link #reuse}.
+     * then forgotten its votes in that group, so it refuses to start a node of the group until {@link #rejoin} or {@link #reuse}.
      *
      * <p>Signals an {@link IllegalStateException} while the group has a node here that has not stopped.
      */
     Mono<Void> delete(String groupId);
+
+    /**
+     * Lets this host come back to a group that lives on elsewhere, as a member with a new, empty disk would. The host's other groups keep
+     * their data.
+     *
+     * <ol>
+     *   <li>On another member, call {@link Membership#replace}, or {@link Membership#remove} and later {@link Membership#add}.
+     *   <li>Once the group has committed the replacement or the removal, stop the node here, and {@link #delete} the group.
+     *   <li>Call this method, and build and start the node. It asks its first members, or the seeds of {@link RaftNodeBuilder#join}, to let it
+     *       in. It never bootstraps a group, and gets its vote once it has caught up.
+     * </ol>
+     *
+     * <p>The group gets a random data id on this host, so no member takes the new node for the earlier voter. The node talks to no member
+     * of release 0.6 or earlier, and those releases refuse this host's directory from now on.
+     *
+     * <p>The group need not have been here before. A second call changes nothing. Signals an {@link IllegalStateException} if the group has
+     * data here, or a node that has not stopped, and an {@link UnsupportedOperationException} if the log or the transport lacks this feature.
+     */
+    default Mono<Void> rejoin(String groupId) {
+        return Mono.error(new UnsupportedOperationException(getClass().getName() + " cannot let a group rejoin"));
+    }
 
     /**
      * Allows a new group with the id of a deleted group. Call it only once every member has deleted the old group: a member that had

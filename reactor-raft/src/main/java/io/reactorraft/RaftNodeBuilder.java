@@ -68,6 +68,7 @@ public final class RaftNodeBuilder<C, R> {
     private @Nullable Scheduler signals;
     private int leaderPriority;
     private NodeFactory.Maker maker = NodeFactory::create;
+    private boolean isHosted;
     private boolean isSelfManaged;
     private @Nullable Discovery discovery;
     private @Nullable Duration settle;
@@ -96,6 +97,7 @@ public final class RaftNodeBuilder<C, R> {
     /** A node with fixed members is made by this maker, which chooses its threads. */
     RaftNodeBuilder<C, R> hostedBy(NodeFactory.Maker maker) {
         this.maker = maker;
+        this.isHosted = true;
         return this;
     }
 
@@ -466,7 +468,10 @@ public final class RaftNodeBuilder<C, R> {
                 "settle, maxVoters, transports, logStores and snapshotStores",
                 "need a Discovery: see RaftNode.builder(Discovery)");
         String clusterId = this.clusterId == null ? "default" : this.clusterId;
-        Member self = self();
+        // A host's directory may know the members. If it does not, the start is refused.
+        boolean mayBeUnlisted = seeds != null || (isHosted && address != null);
+        Member listed = BuilderChecks.listed(id, members, mayBeUnlisted);
+        Member self = BuilderChecks.self(id, listed, address, joinsAsLearner, tags);
         Path directory = dataDir;
         if (directory == null) {
             throw new SettingRefusedException("dataDir", "node '" + id + "' needs a dataDir(...)");
@@ -486,15 +491,5 @@ public final class RaftNodeBuilder<C, R> {
                 force,
                 0,
                 leaderPriority);
-    }
-
-    private Member self() {
-        Member listed = BuilderChecks.listed(id, members, seeds != null);
-        String own = address == null && listed != null ? listed.address() : address;
-        if (own == null) {
-            throw new SettingRefusedException(
-                    "address", "node '" + id + "' joins a group and needs an address(...) at which it is reached");
-        }
-        return new Member(id, own, listed == null ? joinsAsLearner : listed.learner(), tags);
     }
 }

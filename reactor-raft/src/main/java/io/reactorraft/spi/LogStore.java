@@ -1,5 +1,6 @@
 package io.reactorraft.spi;
 
+import com.google.protobuf.ByteString;
 import io.reactorraft.core.LogView;
 import io.reactorraft.proto.Entry;
 import io.reactorraft.proto.HardState;
@@ -86,7 +87,10 @@ public interface LogStore {
         return open(directory, clusterId, nodeId).delayUntil(check);
     }
 
-    /** The groups that have data in the open log. Memory only, from any thread. A store that cannot list its groups names none. */
+    /**
+     * The groups that have data in the open log, or have {@linkplain #rejoin rejoined}. Memory only, from any thread. A store that cannot list
+     * its groups names none.
+     */
     default Set<String> groups() {
         return Set.of();
     }
@@ -222,7 +226,8 @@ public interface LogStore {
      * error.
      *
      * <p>The directory keeps its data id, so other members would take a new node of this group for the member that has voted and
-     * acknowledged. The store therefore remembers the group's id, and refuses its {@link #view} and its writes until {@link #reuse}.
+     * acknowledged. The store therefore remembers the group's id, and refuses its {@link #view} and its writes until {@link #rejoin} or
+     * {@link #reuse}. It forgets the data id that the group had from a rejoin.
      *
      * <p>Signals an {@link IllegalStateException} if a node of the group is {@linkplain #attach attached}, and an {@link
      * UnsupportedOperationException} if the store cannot delete a group.
@@ -241,6 +246,26 @@ public interface LogStore {
         return Mono.empty();
     }
 
+    /**
+     * Gives a group without data a random {@linkplain #rejoinedAs data id of its own}, and allows its id again if it was {@linkplain #delete
+     * deleted}. Both become durable together. From then on the group is one of the {@link #groups}. If the group has such a data id and
+     * still no data, nothing changes: other members may know that id already.
+     *
+     * <p>Signals an {@link IllegalStateException} if the group has a HardState, an entry, a mark or an {@linkplain #attach attached} node, a
+     * {@link DiskFullException} if there is no room, and an {@link UnsupportedOperationException} if the store cannot keep such an id.
+     */
+    default Mono<Void> rejoin(String groupId) {
+        return Mono.error(new UnsupportedOperationException(getClass().getName() + " cannot let a group rejoin"));
+    }
+
+    /**
+     * The data id that {@link #rejoin} gave the group; empty: the group has that of the {@link Owner}. A store that wraps another store must
+     * pass this call on. Memory only, from any thread.
+     */
+    default ByteString rejoinedAs(String groupId) {
+        return ByteString.EMPTY;
+    }
+
     /** Syncs what is outstanding, closes files and gives up the directory. Idempotent. */
     Mono<Void> close();
 
@@ -249,7 +274,7 @@ public interface LogStore {
      *
      * @param dataId 16 random bytes made with the directory: an emptied disk is another member
      */
-    record Owner(String clusterId, String nodeId, com.google.protobuf.ByteString dataId) {}
+    record Owner(String clusterId, String nodeId, ByteString dataId) {}
 
     /**
      * A group that keeps the log from shrinking.

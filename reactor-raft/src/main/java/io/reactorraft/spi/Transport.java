@@ -49,6 +49,20 @@ public interface Transport {
     }
 
     /**
+     * Whether a group may have a data id of its own, which its {@link Receiver#standing} tells. The id stays the same while a receiver has
+     * joined, but the group's next receiver may have another. A transport that supports this promises three things:
+     *
+     * <ul>
+     *   <li>The members that it gives to a receiver have their standings.
+     *   <li>A message arrives only if each side has accepted the other under the data id that the other has now.
+     *   <li>Such a group exchanges nothing with a peer that would ignore its data id.
+     * </ul>
+     */
+    default boolean supportsRejoin() {
+        return false;
+    }
+
+    /**
      * Checks whether {@link #start} could bind this address, and leaves nothing open. So a node that cannot listen
      * finds out before it has written anything. Fails as {@code start} would. A transport may have nothing to check.
      */
@@ -149,7 +163,7 @@ public interface Transport {
      * @param generation how often one member alone went on with the group, as far as this node's log tells: who is of an
      *     earlier one is refused, unless the group {@link Receiver#knows} it. That of {@link Receiver#standing} counts instead if
      *     it is set, since each group that shares the transport has its own
-     * @param self this member, with its address and its data id
+     * @param self this member, with its address and the data id of its directory
      * @param bootId 16 random bytes of this start of the process
      */
     record Identity(String clusterId, long generation, Member self, ByteString bootId) {

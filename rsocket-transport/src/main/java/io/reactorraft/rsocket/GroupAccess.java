@@ -31,6 +31,7 @@ final class GroupAccess {
     private final Map<String, Access> verdicts = new ConcurrentHashMap<>();
     private volatile Hello caller;
     private volatile Set<String> named;
+    private volatile DataIds dataIds;
     private Set<String> toldRefused = Set.of();
 
     /** @param closesNanos when nothing of a refused caller is heard any more */
@@ -41,12 +42,14 @@ final class GroupAccess {
         this.purpose = purpose;
         this.caller = caller;
         this.named = Handshake.groupsOf(caller);
+        this.dataIds = DataIds.of(caller);
     }
 
     /** The caller has introduced itself again, and was answered this. */
     synchronized void told(Hello hello, HelloReply reply) {
         caller = hello;
         named = Handshake.groupsOf(hello);
+        dataIds = DataIds.of(hello);
         verdicts.clear();
         toldRefused =
                 reply.getRefusalsList().stream().map(GroupRefusal::getGroupId).collect(Collectors.toUnmodifiableSet());
@@ -54,6 +57,9 @@ final class GroupAccess {
 
     /** Whether the group takes this from the caller. */
     boolean admits(Message message) {
+        if (!message.getFromDataId().equals(dataIds.get(message.getGroupId()))) {
+            return false; // the verdict is about an earlier or later node of the caller
+        }
         Access access = accessOf(message.getGroupId());
         return access.refusal() == null
                 || (message.getType() != MessageType.MSG_APPEND_RESPONSE
@@ -64,6 +70,10 @@ final class GroupAccess {
     /** Why the group does not answer the caller; null: it does. */
     @Nullable
     Refusal refusalOf(String groupId) {
+        Refusal older = wiring.handshake().refusalOfOlderRelease(groupId, caller);
+        if (older != null) {
+            return older; // at once, whatever the group's earlier node has said
+        }
         Access access = accessOf(groupId);
         return access.closesNanos() - System.nanoTime() > 0 ? null : access.refusal();
     }

@@ -1,5 +1,6 @@
 package io.reactorraft.rsocket;
 
+import com.google.protobuf.ByteString;
 import io.reactorraft.proto.HelloReply.Verdict;
 import io.reactorraft.proto.Member;
 import io.reactorraft.proto.Message;
@@ -35,14 +36,26 @@ final class Groups {
     private static final int FEW = 10;
 
     private final Map<String, Receiver> receivers = new ConcurrentHashMap<>();
+
+    /** Of the groups that have rejoined. An id stays until the group's next receiver, since a node that has left may still send. */
+    private final Map<String, ByteString> dataIds = new ConcurrentHashMap<>();
+
     private volatile RaftMetrics metrics = RaftMetrics.NONE;
 
-    Disposable join(String groupId, Receiver receiver) {
-        if (receivers.putIfAbsent(groupId, receiver) != null) {
+    synchronized Disposable join(String groupId, Receiver receiver) {
+        if (receivers.containsKey(groupId)) {
             throw new IllegalStateException(
                     "group '" + groupId + "' has a receiver already: dispose of it before another one joins");
         }
+        ByteString dataId = receiver.standing().getDataId();
+        dataIds.compute(groupId, (id, before) -> dataId.isEmpty() ? null : dataId);
+        receivers.put(groupId, receiver);
         return Disposables.composite(() -> receivers.remove(groupId, receiver));
+    }
+
+    /** The group's own data id; empty: it has that of the directory. */
+    ByteString dataId(String groupId) {
+        return dataIds.getOrDefault(groupId, ByteString.EMPTY);
     }
 
     /** Whether a group can say which disk and which process calls. Without that, peers could not tell a clone from the original. */
@@ -57,7 +70,8 @@ final class Groups {
 
     void receive(Message message) {
         Receiver receiver = receivers.get(message.getGroupId());
-        if (receiver == null) {
+        // The id is read after the receiver, so a new receiver never gets what was meant for the one before it.
+        if (receiver == null || !message.getToDataId().equals(dataId(message.getGroupId()))) {
             return;
         }
         try {
@@ -133,9 +147,8 @@ final class Groups {
     /** Where the group stands here. */
     Standing standing(String groupId) {
         Receiver receiver = receivers.get(groupId);
-        Standing standing = receiver == null
-                ? Standing.getDefaultInstance()
-                : ask(groupId, Standing.getDefaultInstance(), receiver::standing);
+        Standing idAlone = Standing.newBuilder().setDataId(dataId(groupId)).build();
+        Standing standing = receiver == null ? idAlone : ask(groupId, idAlone, receiver::standing);
         return standing.toBuilder().setGroupId(groupId).build();
     }
 

@@ -67,7 +67,8 @@ final class Handshake {
                 .setBootId(identity.bootId())
                 .setAddressee(addressee)
                 .setTimeMillis(System.currentTimeMillis())
-                .setByGroup(true);
+                .setByGroup(true)
+                .setKnowsRejoin(true);
         if (answerer != null) {
             hello.addAllRefusing(refusing(hello.getSelf(), answerer));
         }
@@ -86,6 +87,14 @@ final class Handshake {
         Hello sent = last.sent();
         return last.answerer().getByGroup()
                 && !refusing(sent.getSelf(), last.answerer()).equals(Set.copyOf(sent.getRefusingList()));
+    }
+
+    /** Whether one of our groups has joined or rejoined since this greeting was sent. */
+    boolean isOutdated(Welcome last) {
+        Set<String> told = groupsOf(last.sent());
+        return groups.joined().stream()
+                .anyMatch(groupId ->
+                        !told.contains(groupId) || !last.own().get(groupId).equals(groups.dataId(groupId)));
     }
 
     /** By group that the member speaks for, the id of its start; release 0.1 names no groups. */
@@ -175,7 +184,46 @@ final class Handshake {
         return groups.find(groupId) == null ? null : refusalOf(groupId, answerer);
     }
 
+    /**
+     * Refuses a member that would ignore the group's own data id, and so might count this node as the voter that it was before. Null: the
+     * group has no such id, or the other side honours it.
+     */
+    @Nullable
+    Refusal refusalOfOlderRelease(String groupId, Hello other) {
+        if (other.getKnowsRejoin() || groups.dataId(groupId).isEmpty()) {
+            return null;
+        }
+        String peer = "'" + other.getSelf().getId() + "'";
+        return new Refusal(
+                Verdict.VERSION,
+                "'" + identity.self().getId() + "' has rejoined group '" + groupId + "', and " + peer
+                        + " runs release 0.6 or earlier, which could take it for the voter that it was before: upgrade "
+                        + peer);
+    }
+
+    /**
+     * As {@link #refusalOf}, of a member that has answered a greeting. If it has said that the group does not run there, it has not told the
+     * group's data id, and that of its directory may be the wrong one.
+     */
+    @Nullable
+    Refusal refusalOfAnswerer(String groupId, WelcomedConnection session) {
+        Refusal refusal = refusalOf(groupId, session.remote());
+        Objection told = session.objections().get(groupId);
+        boolean isGuess = refusal != null
+                && refusal.verdict() == Verdict.WIPED
+                && session.remote().getKnowsRejoin()
+                && told != null
+                && told.byPeer()
+                && !groupsOf(session.remote()).contains(groupId);
+        return isGuess ? null : refusal;
+    }
+
+    /** Refuses a member of an earlier release or generation. Its own verdict does not count. */
     private @Nullable Refusal refusalOfEarlier(String groupId, Hello other) {
+        Refusal older = refusalOfOlderRelease(groupId, other);
+        if (older != null) {
+            return older;
+        }
         long ours = standing(groupId).getGeneration();
         if (ours <= 0) {
             return null; // nobody is of an earlier generation, and the search below is slow among a thousand groups
@@ -256,7 +304,7 @@ final class Handshake {
         Map<String, Objection> now = new TreeMap<>();
         for (String groupId : groups.joined()) {
             Objection before = session.objections().get(groupId);
-            Refusal our = refusalOf(groupId, session.remote());
+            Refusal our = refusalOfAnswerer(groupId, session);
             if (our != null) {
                 now.put(groupId, new Objection(false, our));
             } else if (before != null && before.byPeer()) {
@@ -321,8 +369,15 @@ final class Handshake {
      *
      * @param sent what we said of ourselves
      * @param objections by group, of those for which nothing passes
+     * @param own the data ids that we have told
+     * @param accepted the data ids of the other side that our groups have accepted
      */
-    record Welcome(Hello sent, Hello answerer, Map<String, Objection> objections) {}
+    record Welcome(Hello sent, Hello answerer, Map<String, Objection> objections, DataIds own, DataIds accepted) {
+
+        Welcome(Hello sent, Hello answerer, Map<String, Objection> objections) {
+            this(sent, answerer, objections, DataIds.of(sent), DataIds.accepted(sent, answerer, objections.keySet()));
+        }
+    }
 
     /** The other side answered, and nothing is to pass between us. Dialling again rarely helps. */
     static final class RefusedException extends RuntimeException {

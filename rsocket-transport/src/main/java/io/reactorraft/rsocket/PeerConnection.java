@@ -1,5 +1,6 @@
 package io.reactorraft.rsocket;
 
+import com.google.protobuf.ByteString;
 import io.reactorraft.proto.Message;
 import io.reactorraft.rsocket.internal.frames.FrameConnection;
 import io.reactorraft.rsocket.internal.frames.Lane;
@@ -66,9 +67,21 @@ final class PeerConnection {
         return lane == Lane.CONTROL ? control : appends;
     }
 
-    /** Takes the message, or answers false where its lane is full. Any thread. */
-    boolean offer(Message message) {
-        return lane(Lane.of(message)).offer(message);
+    /** See {@link WelcomedConnection#knowsAs}. Any thread. */
+    boolean knowsAs(String groupId, ByteString dataId) {
+        return session.knowsAs(groupId, dataId);
+    }
+
+    /**
+     * Takes the message of a group with this data id. Answers false if its lane is full, or if the other side does not know that id. Any
+     * thread.
+     */
+    boolean offer(String groupId, ByteString dataId, Message message) {
+        WelcomedConnection now = session;
+        return now.knowsAs(groupId, dataId)
+                && lane(Lane.of(message))
+                        .offer(DataIds.addressed(
+                                message, dataId, now.welcome().accepted().get(groupId)));
     }
 
     /** How long it has stood. */

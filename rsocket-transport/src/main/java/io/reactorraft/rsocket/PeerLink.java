@@ -145,8 +145,10 @@ final class PeerLink {
     void send(String groupId, Message message) {
         PeerConnection standing = way;
         boolean tooLarge = Batch.sizeOf(message) > wiring.config().maxMessageBytes();
-        boolean isRefused = groups.objectionTo(groupId) != null;
-        if (standing != null && !isRefused && !tooLarge && standing.offer(message)) {
+        ByteString dataId = wiring.groups().dataId(groupId);
+        boolean isRefused =
+                groups.objectionTo(groupId) != null || (standing != null && !standing.knowsAs(groupId, dataId));
+        if (standing != null && !isRefused && !tooLarge && standing.offer(groupId, dataId, message)) {
             return;
         }
         Lane lane = Lane.of(message);
@@ -218,7 +220,7 @@ final class PeerLink {
             return false;
         }
         WelcomedConnection session = standing.session();
-        Refusal refusal = wiring.handshake().refusalOf(groupId, session.remote());
+        Refusal refusal = wiring.handshake().refusalOfAnswerer(groupId, session);
         Objection before = groups.objectionTo(groupId);
         boolean isRefused = refusal != null && !refusal.isNotYet();
         if (refusal != null && isRefused) {
@@ -332,8 +334,9 @@ final class PeerLink {
             failed(new Handshake.RefusedException(established.address(), since), ticketOfIt);
         } else if (purpose == Purpose.MESSAGES) {
             connected(established.judged(since));
-            if (!since.keySet().equals(established.objections().keySet())) {
-                greetings.greetAnew(); // a group has changed its mind since
+            if (!since.keySet().equals(established.objections().keySet())
+                    || wiring.handshake().isOutdated(established.welcome())) {
+                greetings.greetAnew(); // a group has come, or changed its mind since
             }
         } else {
             established.connection().dispose();

@@ -156,6 +156,11 @@ public final class RSocketTransport implements Transport {
     }
 
     @Override
+    public boolean supportsRejoin() {
+        return true;
+    }
+
+    @Override
     public Disposable join(String groupId, Receiver receiver) {
         Disposable joined = groups.join(groupId, receiver);
         groupChanged(groupId);

@@ -73,7 +73,11 @@ final class Requests {
             String message = "refused at " + address + " as " + notYet.verdict() + ": " + notYet.reason();
             return Mono.error(new NotSentException(notYet, message, new IllegalStateException(message)));
         }
-        if (link == null || link.isRefused(groupId) || (session != null && !isThere(link, session, address))) {
+        boolean isUnfit = link != null
+                && session != null
+                && !(isThere(link, session, address)
+                        && session.knowsAs(groupId, wiring.groups().dataId(groupId)));
+        if (link == null || link.isRefused(groupId) || isUnfit) {
             return occasionally(groupId, address, exchange);
         }
         return session == null ? notSent("not connected to " + address) : exchange.apply(session);

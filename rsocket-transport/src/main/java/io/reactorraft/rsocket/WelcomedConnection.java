@@ -1,5 +1,6 @@
 package io.reactorraft.rsocket;
 
+import com.google.protobuf.ByteString;
 import io.reactorraft.proto.Hello;
 import io.reactorraft.rsocket.internal.frames.FrameConnection;
 import io.reactorraft.rsocket.internal.frames.RequestQueue;
@@ -29,6 +30,11 @@ record WelcomedConnection(
     /** What the other side said of itself. */
     Hello remote() {
         return welcome.answerer();
+    }
+
+    /** Whether the other side knows the group by this data id of ours. If not, its verdict was about other data. */
+    boolean knowsAs(String groupId, ByteString dataId) {
+        return welcome.own().get(groupId).equals(dataId) && (dataId.isEmpty() || remote().getKnowsRejoin());
     }
 
     /** By group, why nothing passes for it. */

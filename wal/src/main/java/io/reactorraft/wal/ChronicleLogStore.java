@@ -248,11 +248,26 @@ public final class ChronicleLogStore implements LogStore {
 
     @Override
     public Mono<Void> delete(String groupId) {
+        return withoutNode(groupId, groups -> new Deletion(groups, groupId));
+    }
+
+    @Override
+    public Mono<Void> rejoin(String groupId) {
+        return withoutNode(groupId, groups -> new Rejoin(groups, groupId));
+    }
+
+    @Override
+    public ByteString rejoinedAs(String groupId) {
+        GroupLog group = log().groups().find(groupId);
+        return group == null ? ByteString.EMPTY : group.dataId();
+    }
+
+    private Mono<Void> withoutNode(String groupId, Function<GroupLogs, Work.Write> write) {
         return change(groups -> {
             if (watch.hasNode(groupId)) {
                 throw new IllegalStateException("group " + groupId + " has a running node: stop the node first");
             }
-            return new Deletion(groups, groupId);
+            return write.apply(groups);
         });
     }
 

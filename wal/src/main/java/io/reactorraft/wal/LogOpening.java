@@ -154,12 +154,15 @@ final class LogOpening {
         if (known != null) {
             return start.setDataId(known.dataId()).setChecksumSeed(known.seed()).build();
         }
-        SecureRandom random = new SecureRandom();
-        byte[] dataId = new byte[DATA_ID_BYTES];
-        random.nextBytes(dataId);
-        return start.setDataId(ByteString.copyFrom(dataId))
-                .setChecksumSeed(random.nextLong())
+        return start.setDataId(newDataId())
+                .setChecksumSeed(new SecureRandom().nextLong())
                 .build();
+    }
+
+    static ByteString newDataId() {
+        byte[] dataId = new byte[DATA_ID_BYTES];
+        new SecureRandom().nextBytes(dataId);
+        return ByteString.copyFrom(dataId);
     }
 
     private static void write(Recovery.Repair repair) throws IOException {

@@ -21,6 +21,9 @@ final class RecordLayout {
     /** The version of a log from which a group was deleted. Releases that cannot delete refuse it. */
     static final int FORMAT_WITH_DELETIONS = 2;
 
+    /** The version of a log in which a group has rejoined. Earlier releases would give that group the directory's data id. */
+    static final int FORMAT_WITH_REJOINS = 3;
+
     /** The document ends with this record, so that a walk that began in its midst knows where the next header stands. */
     static final byte LAST_OF_DOCUMENT = 1;
 

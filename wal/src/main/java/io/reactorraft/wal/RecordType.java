@@ -17,7 +17,9 @@ enum RecordType {
     /** A {@code GroupStart} with the id alone: the group is gone, and its number is free. */
     GROUP_DELETED(7),
     /** A {@code GroupStart} with the id alone: a new group may have the id of a deleted one. */
-    ID_REUSED(8);
+    ID_REUSED(8),
+    /** A {@code GroupStart} of an empty group with a data id of its own. It may have the id of a deleted group. */
+    GROUP_REJOINED(9);
 
     private static final RecordType[] ALL = values();
 

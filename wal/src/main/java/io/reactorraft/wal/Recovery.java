@@ -52,7 +52,7 @@ final class Recovery {
 
     private @Nullable String tear;
     private @Nullable Repair repair;
-    private boolean hasDeletions;
+    private int format = RecordLayout.FORMAT_VERSION;
     private long lastRecord;
     private long lastValidRecord;
     private long nextWord = System.nanoTime() + NANOS_BETWEEN_WORDS;
@@ -73,7 +73,7 @@ final class Recovery {
      * @param lastRecord the number of the last valid record that stays
      * @param live the segments that hold records, oldest first
      * @param obsolete to be removed once the next segment is durable
-     * @param hasDeletions whether a group was ever deleted
+     * @param format the version that the log has reached; it never goes back
      */
     record Result(
             @Nullable SegmentHead owner,
@@ -82,7 +82,7 @@ final class Recovery {
             long lastRecord,
             List<Segment> live,
             List<Segment> obsolete,
-            boolean hasDeletions) {
+            int format) {
 
         /** All segments that were found. */
         List<Segment> segments() {
@@ -112,7 +112,7 @@ final class Recovery {
             checkNothingIsMissingBefore(group);
             group.recovered();
         }
-        return new Result(owner, tear, repair, lastRecord, live, obsolete, hasDeletions);
+        return new Result(owner, tear, repair, lastRecord, live, obsolete, format);
     }
 
     /** A large log takes its time; nobody should have to guess whether it is stuck. */
@@ -152,11 +152,11 @@ final class Recovery {
     private void checkOwner(SegmentHead head) {
         SegmentStart start = head.start();
         Segment segment = head.segment();
-        if (start.getFormatVersion() > RecordLayout.FORMAT_WITH_DELETIONS) {
+        if (start.getFormatVersion() > RecordLayout.FORMAT_WITH_REJOINS) {
             throw new StartRefusedException(
                     Kind.NEWER,
                     segment.path() + ":0 has format " + start.getFormatVersion() + ", and this version knows "
-                            + RecordLayout.FORMAT_WITH_DELETIONS
+                            + RecordLayout.FORMAT_WITH_REJOINS
                             + " at most; run the version that wrote it, or a later one");
         }
         if (!start.getKeyId().isEmpty()) {
@@ -327,7 +327,7 @@ final class Recovery {
             switch (reader.type()) {
                 case SEGMENT_START -> {
                     connects(segment, lastRecord == head.previous(), "the start of a segment in its midst");
-                    hasDeletions |= head.knowsDeletions();
+                    format = Math.max(format, head.start().getFormatVersion());
                     groups.deleted().clear(); // the head repeats those that are still remembered
                 }
                 case GROUP_START -> groupStart(head, GroupStart.parseFrom(reader.payload()));
@@ -341,7 +341,11 @@ final class Recovery {
                     group(segment).replay(SnapshotMetadata.parseFrom(reader.payload()), reader.logBegins());
                 case GROUP_DELETED -> {
                     groups.delete(group(segment));
-                    hasDeletions = true;
+                    format = Math.max(format, RecordLayout.FORMAT_WITH_DELETIONS);
+                }
+                case GROUP_REJOINED -> {
+                    GroupStart start = GroupStart.parseFrom(reader.payload());
+                    connects(segment, groups.recover(start, false), "the rejoin of group " + start.getGroupId());
                 }
                 case ID_REUSED ->
                     groups.deleted()

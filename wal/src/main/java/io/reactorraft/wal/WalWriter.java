@@ -55,8 +55,8 @@ final class WalWriter implements AutoCloseable {
     /** Where the document that is being encoded lies, once the appender has told it. */
     private AtomicLong position = new AtomicLong();
 
-    /** Whether the heads of segments have the format that knows deleted groups. */
-    private boolean hasDeletions;
+    /** The version in the heads of segments. It rises when a feature is first used, so that a rollback works until then. */
+    private int format;
 
     private int headBytes;
     private long sealedBytes;
@@ -76,7 +76,7 @@ final class WalWriter implements AutoCloseable {
         this.segments = new ArrayList<>(found.live());
         this.retention = new Retention(groups, wiring.sizes().budget().diskBytes());
         this.caches = new CacheBudget(groups, wiring.sizes().budget().cacheBytes(), this::measureCache);
-        this.hasDeletions = found.hasDeletions();
+        this.format = found.format();
         this.last = found.lastRecord();
         this.durable = found.lastRecord();
     }
@@ -97,14 +97,18 @@ final class WalWriter implements AutoCloseable {
     /** Refuses a group, before anything of it is written, that would leave no room in a segment for entries. */
     void check(GroupLog group, SnapshotMetadata snapshot) {
         GroupStart start = group.start(snapshot);
-        int bytes = RecordLayout.sizeOf(start.getSerializedSize());
         checkSize(start, group);
+        checkHead(start);
+    }
+
+    private void checkHead(GroupStart start) {
+        int bytes = sizeOf(start);
         for (GroupLog other : groups.numbered()) {
-            bytes += other == group ? 0 : other.startBytes();
+            bytes += other.number() == start.getNumber() ? 0 : other.startBytes();
         }
         if (bytes > config.maxHeadBytes()) {
             throw new IllegalArgumentException(
-                    "group " + group.groupId() + ": the states and marks of all groups would take " + bytes
+                    "group " + start.getGroupId() + ": the states and marks of all groups would take " + bytes
                             + " bytes at the head of each segment, and " + config.maxHeadBytes() + " are the limit");
         }
     }
@@ -130,10 +134,14 @@ final class WalWriter implements AutoCloseable {
         long needed = bytes + encoder.size() + SLACK + (mayUseSpare ? 0 : room.spareBytes());
         int usable = room.bytes() - 2 * SLACK - headBytes - RecordLayout.sizeOf(largest);
         if (!writer.hasRoom(needed, usable)) {
-            String why = Objects.requireNonNullElse(writer.full(), "there may be room by now");
-            throw new DiskFullException("the log takes no entries, as it cannot go on after " + file() + " (" + why
-                    + "); it goes on by itself once it can");
+            throw diskFull();
         }
+    }
+
+    private DiskFullException diskFull() {
+        String why = Objects.requireNonNullElse(writer.full(), "there may be room by now");
+        return new DiskFullException("the log takes no entries, as it cannot go on after " + file() + " (" + why
+                + "); it goes on by itself once it can");
     }
 
     /** Why entries are, or soon will be, refused; null: they are not. From any thread. */
@@ -206,8 +214,8 @@ final class WalWriter implements AutoCloseable {
 
     /** Takes a group out of the log, durably, and removes the segments that stayed for it. */
     void delete(GroupLog group) throws IOException {
-        if (!hasDeletions) {
-            hasDeletions = true;
+        if (format < RecordLayout.FORMAT_WITH_DELETIONS) {
+            format = RecordLayout.FORMAT_WITH_DELETIONS;
             if (writer.mayRoll()) {
                 roll(); // an older release then says that the format is newer, and not that the log is damaged
             }
@@ -218,6 +226,27 @@ final class WalWriter implements AutoCloseable {
         groups.delete(group);
         measureCache(group);
         removeUnneeded();
+    }
+
+    /** Refuses a rejoin for which there is no room. The first one needs a new segment. */
+    void checkRejoin(GroupStart start) {
+        checkHead(start);
+        checkRoom(sizeOf(start), start.getSerializedSize(), false);
+        if (format < RecordLayout.FORMAT_WITH_REJOINS && !writer.mayRoll()) {
+            throw diskFull();
+        }
+    }
+
+    /** Gives a group its data id and lifts its ban, in one record. Nobody sees either before that record is durable. */
+    void rejoin(GroupStart start) throws IOException {
+        if (format < RecordLayout.FORMAT_WITH_REJOINS) {
+            format = RecordLayout.FORMAT_WITH_REJOINS;
+            roll(); // the head that older releases refuse is durable before the record
+        }
+        GroupStart numbered = start.toBuilder().setNumber(groups.freeNumber()).build();
+        add(RecordType.GROUP_REJOINED, numbered.getNumber(), numbered);
+        commitDurably();
+        groups.rejoin(numbered).startBytes(sizeOf(numbered));
     }
 
     /** Forgets that a group of this id was deleted. */
@@ -412,7 +441,7 @@ final class WalWriter implements AutoCloseable {
         }
         starts.addAll(groups.deleted().records(config.maxDeletedBytes(), WalWriter::sizeOf));
         SegmentStart start = owner.toBuilder()
-                .setFormatVersion(hasDeletions ? RecordLayout.FORMAT_WITH_DELETIONS : RecordLayout.FORMAT_VERSION)
+                .setFormatVersion(format)
                 .setPreviousRecord(last)
                 .setGroups(starts.size())
                 .setSegment(writer.cycle())

@@ -86,7 +86,7 @@ public final class FirstMembers {
         this.searches = share == null ? new Searches() : share.searches();
         this.own = start.waiting();
         this.gate = new WaitingGate(start, own, peer -> {
-            met.accept(peer);
+            met.accept(PeerVerdict.inGroup(peer, settings.groupId()));
             noteCaller(peer);
         });
         this.others = own.getFoundersList().stream()

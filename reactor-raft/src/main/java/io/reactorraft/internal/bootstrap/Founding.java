@@ -88,6 +88,12 @@ public final class Founding {
     }
 
     private Mono<Void> refuseUnlessEmpty(LogStore log) {
+        if (!log.rejoinedAs(groupId).isEmpty()) {
+            return Mono.error(new StartRefusedException(
+                    StartRefusedException.Kind.FOREIGN,
+                    "group '" + groupId + "' has rejoined in " + settings.dataDir()
+                            + ", so it exists elsewhere and cannot begin here"));
+        }
         boolean empty = log.view(groupId).lastIndex() == 0
                 && log.hardState(groupId).equals(HardState.getDefaultInstance())
                 && log.snapshotMark(groupId).getIndex() == 0;

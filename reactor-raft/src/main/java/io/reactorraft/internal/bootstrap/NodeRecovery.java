@@ -43,6 +43,7 @@ public final class NodeRecovery {
     private final MemberDirectory members;
     private final int stateMachine;
     private final ByteString bootId;
+    private final boolean isHosted;
     private volatile boolean isToJoin;
     private volatile boolean isRestored;
     private volatile Member self;
@@ -56,6 +57,7 @@ public final class NodeRecovery {
         this.members = members;
         this.stateMachine = stateMachine;
         this.bootId = node.bootId();
+        this.isHosted = node.share() != null;
         this.self = MemberProtos.toProto(settings.self());
     }
 
@@ -79,8 +81,8 @@ public final class NodeRecovery {
                 .then(Mono.defer(() -> openLog(store)))
                 .flatMap(owner -> services.snapshots()
                         .open(settings.dataDir(), owner, services.log())
-                        .then(Mono.defer(() -> generation(owner)))
-                        .flatMap(this::listen))
+                        .then(Mono.defer(this::generation))
+                        .flatMap(generation -> listen(owner, generation)))
                 .then(Mono.defer(store::beginning))
                 .doOnNext(found -> snapshot = found)
                 .doOnSuccess(opened -> {
@@ -89,17 +91,53 @@ public final class NodeRecovery {
                             && services.log().hardState(settings.groupId()).getCommit() == 0;
                     isRestored = isAsRestored();
                 })
-                .then();
+                .then(Mono.fromRunnable(this::requireSomebodyToAsk));
     }
 
     /** A store that is refused leaves the node's own log as it was. A shared log opens for the other groups in any case. */
     private Mono<LogStore.Owner> openLog(StoreLoading store) {
         LogStore log = services.log();
         return services.ownsLog()
-                ? log.open(settings.dataDir(), settings.clusterId(), settings.id(), store::open)
+                ? log.open(
+                        settings.dataDir(), settings.clusterId(), settings.id(), owner -> store.open(identify(owner)))
                 : log.open(settings.dataDir(), settings.clusterId(), settings.id())
                         .delayUntil(owner -> awaitEarlierWrites())
-                        .delayUntil(store::open);
+                        .delayUntil(owner -> store.open(identify(owner)));
+    }
+
+    /** Finds the data id by which the group knows this member. Snapshot files and the transport keep that of the directory. */
+    private LogStore.Owner identify(LogStore.Owner directory) {
+        ByteString own = services.log().rejoinedAs(settings.groupId());
+        if (!own.isEmpty() && !services.transport().supportsRejoin()) {
+            throw new StartRefusedException(
+                    StartRefusedException.Kind.FOREIGN,
+                    "group '" + settings.groupId() + "' has rejoined in " + settings.dataDir() + ", and "
+                            + services.transport().getClass().getName()
+                            + " cannot tell its data id to other members: use a transport that supports rejoin");
+        }
+        members.rejoinedAs(own);
+        self = self.toBuilder()
+                .setDataId(own.isEmpty() ? directory.dataId() : own)
+                .build();
+        return new LogStore.Owner(directory.clusterId(), directory.nodeId(), self.getDataId());
+    }
+
+    /** The builder of a host's node cannot know whether the directory has the group's members. */
+    private void requireSomebodyToAsk() {
+        boolean hasRejoined = members.hasRejoined();
+        if (isHosted
+                && isToJoin
+                && !isToFindItsGroup()
+                && settings.placesToAsk(hasRejoined).isEmpty()) {
+            throw new StartRefusedException(
+                    StartRefusedException.Kind.FOREIGN,
+                    "'" + settings.id() + "' has no entries of group '" + settings.groupId() + "' in "
+                            + settings.dataDir()
+                            + (hasRejoined
+                                    ? ", and bootstraps no group after rejoin"
+                                    : ", and is not among its members(...)")
+                            + ": name members to ask with join(...)");
+        }
     }
 
     /**
@@ -114,9 +152,9 @@ public final class NodeRecovery {
                         .onErrorComplete();
     }
 
-    /** Whether this is a first member that has yet to find its group. */
+    /** Whether this is a first member that has yet to find its group. One that has rejoined belongs to a group that exists. */
     public boolean isToFindItsGroup() {
-        return isRestored || (isToJoin && settings.isFounder());
+        return !members.hasRejoined() && (isRestored || (isToJoin && settings.isFounder()));
     }
 
     /**
@@ -172,10 +210,11 @@ public final class NodeRecovery {
         return services.log().append(group, Genesis.after(services.log().hardState(group), first), List.of(first));
     }
 
-    private Mono<String> listen(long generation) {
+    private Mono<String> listen(LogStore.Owner directory, long generation) {
         members.met(self);
+        Member shared = self.toBuilder().setDataId(directory.dataId()).build();
         return services.transport()
-                .start(new Transport.Identity(settings.clusterId(), generation, self, bootId), settings.listen());
+                .start(new Transport.Identity(settings.clusterId(), generation, shared, bootId), settings.listen());
     }
 
     /** What was committed by the end of the last run, as far as the disk knows. */
@@ -203,8 +242,7 @@ public final class NodeRecovery {
         return members.generation();
     }
 
-    private Mono<Long> generation(LogStore.Owner owner) {
-        self = self.toBuilder().setDataId(owner.dataId()).build();
+    private Mono<Long> generation() {
         if (lastIndex() == 0) {
             return Mono.just(Transport.Identity.NO_GENERATION);
         }

@@ -85,10 +85,11 @@ public record NodeSettings(
         return members.stream().filter(member -> !member.id().equals(id())).toList();
     }
 
-    /** Addresses of members that may let this node in. */
-    public List<String> placesToAsk() {
+    /** Addresses of members that may let this node in. A node that has rejoined asks the first members even if it is none of them. */
+    public List<String> placesToAsk(boolean hasRejoined) {
         return Stream.concat(
-                        seeds.stream(), isFounder() ? otherFounders().stream().map(Member::address) : Stream.empty())
+                        seeds.stream(),
+                        isFounder() || hasRejoined ? otherFounders().stream().map(Member::address) : Stream.empty())
                 .distinct()
                 .toList();
     }

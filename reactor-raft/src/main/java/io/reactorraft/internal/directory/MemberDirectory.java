@@ -29,6 +29,7 @@ public final class MemberDirectory {
     private volatile Roster roster = Roster.EMPTY;
     private final String selfId;
     private volatile long generation = Transport.Identity.NO_GENERATION;
+    private volatile ByteString rejoinedAs = ByteString.EMPTY;
 
     public MemberDirectory(io.reactorraft.Member self) {
         selfId = self.id();
@@ -119,7 +120,21 @@ public final class MemberDirectory {
                 && isOfThisGeneration(now);
     }
 
-    /** The id of this node's disk. */
+    /** The group has this data id of its own here; empty: it has that of the directory. Before the start. */
+    public void rejoinedAs(ByteString dataId) {
+        rejoinedAs = dataId;
+    }
+
+    /** The data id that peers are to take instead of that of the directory; empty: none. Any thread. */
+    public ByteString rejoinedAs() {
+        return rejoinedAs;
+    }
+
+    public boolean hasRejoined() {
+        return !rejoinedAs.isEmpty();
+    }
+
+    /** The id by which the group knows this node's data. */
     public ByteString ownDataId() {
         return dataIds.getOrDefault(selfId, ByteString.EMPTY);
     }

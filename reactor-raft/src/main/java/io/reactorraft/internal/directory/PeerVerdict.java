@@ -13,8 +13,58 @@ public final class PeerVerdict {
 
     private PeerVerdict() {}
 
+    /** What the peer says of the group in its handshake; nothing, if it is of release 0.1. */
+    public static Standing shownBy(Member peer, String groupId) {
+        for (int i = 0; i < peer.getStandingsCount(); i++) {
+            String other = peer.getStandings(i).getGroupId();
+            // Each of a thousand groups searches the same list, whose names differ only at their ends.
+            if (other.hashCode() == groupId.hashCode() && other.equals(groupId)) {
+                return peer.getStandings(i);
+            }
+        }
+        return Standing.getDefaultInstance();
+    }
+
+    /** The peer of a handshake as one group knows it: if the group has rejoined there, with the group's own data id. */
+    public static Member inGroup(Member peer, String groupId) {
+        Standing shown = shownBy(peer, groupId);
+        return shown.getDataId().isEmpty()
+                ? peer
+                : peer.toBuilder().setDataId(shown.getDataId()).build();
+    }
+
     /** What the group has against this peer, by its id and the data id of its handshake; null: nothing. */
     public static @Nullable Refusal judge(Roster roster, Member peer) {
+        Refusal refusal = judgeDisk(roster, peer);
+        return refusal != null && hasRejoined(peer)
+                ? new Refusal(refusal.verdict(), reasonAfterRejoin(roster, peer))
+                : refusal;
+    }
+
+    private static boolean hasRejoined(Member peer) {
+        return !peer.getDataId().isEmpty()
+                && peer.getStandingsList().stream()
+                        .anyMatch(shown -> shown.getDataId().equals(peer.getDataId()));
+    }
+
+    /** The other groups of such a peer need its directory, so nobody is told to empty that. */
+    private static String reasonAfterRejoin(Roster roster, Member peer) {
+        String id = peer.getId();
+        boolean isMember = roster.members().containsKey(id);
+        if (roster.hasSeen(peer.getDataId())) {
+            return "'" + id
+                    + "' has left the group since it rejoined, and its data of the group is not to be used again: "
+                    + (isMember ? "" : "add it (" + Advice.add(peer) + "), ")
+                    + "delete the group on its host, and call RaftHost.rejoin again";
+        }
+        return "'" + id + "' has rejoined with a new data id, but "
+                + (isMember
+                        ? "the group still counts on its earlier data: have the member replaced (" + Advice.replace(id)
+                        : "it was removed from the group: add it first (" + Advice.add(peer))
+                + "), and start its node again";
+    }
+
+    private static @Nullable Refusal judgeDisk(Roster roster, Member peer) {
         String id = peer.getId();
         Member known = roster.members().get(id);
         Member gone = roster.removed().get(id);

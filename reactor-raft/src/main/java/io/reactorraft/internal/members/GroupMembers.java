@@ -196,7 +196,7 @@ public final class GroupMembers {
     /** @param patient whether to wait for a leader however long there is none */
     private Disposable ask(boolean patient) {
         return Mono.delay(Duration.ZERO, node.threads().timers()) // not before the group receives, and not on the loop
-                .then(Mono.defer(() -> new Joining(node, directory.ownDataId()).run()))
+                .then(Mono.defer(() -> new Joining(node, directory).run()))
                 .retryWhen(Retry.indefinitely().filter(each -> patient && each instanceof RaftException.NotLeader))
                 .subscribe(nothing -> {}, this::notLetIn);
     }

@@ -1,11 +1,11 @@
 package io.reactorraft.internal.members;
 
-import com.google.protobuf.ByteString;
 import io.reactorraft.MembershipRefusal;
 import io.reactorraft.RaftException;
 import io.reactorraft.internal.context.MemberProtos;
 import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.context.NodeSettings;
+import io.reactorraft.internal.directory.MemberDirectory;
 import io.reactorraft.internal.peers.Refusals;
 import io.reactorraft.internal.proposal.Forwarding;
 import io.reactorraft.internal.proposal.PeerCalls;
@@ -46,6 +46,7 @@ final class Joining {
     private static final Duration PAUSE = Duration.ofMillis(500);
 
     private final NodeContext node;
+    private final MemberDirectory directory;
     private final NodeSettings settings;
     private final Scheduler timers;
     private final MemberRequest request;
@@ -55,21 +56,21 @@ final class Joining {
     private volatile String lastReason = "no answer";
     private final Map<String, String> reasons = new ConcurrentHashMap<>(); // by seed, the last one
 
-    /** With the id of this node's disk. */
-    Joining(NodeContext node, ByteString dataId) {
+    Joining(NodeContext node, MemberDirectory directory) {
         this.node = node;
+        this.directory = directory;
         this.settings = node.settings();
         this.timers = node.threads().timers();
         this.request = MemberRequest.newBuilder()
                 .setKind(MemberRequest.Kind.JOIN)
                 .setKnowsExclusive(true)
-                .addMembers(MemberProtos.toProto(settings.self()).toBuilder().setDataId(dataId))
+                .addMembers(MemberProtos.toProto(settings.self()).toBuilder().setDataId(directory.ownDataId()))
                 .build();
     }
 
     /** Completes once this node is let in. */
     Mono<Void> run() {
-        List<String> seeds = settings.placesToAsk();
+        List<String> seeds = settings.placesToAsk(directory.hasRejoined());
         if (seeds.isEmpty()) {
             return Mono.error(new StartRefusedException(
                     Kind.FOREIGN,
@@ -128,7 +129,7 @@ final class Joining {
             return Mono.error(new IllegalStateException(reply.getReason()));
         }
         MembershipRefusal why = Forwarding.rejected(reply).membership();
-        StartRefusedException refused = new StartRefusedException(kind(why), reply.getReason());
+        StartRefusedException refused = Refusals.ending(kind(why), reply.getReason(), node, directory);
         boolean passes = why == MembershipRefusal.UNREACHABLE || why == MembershipRefusal.QUORUM_AT_RISK;
         if (!passes) {
             return Mono.error(refused);
@@ -151,7 +152,7 @@ final class Joining {
                 && !verdict.isNotYet()
                 && !verdict.isUnfounded();
         if (verdict != null && counts) {
-            refusal = new StartRefusedException(Refusals.kind(verdict), verdict.reason());
+            refusal = Refusals.ending(Refusals.kind(verdict), verdict.reason(), node, directory);
         }
         String reason = seed + ": " + error.getMessage();
         // Several seeds may refuse in turn, each for a reason of its own.

@@ -103,7 +103,7 @@ public final class HostedNodes implements NodeFactory.Maker {
                     + "': wait until its stop() has completed before you " + toDo);
         }
         if (deleting.contains(groupId)) {
-            throw new IllegalStateException("group '" + groupId + "' is being deleted on host '" + id
+            throw new IllegalStateException("group '" + groupId + "' is being deleted or allowed again on host '" + id
                     + "': wait until that has completed before you " + toDo);
         }
     }

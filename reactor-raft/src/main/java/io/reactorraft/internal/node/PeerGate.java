@@ -1,6 +1,7 @@
 package io.reactorraft.internal.node;
 
 import io.reactorraft.internal.context.NodeContext;
+import io.reactorraft.internal.directory.PeerVerdict;
 import io.reactorraft.internal.leadership.LostLeader;
 import io.reactorraft.internal.leadership.Successors;
 import io.reactorraft.internal.leadership.TieBreaker;
@@ -99,13 +100,15 @@ final class PeerGate implements Transport.Receiver {
     }
 
     @Override
-    public void met(Member peer) {
+    public void met(Member shown) {
+        Member peer = inGroup(shown);
         proposals.guard().met(peer);
         peers.met(peer);
     }
 
     @Override
-    public @Nullable Refusal judge(Member peer) {
+    public @Nullable Refusal judge(Member shown) {
+        Member peer = inGroup(shown);
         Refusal refusal = peers.judge(peer);
         if (refusal == null || refusal.isNotYet()) {
             proposals.guard().meets(peer);
@@ -114,8 +117,13 @@ final class PeerGate implements Transport.Receiver {
     }
 
     @Override
-    public boolean knows(Member peer) {
-        return peers.knows(peer);
+    public boolean knows(Member shown) {
+        return peers.knows(inGroup(shown));
+    }
+
+    /** Behind this gate, a peer has the data id by which this group knows it. */
+    private Member inGroup(Member shown) {
+        return PeerVerdict.inGroup(shown, node.groupId());
     }
 
     @Override

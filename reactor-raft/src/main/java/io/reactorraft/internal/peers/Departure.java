@@ -109,7 +109,7 @@ public final class Departure {
         if (refusal.verdict() == Verdict.REMOVED) {
             node.lifecycle().removed(() -> LOG.warn("{} ends: {}", settings.logPrefix(), refusal.reason()));
         } else {
-            node.lifecycle().fail(new StartRefusedException(Refusals.kind(refusal), refusal.reason()));
+            node.lifecycle().fail(Refusals.ending(Refusals.kind(refusal), refusal.reason(), node, members));
         }
     }
 

@@ -134,7 +134,10 @@ public final class PeerWatch {
 
     /** Where this node stands, as peers are told. Any thread. */
     public Standing standing() {
-        return status.standing().toBuilder().setGeneration(members.generation()).build();
+        return status.standing().toBuilder()
+                .setGeneration(members.generation())
+                .setDataId(members.rejoinedAs())
+                .build();
     }
 
     /** Somebody's handshake succeeded. Any thread. */
@@ -207,17 +210,8 @@ public final class PeerWatch {
         return shown.getHeldIndex() > Genesis.INDEX && shown.getTerm() < appliedTerm;
     }
 
-    /** What the peer says of this group in its handshake; nothing, if it is of release 0.1. */
     private Standing shownBy(Member peer) {
-        String groupId = settings.groupId();
-        for (int i = 0; i < peer.getStandingsCount(); i++) {
-            String other = peer.getStandings(i).getGroupId();
-            // Each of a thousand groups searches the same list, whose names differ only at their ends.
-            if (other.hashCode() == groupId.hashCode() && other.equals(groupId)) {
-                return peer.getStandings(i);
-            }
-        }
-        return Standing.getDefaultInstance();
+        return PeerVerdict.shownBy(peer, settings.groupId());
     }
 
     /** Whether the peer has said that its state machine has halted. Loop only. */

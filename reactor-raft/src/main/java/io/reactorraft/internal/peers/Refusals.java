@@ -1,5 +1,7 @@
 package io.reactorraft.internal.peers;
 
+import io.reactorraft.internal.context.NodeContext;
+import io.reactorraft.internal.directory.MemberDirectory;
 import io.reactorraft.proto.HelloReply.Verdict;
 import io.reactorraft.spi.StartRefusedException;
 import io.reactorraft.spi.Transport.Refusal;
@@ -67,6 +69,18 @@ public final class Refusals {
             case WRONG_GENERATION -> StartRefusedException.Kind.LEFT_BEHIND;
             default -> StartRefusedException.Kind.FOREIGN;
         };
+    }
+
+    /** Why a node ends. Its peers advise an empty directory, since they do not know that a host's other groups need that directory. */
+    public static StartRefusedException ending(
+            StartRefusedException.Kind kind, String reason, NodeContext node, MemberDirectory members) {
+        boolean isAdvised = kind == StartRefusedException.Kind.WIPED && node.share() != null && !members.hasRejoined();
+        return new StartRefusedException(
+                kind,
+                isAdvised
+                        ? reason
+                                + ". On a host, call RaftHost.delete and RaftHost.rejoin instead of emptying the directory"
+                        : reason);
     }
 
     void refused(String peerId, Refusal refusal) {

@@ -180,7 +180,13 @@ final class DialledPeer {
     void send(Message message) {
         SimulatedDial.Connected open = way;
         if (open != null) {
-            open.socket().send(() -> open.answerer().receive(message));
+            open.socket().send(() -> {
+                if (group.isAsIn(open.sent()) && open.answerer().isAsIn(open.remote())) {
+                    open.answerer().receive(message);
+                } else { // one side has rejoined, so the verdicts of this connection are about other data
+                    open.socket().remote().close();
+                }
+            });
         } else if (process.time().now() >= nextReportNanos) {
             nextReportNanos = process.time().now() + SHORTEST_WAIT_NANOS;
             group.tell(receiver -> receiver.unreachable(id));

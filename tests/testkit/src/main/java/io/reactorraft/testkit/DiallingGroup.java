@@ -1,5 +1,6 @@
 package io.reactorraft.testkit;
 
+import com.google.protobuf.ByteString;
 import io.reactorraft.proto.HelloReply.Verdict;
 import io.reactorraft.proto.Member;
 import io.reactorraft.proto.Message;
@@ -28,6 +29,7 @@ final class DiallingGroup {
     private final Map<String, DialledPeer> peers = new LinkedHashMap<>();
     private final Map<SimulatedSocket, Identity> accepted = new LinkedHashMap<>();
     private @Nullable Receiver receiver;
+    private ByteString dataId = ByteString.EMPTY; // of the latest receiver
 
     DiallingGroup(String groupId, DiallingTransport transport) {
         this.groupId = groupId;
@@ -69,6 +71,7 @@ final class DiallingGroup {
             throw new IllegalStateException("group '" + groupId + "' has a receiver already");
         }
         receiver = joining;
+        dataId = joining.standing().getDataId();
         process.after(0, () -> {
             judgeAgain();
             List.copyOf(peers.values()).forEach(DialledPeer::dialNow);
@@ -100,6 +103,12 @@ final class DiallingGroup {
                 standing.hasGeneration() ? standing.getGeneration() : self.generation(),
                 self.self().toBuilder().addStandings(standing).build(),
                 self.bootId());
+    }
+
+    /** Whether the group still has the data id that it told in this handshake. */
+    boolean isAsIn(Identity hello) {
+        List<Standing> told = hello.self().getStandingsList();
+        return dataId.equals(told.isEmpty() ? ByteString.EMPTY : told.get(0).getDataId());
     }
 
     /** What stands against a caller; null: nothing. */

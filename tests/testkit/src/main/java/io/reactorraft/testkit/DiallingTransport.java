@@ -92,6 +92,11 @@ final class DiallingTransport implements Transport {
     }
 
     @Override
+    public boolean supportsRejoin() {
+        return true;
+    }
+
+    @Override
     public Disposable join(String groupId, Receiver receiver) {
         return group(groupId).join(receiver);
     }

@@ -3,6 +3,7 @@ package io.reactorraft.testkit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.ByteString;
 import io.reactorraft.proto.Entry;
 import io.reactorraft.proto.HardState;
 import io.reactorraft.proto.SnapshotMetadata;
@@ -24,7 +25,7 @@ import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
-/** What a {@link LogStore} and a {@link SnapshotStore} owe if they list and delete groups. Extend it, and say how to make them. */
+/** What a {@link LogStore} and a {@link SnapshotStore} owe if they list and delete groups, and let them rejoin. Extend it, and say how to make them. */
 @DisplayName("Stores that delete groups")
 public abstract class GroupDeletionContract {
     private static final Duration SOON = Duration.ofSeconds(60);
@@ -117,6 +118,87 @@ public abstract class GroupDeletionContract {
     }
 
     @Test
+    void aGroupThatRejoinsBeginsEmptyWithADataIdOfItsOwn() {
+        write(STAYS, 2);
+        write(GOES, 3);
+        delete(GOES);
+
+        ByteString own = rejoin(GOES);
+
+        assertThat(own.size()).isEqualTo(16);
+        assertThat(own)
+                .isNotEqualTo(
+                        Objects.requireNonNull(log().open(directory, "c1", "n1").block(SOON))
+                                .dataId());
+        for (int restarts = 0; restarts < 3; restarts++) {
+            assertThat(log().rejoinedAs(GOES)).isEqualTo(own);
+            assertThat(log().rejoinedAs(STAYS)).isEqualTo(ByteString.EMPTY);
+            assertThat(log().groups()).containsExactlyInAnyOrder(STAYS, GOES);
+            assertThat(log().view(GOES).lastIndex()).isZero();
+            assertThat(log().hardState(GOES)).isEqualTo(HardState.getDefaultInstance());
+            reopen();
+        }
+        write(GOES, 1);
+        reopen();
+        assertThat(log().rejoinedAs(GOES)).isEqualTo(own);
+        assertThat(log().read(GOES, 1, 2, 0).block(SOON)).containsExactly(entry(1));
+    }
+
+    @Test
+    void neitherASecondRejoinNorReuseChangesTheDataId() {
+        log().view(GOES); // a node has run, and has written nothing
+        ByteString own = rejoin(GOES);
+
+        assertThat(rejoin(GOES)).isEqualTo(own);
+        reopen();
+        log().reuse(GOES).block(SOON);
+
+        assertThat(rejoin(GOES)).isEqualTo(own);
+    }
+
+    @Test
+    void aGroupThatHasOnlyVotedDoesNotRejoin() {
+        vote(STAYS, 4).block(SOON);
+        ByteString own = rejoin(GOES);
+        vote(GOES, 4).block(SOON);
+
+        for (String group : List.of(STAYS, GOES)) {
+            assertThatThrownBy(() -> rejoin(group))
+                    .isInstanceOf(IllegalStateException.class)
+                    .hasMessageContaining(group + " has data");
+            assertThat(log().hardState(group).getVote()).isEqualTo("n1");
+            vote(group, 5).block(SOON);
+        }
+        assertThat(log().rejoinedAs(STAYS)).isEqualTo(ByteString.EMPTY);
+        assertThat(log().rejoinedAs(GOES)).isEqualTo(own);
+    }
+
+    @Test
+    void aGroupWithANodeDoesNotRejoin() {
+        log().attach(GOES);
+
+        assertThatThrownBy(() -> rejoin(GOES)).isInstanceOf(IllegalStateException.class);
+        assertThat(log().rejoinedAs(GOES)).isEqualTo(ByteString.EMPTY);
+    }
+
+    @Test
+    void aDeletionEndsTheDataIdOfARejoinEvenWithoutData() {
+        ByteString first = rejoin(GOES);
+        delete(GOES);
+        reopen();
+        assertThatThrownBy(() -> log().view(GOES)).hasMessageContainingAll("was deleted", "rejoin");
+
+        assertThat(rejoin(GOES)).isNotIn(first, ByteString.EMPTY);
+
+        write(GOES, 1);
+        delete(GOES);
+        log().reuse(GOES).block(SOON);
+        write(GOES, 1);
+        reopen();
+        assertThat(log().rejoinedAs(GOES)).isEqualTo(ByteString.EMPTY);
+    }
+
+    @Test
     void aGroupWithoutDataIsNoErrorAndItsIdStaysFree() {
         log().view(GOES);
         delete(GOES);
@@ -191,6 +273,11 @@ public abstract class GroupDeletionContract {
 
     private void delete(String group) {
         log().delete(group).then(snapshots().delete(group)).block(SOON);
+    }
+
+    private ByteString rejoin(String group) {
+        log().rejoin(group).block(SOON);
+        return log().rejoinedAs(group);
     }
 
     private void reopen() {

@@ -119,8 +119,9 @@ public final class InMemoryDisk {
     }
 
     synchronized Set<String> groups(Path path, Object holder) {
-        return held(path, holder).logs.entrySet().stream()
-                .filter(group -> !group.getValue().isEmpty())
+        Directory directory = held(path, holder);
+        return directory.logs.entrySet().stream()
+                .filter(group -> !group.getValue().isEmpty() || directory.rejoined.containsKey(group.getKey()))
                 .map(Map.Entry::getKey)
                 .collect(Collectors.toUnmodifiableSet());
     }
@@ -128,7 +129,8 @@ public final class InMemoryDisk {
     synchronized void delete(Path path, Object holder, String groupId) {
         Directory directory = held(path, holder);
         InMemoryLog log = directory.logs.remove(groupId);
-        if (log != null && !log.isEmpty()) {
+        boolean hadRejoined = directory.rejoined.remove(groupId) != null;
+        if (hadRejoined || (log != null && !log.isEmpty())) {
             directory.deleted.add(groupId);
         }
     }
@@ -139,6 +141,20 @@ public final class InMemoryDisk {
 
     synchronized void reuse(Path path, Object holder, String groupId) {
         held(path, holder).deleted.remove(groupId);
+    }
+
+    synchronized void rejoin(Path path, Object holder, String groupId) {
+        if (!log(path, holder, groupId).isEmpty()) {
+            throw new IllegalStateException(
+                    "group " + groupId + " has data in this log: delete the group before it rejoins");
+        }
+        Directory directory = held(path, holder);
+        directory.deleted.remove(groupId);
+        directory.rejoined.computeIfAbsent(groupId, none -> dataId());
+    }
+
+    synchronized ByteString rejoinedAs(Path path, Object holder, String groupId) {
+        return held(path, holder).rejoined.getOrDefault(groupId, ByteString.EMPTY);
     }
 
     private Directory held(Path path, Object holder) {
@@ -199,7 +215,7 @@ public final class InMemoryDisk {
         void carryOut() {
             try {
                 write.run();
-            } catch (IllegalArgumentException | DiskFullException refused) {
+            } catch (IllegalArgumentException | IllegalStateException | DiskFullException refused) {
                 promise.tryEmitError(refused);
                 return;
             }
@@ -212,6 +228,7 @@ public final class InMemoryDisk {
         private final Owner owner;
         private final Map<String, InMemoryLog> logs = new HashMap<>();
         private final Set<String> deleted = new HashSet<>();
+        private final Map<String, ByteString> rejoined = new HashMap<>();
         private @Nullable Object holder;
 
         Directory(String clusterId, String nodeId, ByteString dataId) {

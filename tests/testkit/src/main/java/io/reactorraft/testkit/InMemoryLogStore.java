@@ -1,5 +1,6 @@
 package io.reactorraft.testkit;
 
+import com.google.protobuf.ByteString;
 import io.reactorraft.core.LogView;
 import io.reactorraft.proto.Entry;
 import io.reactorraft.proto.EntryType;
@@ -105,13 +106,27 @@ public final class InMemoryLogStore implements LogStore {
 
     @Override
     public Mono<Void> delete(String groupId) {
+        return withoutNode(groupId, open -> disk.delete(open, this, groupId));
+    }
+
+    @Override
+    public Mono<Void> rejoin(String groupId) {
+        return withoutNode(groupId, open -> disk.rejoin(open, this, groupId));
+    }
+
+    @Override
+    public ByteString rejoinedAs(String groupId) {
+        return disk.rejoinedAs(directory(), this, groupId);
+    }
+
+    private Mono<Void> withoutNode(String groupId, Consumer<Path> change) {
         return Mono.defer(() -> {
                     Path open = directory();
                     if (groupsByNode.containsValue(groupId)) {
                         throw new IllegalStateException(
                                 "group " + groupId + " has a running node: stop the node first");
                     }
-                    return disk.write(() -> disk.delete(open, this, groupId));
+                    return disk.write(() -> change.accept(open));
                 })
                 .cache();
     }
@@ -127,7 +142,7 @@ public final class InMemoryLogStore implements LogStore {
 
     private static String deleted(String groupId) {
         return "group " + groupId
-                + " was deleted from this log; use another group id, or call LogStore.reuse once every"
+                + " was deleted from this log; call LogStore.rejoin to come back as a new member, or LogStore.reuse once every"
                 + " member has deleted the group";
     }
 

@@ -50,6 +50,7 @@ public final class InMemoryTransport implements Transport {
     private final Map<Way, Loss> lost = new ConcurrentHashMap<>();
     private final Map<Way, Instant> reachedSince = new ConcurrentHashMap<>();
     private final Map<Way, ByteString> met = new ConcurrentHashMap<>(); // which start of the group there
+    private final Map<String, ByteString> dataIds = new ConcurrentHashMap<>(); // of each group's latest receiver
     private final Sinks.Empty<Void> gone = Sinks.empty();
     private @Nullable String listenAddress;
     private volatile @Nullable String address;
@@ -102,11 +103,21 @@ public final class InMemoryTransport implements Transport {
     }
 
     @Override
+    public boolean supportsRejoin() {
+        return true;
+    }
+
+    private ByteString dataId(String groupId) {
+        return dataIds.getOrDefault(groupId, ByteString.EMPTY);
+    }
+
+    @Override
     public Disposable join(String groupId, Receiver receiver) {
         if (receivers.putIfAbsent(groupId, receiver) != null) {
             throw new IllegalStateException(
                     "group '" + groupId + "' has a receiver already: dispose of it before another one joins");
         }
+        dataIds.put(groupId, receiver.standing().getDataId());
         network.contactAll(groupId); // before, this group had no verdict
         return Disposables.composite(() -> {
             Identity self = identity();
@@ -293,10 +304,13 @@ public final class InMemoryTransport implements Transport {
     }
 
     private boolean handOver(String groupId, Message message, Identity self, Member peer) {
-        InMemoryTransport other = contact(groupId, self, peer);
+        ByteString from = dataId(groupId);
+        InMemoryTransport other =
+                from.isEmpty() || receivers.containsKey(groupId) ? contact(groupId, self, peer) : null;
         if (other == null) {
             return false;
         }
+        ByteString to = other.dataId(groupId);
         AtomicInteger waiting = queued.computeIfAbsent(peer.getId(), id -> new AtomicInteger());
         if (waiting.incrementAndGet() > MAX_QUEUED_MESSAGES) {
             waiting.decrementAndGet();
@@ -304,7 +318,8 @@ public final class InMemoryTransport implements Transport {
         }
         other.post(() -> {
             waiting.decrementAndGet();
-            if (closed || other != reach(self, peer)) {
+            boolean haveSameData = from.equals(dataId(groupId)) && to.equals(other.dataId(groupId));
+            if (closed || other != reach(self, peer) || !haveSameData) {
                 unreachable(groupId, peer.getId());
             } else if (!network.loses()) {
                 other.deliver(groupId, message);

@@ -22,8 +22,8 @@ final class SimulatedDial {
     private final Consumer<Failure> onFailure;
     private boolean isOver;
 
-    /** Both sides have made each other welcome. {@code remote} is what the answerer said of itself. */
-    record Connected(SimulatedSocket socket, DiallingGroup answerer, Identity remote) {}
+    /** Both sides have made each other welcome. {@code remote} is what the answerer said of itself, and {@code sent} what the caller said. */
+    record Connected(SimulatedSocket socket, DiallingGroup answerer, Identity remote, Identity sent) {}
 
     /**
      * No connection came about.
@@ -79,7 +79,7 @@ final class SimulatedDial {
         socket.send(() -> {
             Identity reply = answerer.hello();
             Refusal refusal = isMeant(reply) ? answerer.judge(hello) : notMeant(reply);
-            socket.remote().send(() -> answered(new Connected(socket, answerer, reply), refusal, hello));
+            socket.remote().send(() -> answered(new Connected(socket, answerer, reply, hello), refusal));
             if (refusal == null) {
                 answerer.accept(socket.remote(), hello, forMessages);
             } else {
@@ -98,7 +98,7 @@ final class SimulatedDial {
                 "'" + addressee + "' was called, '" + answerer.self().getId() + "' answers");
     }
 
-    private void answered(Connected connected, @Nullable Refusal theirs, Identity hello) {
+    private void answered(Connected connected, @Nullable Refusal theirs) {
         Refusal ours = caller.objectionTo(connected.remote, theirs != null);
         Refusal refusal = ours == null ? theirs : ours;
         if (refusal != null) {
@@ -107,7 +107,7 @@ final class SimulatedDial {
             connected.socket.close();
         } else if (!isOver) {
             isOver = true;
-            connected.socket.send(() -> connected.answerer.met(hello));
+            connected.socket.send(() -> connected.answerer.met(connected.sent));
             onConnected.accept(connected);
         }
     }

@@ -8,7 +8,7 @@ import java.util.function.ToIntFunction;
 
 /**
  * The ids of the groups that were deleted from a log. A member that has forgotten its votes and entries must not come back under the same
- * data id, so no group may have such an id.
+ * data id, so no group may have such an id until it rejoins under another data id, or the id is reused.
  *
  * <p>Thread-safe.
  */
@@ -57,6 +57,7 @@ public final class DeletedGroups {
     /** Why this id is refused, and what to do. */
     public static String refusal(String groupId) {
         return "group " + groupId + " was deleted from this log, so this member has forgotten its votes and entries;"
-                + " use another group id, or call RaftHost.reuse or LogStore.reuse once every member has deleted the group";
+                + " call RaftHost.rejoin to come back as a new member. For a new group, use another group id, or call"
+                + " RaftHost.reuse or LogStore.reuse once every member has deleted the group";
     }
 }

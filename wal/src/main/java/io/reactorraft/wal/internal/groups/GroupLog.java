@@ -1,5 +1,6 @@
 package io.reactorraft.wal.internal.groups;
 
+import com.google.protobuf.ByteString;
 import io.reactorraft.proto.Entry;
 import io.reactorraft.proto.EntryType;
 import io.reactorraft.proto.GroupStart;
@@ -19,6 +20,7 @@ public final class GroupLog {
     private final GroupView view;
     private final AtomicInteger waiting = new AtomicInteger();
     private final TermRuns terms = new TermRuns();
+    private volatile ByteString dataId = ByteString.EMPTY;
     private int number;
     private HardState hardState = HardState.getDefaultInstance();
     private SnapshotMetadata mark = SnapshotMetadata.getDefaultInstance();
@@ -215,12 +217,14 @@ public final class GroupLog {
     void start(GroupStart start) {
         terms.reset(start.getLastIndex(), start.getLastTerm());
         view.reset(start.getLastIndex(), start.getLastTerm());
+        dataId = start.getDataId();
         continueFrom(start);
     }
 
     /** Whether the log that was replayed so far ends where the head of a segment says. */
     public boolean endsAt(GroupStart start) {
         return start.getNumber() == number
+                && start.getDataId().equals(dataId)
                 && start.getLastIndex() == terms.last()
                 && start.getLastTerm() == terms.lastTerm();
     }
@@ -229,6 +233,16 @@ public final class GroupLog {
     public void continueFrom(GroupStart start) {
         hardState = start.getHardState();
         mark = start.getSnapshotMark();
+    }
+
+    /** The data id that the group got when it rejoined; empty: it has that of the directory. From any thread. */
+    public ByteString dataId() {
+        return dataId;
+    }
+
+    /** Whether the group has neither a term, an entry nor a mark. */
+    public boolean isEmpty() {
+        return terms.last() == 0 && hardState.equals(HardState.getDefaultInstance());
     }
 
     /** As it stands, for the head of a segment. */
@@ -241,6 +255,7 @@ public final class GroupLog {
         GroupStart.Builder start = GroupStart.newBuilder()
                 .setNumber(number)
                 .setGroupId(groupId)
+                .setDataId(dataId)
                 .setLastIndex(terms.last())
                 .setLastTerm(terms.lastTerm())
                 .setHardState(hardState);

@@ -28,6 +28,9 @@ public final class GroupLogs {
     private final DeletedGroups deleted = new DeletedGroups();
     private volatile List<GroupLog> numbered = List.of();
 
+    /** 1 while a group is about to rejoin. Guarded by this. */
+    private int keptPlaces;
+
     public GroupLogs(long cacheBytes) {
         this.cacheBytes = cacheBytes;
     }
@@ -42,14 +45,38 @@ public final class GroupLogs {
         if (deleted.contains(groupId)) {
             throw new IllegalArgumentException(DeletedGroups.refusal(groupId));
         }
+        checkPlace(groupId);
+        return byName.computeIfAbsent(groupId, id -> new GroupLog(id, cacheBytes));
+    }
+
+    private void checkPlace(String groupId) {
         if (groupId.isEmpty() || groupId.getBytes(StandardCharsets.UTF_8).length > MAX_ID_BYTES) {
             throw new IllegalArgumentException("a group id has 1 to " + MAX_ID_BYTES + " bytes, got '" + groupId + "'");
         }
-        if (byName.size() >= MAX_GROUPS && !byName.containsKey(groupId)) {
+        if (byName.size() + keptPlaces >= MAX_GROUPS && !byName.containsKey(groupId)) {
             throw new IllegalArgumentException("group " + groupId + " would be one too many: a log takes " + MAX_GROUPS
                     + " groups; delete a group that is no longer used");
         }
-        return byName.computeIfAbsent(groupId, id -> new GroupLog(id, cacheBytes));
+    }
+
+    /** Refuses a group that would be one too many. Otherwise no other group takes its place until {@link #rejoin}. */
+    public synchronized void keepPlace(String groupId) {
+        checkPlace(groupId);
+        keptPlaces = 1;
+    }
+
+    /** A group without a number has rejoined, as this durable record says. Nobody sees the group without its data id. */
+    public synchronized GroupLog rejoin(GroupStart start) {
+        GroupLog group = new GroupLog(start.getGroupId(), cacheBytes);
+        group.start(start);
+        number(group, start.getNumber());
+        GroupLog unwritten = byName.put(start.getGroupId(), group);
+        if (unwritten != null) {
+            unwritten.delete();
+        }
+        deleted.remove(start.getGroupId());
+        keptPlaces = 0;
+        return group;
     }
 
     /** The group; null where nothing is known of it. */
@@ -87,7 +114,8 @@ public final class GroupLogs {
         list();
     }
 
-    private int freeNumber() {
+    /** The number that the next group gets. */
+    public int freeNumber() {
         int number = 1;
         while (byNumber(number) != null) {
             number++;

@@ -38,6 +38,11 @@ public final class ProbingTransport implements Transport {
     }
 
     @Override
+    public boolean supportsRejoin() {
+        return transport.supportsRejoin();
+    }
+
+    @Override
     public Disposable join(String groupId, Receiver receiver) {
         probeRegularly(groupId);
         return transport.join(groupId, receiver);

@@ -1,5 +1,6 @@
 package io.reactorraft.testkit.internal.world;
 
+import com.google.protobuf.ByteString;
 import io.reactorraft.proto.HelloReply.Verdict;
 import io.reactorraft.proto.Member;
 import io.reactorraft.proto.Message;
@@ -51,6 +52,7 @@ public final class SimulatedTransport implements Transport {
     private final Set<SimulatedTransport> met = new HashSet<>();
     private final Map<SimulatedTransport, Refusal> refused = new HashMap<>();
     private final Map<String, String> told = new HashMap<>(); // by peer, the address of its last handshake
+    private final Map<String, ByteString> dataIds = new HashMap<>(); // of each group's latest receiver
     private @Nullable Member self;
     private Map<String, List<String>> dialled = Map.of(); // by peer, where the group says that it is
     private boolean closed;
@@ -75,9 +77,13 @@ public final class SimulatedTransport implements Transport {
 
     void receive(SimulatedTransport from, String groupId, Message message) {
         Receiver receiver = receivers.get(groupId);
-        if (receiver != null && shakeHands(from)) {
+        if (receiver != null && message.getFromDataId().equals(from.dataId(groupId)) && shakeHands(from)) {
             receiver.receive(message);
         }
+    }
+
+    private ByteString dataId(String groupId) {
+        return dataIds.getOrDefault(groupId, ByteString.EMPTY);
     }
 
     /** Who it is to its peers: the clone of a machine has the id of the original. */
@@ -189,8 +195,14 @@ public final class SimulatedTransport implements Transport {
     }
 
     @Override
+    public boolean supportsRejoin() {
+        return true;
+    }
+
+    @Override
     public Disposable join(String groupId, Receiver receiver) {
         receivers.put(groupId, receiver);
+        dataIds.put(groupId, receiver.standing().getDataId());
         return () -> receivers.remove(groupId, receiver);
     }
 
@@ -250,7 +262,13 @@ public final class SimulatedTransport implements Transport {
     @Override
     public void send(String groupId, Message message) {
         if (!closed) {
-            network.send(this, groupId, message);
+            ByteString own = dataId(groupId); // the sender is judged on arrival, and may have rejoined by then
+            network.send(
+                    this,
+                    groupId,
+                    own.isEmpty()
+                            ? message
+                            : message.toBuilder().setFromDataId(own).build());
         }
     }
 
