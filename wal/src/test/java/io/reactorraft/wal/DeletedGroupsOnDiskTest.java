@@ -3,6 +3,7 @@ package io.reactorraft.wal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.ByteString;
 import io.reactorraft.spi.DiskFullException;
 import io.reactorraft.spi.StartRefusedException;
 import io.reactorraft.wal.fixtures.FickleDisk;
@@ -20,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import reactor.core.publisher.Flux;
 
-/** What the deletion of a group does to segments, numbers and the format. */
+/** What the deletion of a group and its rejoin do to segments, numbers and the format. */
 class DeletedGroupsOnDiskTest {
     private static final String RETIRED = "tenant-7";
     private static final int ENTRY = 20_000;
@@ -148,6 +149,114 @@ class DeletedGroupsOnDiskTest {
 
         assertThat(store.view(Objects.requireNonNull(ids).get(0)).lastIndex()).isZero();
         assertThatThrownBy(() -> store.view(ids.get(20))).isInstanceOf(StartRefusedException.class);
+    }
+
+    @Test
+    void onlyARejoinThatIsCarriedOutRaisesTheFormatAgain() throws IOException {
+        store = Logs.open(directory);
+        writeAndCompact(1, 2);
+        Logs.append(store, RETIRED, Logs.entries(1, 1, 10));
+        store.delete(RETIRED).block(Logs.SOON);
+        assertThatThrownBy(() -> store.rejoin(Logs.GROUP).block(Logs.SOON)).isInstanceOf(IllegalStateException.class);
+        assertThat(formats()).endsWith(2);
+
+        store.rejoin(RETIRED).block(Logs.SOON);
+        assertThat(formats()).endsWith(3);
+
+        store.delete(RETIRED).block(Logs.SOON);
+        reopen();
+        assertThat(formats()).endsWith(3);
+    }
+
+    @Test
+    void theDataIdOfARejoinOutlivesItsRecordAndHoldsNoSegment() throws IOException {
+        store = Logs.open(directory);
+        store.rejoin(RETIRED).block(Logs.SOON);
+        ByteString own = store.rejoinedAs(RETIRED);
+        Logs.close(store);
+        assertThat(inspectedRejoins()).isEqualTo(1);
+
+        store = Logs.open(directory);
+        writeAndCompact(1, 60);
+        Logs.close(store);
+
+        assertThat(inspectedRejoins()).isZero();
+        store = Logs.open(directory);
+        assertThat(store.rejoinedAs(RETIRED)).isEqualTo(own);
+    }
+
+    @Test
+    void aCrashAtAnyStepOfARejoinLeavesTheGroupDeletedOrWithItsNewDataId(@TempDir Path copies) throws IOException {
+        List<Path> crashes = new ArrayList<>();
+        AtomicBoolean isRejoining = new AtomicBoolean();
+        store = Logs.open(directory, Logs.SMALL, new Disk() {
+            @Override
+            public void sync(Step flush) throws IOException {
+                if (isRejoining.get()) {
+                    crashes.add(Logs.copy(directory, copies.resolve("crash" + crashes.size())));
+                }
+                flush.run();
+            }
+        });
+        Logs.append(store, RETIRED, Logs.entries(1, 3, 10));
+        store.delete(RETIRED).block(Logs.SOON);
+        writeAndCompact(1, 3);
+        isRejoining.set(true);
+        store.rejoin(RETIRED).block(Logs.SOON);
+        isRejoining.set(false);
+        ByteString own = store.rejoinedAs(RETIRED);
+
+        List<Boolean> rejoined = new ArrayList<>();
+        for (Path crash : crashes) {
+            Logs.close(store);
+            store = Logs.open(crash);
+            rejoined.add(store.groups().contains(RETIRED));
+            if (store.groups().contains(RETIRED)) {
+                assertThat(store.rejoinedAs(RETIRED)).isEqualTo(own);
+            } else {
+                assertThatThrownBy(() -> store.view(RETIRED)).isInstanceOf(StartRefusedException.class);
+            }
+            store.rejoin(RETIRED).block(Logs.SOON);
+            assertThat(store.rejoinedAs(RETIRED).size()).isEqualTo(16);
+            assertThat(store.view(RETIRED).lastIndex()).isZero();
+            assertThat(store.view(Logs.GROUP).lastIndex()).isEqualTo(3);
+        }
+        assertThat(rejoined).startsWith(false).endsWith(true).isSorted();
+    }
+
+    @Test
+    void aFullDiskRefusesARejoinAndKeepsTheFormat() throws IOException {
+        FickleDisk disk = new FickleDisk();
+        store = Logs.open(directory, Logs.SMALL, disk);
+        disk.fill();
+        assertThatThrownBy(() -> writeAndCompact(1, 100)).isInstanceOf(DiskFullException.class);
+
+        assertThatThrownBy(() -> store.rejoin(RETIRED).block(Logs.SOON)).isInstanceOf(DiskFullException.class);
+
+        assertThat(store.groups()).containsExactly(Logs.GROUP);
+        assertThat(formats()).containsOnly(1);
+    }
+
+    @Test
+    void aRejoinNeedsAPlaceAmongTheGroups() {
+        store = Logs.open(directory);
+        Flux.range(1, GroupLogs.MAX_GROUPS)
+                .map(group -> store.view("g" + group))
+                .blockLast(Logs.SOON);
+
+        assertThatThrownBy(() -> store.rejoin(RETIRED).block(Logs.SOON)).hasMessageContaining("one too many");
+
+        store.delete("g7").then(store.rejoin(RETIRED)).block(Logs.SOON);
+        assertThat(store.groups()).containsExactly(RETIRED);
+    }
+
+    private long inspectedRejoins() throws IOException {
+        LogInspection found = LogInspection.of(directory);
+        assertThat(found.damage()).isNull();
+        assertThat(found.groups()).extracting(LogInspection.GroupReport::id).contains(RETIRED);
+        return found.segments().stream()
+                .mapToLong(segment -> segment.records().getOrDefault("group_rejoined", 0L))
+                .sum();
     }
 
     private void writeAndCompact(long first, long last) {

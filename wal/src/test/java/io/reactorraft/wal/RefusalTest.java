@@ -140,7 +140,7 @@ class RefusalTest {
                         Kind.NEWER,
                         "OTHER:0",
                         "or a later one",
-                        log -> head(log, SegmentStart.newBuilder().setFormatVersion(3))),
+                        log -> head(log, SegmentStart.newBuilder().setFormatVersion(4))),
                 refusal(
                         "an encrypted segment",
                         Kind.NEWER,

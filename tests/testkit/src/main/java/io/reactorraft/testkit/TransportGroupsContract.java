@@ -1,6 +1,7 @@
 package io.reactorraft.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.protobuf.ByteString;
 import io.reactorraft.proto.HelloReply.Verdict;
@@ -46,13 +47,32 @@ abstract class TransportGroupsContract extends TransportExchangesContract {
             joined = node.transport().join(OTHER, ear);
         }
 
+        /** The group's next receiver has a data id of its own. */
+        void rejoinAs(ByteString dataId) {
+            joined.dispose();
+            ear.standingAt(
+                    Standing.newBuilder().setRunId(dataId).setDataId(dataId).build());
+            joined = node.transport().join(OTHER, ear);
+        }
+
+        void send(Second peer, long index) {
+            node.transport()
+                    .send(
+                            OTHER,
+                            node.append(peer.node, index).toBuilder()
+                                    .setGroupId(OTHER)
+                                    .build());
+        }
+
+        List<Long> heardIndexes() {
+            return ear.messages().stream().map(Message::getIndex).toList();
+        }
+
         /** Sends until it is heard. */
         void awaitWayTo(Second peer) {
-            Message message =
-                    node.append(peer.node, 1).toBuilder().setGroupId(OTHER).build();
             peer.await("hears the second group", () -> {
-                node.transport().send(OTHER, message);
-                return peer.ear.messages().contains(message);
+                send(peer, 1);
+                return peer.heardIndexes().contains(1L);
             });
         }
 
@@ -153,6 +173,40 @@ abstract class TransportGroupsContract extends TransportExchangesContract {
         ofB.awaitWayTo(ofA);
         assertThat(a.ear().gone()).isEmpty();
         assertThat(a.ear().unreachable()).isEmpty();
+    }
+
+    @Test
+    void aGroupThatRejoinsGetsNothingFromTheVerdictOnItsEarlierData() {
+        TransportNode a = start("a");
+        TransportNode b = start("b");
+        assumeTrue(a.transport().supportsRejoin(), "this transport does not support rejoin");
+        Second ofA = new Second(a);
+        Second ofB = new Second(b);
+        introduce(a, b, ofA, ofB);
+        ByteString fresh = ByteString.copyFromUtf8("new data of b");
+        Refusal wiped = new Refusal(Verdict.WIPED, "it was not replaced", 7);
+        ofA.ear.judging(peer -> peer.getStandingsList().stream()
+                        .anyMatch(shown -> shown.getDataId().equals(fresh))
+                ? wiped
+                : null);
+
+        ofB.rejoinAs(fresh);
+        ofB.await("is refused", () -> {
+            ofA.send(ofB, 2);
+            ofB.send(ofA, 2);
+            return ofB.ear.refusals().contains(wiped);
+        });
+        a.awaitWayTo(b);
+        b.awaitWayTo(a);
+        assertThat(ofA.heardIndexes()).doesNotContain(2L);
+        assertThat(ofB.heardIndexes()).doesNotContain(2L);
+        assertThat(a.ear().unreachable()).isEmpty();
+
+        ofA.ear.judging(peer -> null).forget();
+        ofB.ear.forget();
+        ofA.peers(a, b);
+        ofA.awaitWayTo(ofB);
+        ofB.awaitWayTo(ofA);
     }
 
     /** Its own generation counts for each group: one of them may have been forced to go on alone. */
