@@ -106,7 +106,7 @@ class RejoinTest {
         assertThatThrownBy(() -> host(3).rejoin(SHARD).block(SOON)).hasMessageContaining("shard has data");
         host(3).delete(SHARD).then(host(3).rejoin(SHARD)).block(SOON);
 
-        assertEnds(start(3, SHARD), "still counts on its earlier data", "Membership.replace(\"h3\")");
+        assertEnds(start(3, SHARD), "still counts on its earlier data", "have the member replaced");
         assertThat(node(3, SHARD).status().lastIndex()).isZero();
 
         members().replace("h3").retryWhen(patiently()).block(SOON);
@@ -215,7 +215,7 @@ class RejoinTest {
 
     private static void assertEnds(RaftNode<Long, Long> node, String... words) {
         assertThatThrownBy(() -> node.closed().block(SOON))
-                .hasRootCauseInstanceOf(StartRefusedException.class)
+                .isInstanceOf(StartRefusedException.class)
                 .hasMessageContainingAll(words);
     }
 }
