@@ -253,7 +253,7 @@ public final class ChronicleLogStore implements LogStore {
 
     @Override
     public Mono<Void> rejoin(String groupId) {
-        return withoutNode(groupId, groups -> new Rejoin(groups, groupId));
+        return withoutNode(groupId, groups -> new Deletion.Rejoin(groups, groupId));
     }
 
     @Override

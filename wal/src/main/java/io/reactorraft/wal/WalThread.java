@@ -171,7 +171,7 @@ final class WalThread {
         batch.add(work); // before, so that it is told of a failure
         try {
             work.write().check(writer);
-        } catch (IllegalArgumentException | DiskFullException | Rejoin.HasDataException refused) {
+        } catch (IllegalArgumentException | DiskFullException | Deletion.Rejoin.HasDataException refused) {
             batch.remove(work);
             work.end(refused);
             return;

@@ -353,8 +353,8 @@ final class MembershipClient implements Membership {
                 };
         return passes
                 ? new RaftException.Overloaded(
-                        "'" + asking.getId() + "' answers at " + asking.getAddresses(0) + ", and knows older members: "
-                                + error.getMessage(),
+                        "'" + asking.getId() + "' answers at " + asking.getAddresses(0)
+                                + ", and does not accept the leader yet: " + error.getMessage(),
                         node.config().electionTimeout())
                 : unreachable(asking, String.valueOf(error.getMessage()));
     }
