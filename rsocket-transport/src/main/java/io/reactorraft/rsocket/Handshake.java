@@ -209,13 +209,19 @@ final class Handshake {
     Refusal refusalOfAnswerer(String groupId, WelcomedConnection session) {
         Refusal refusal = refusalOf(groupId, session.remote());
         Objection told = session.objections().get(groupId);
-        boolean isGuess = refusal != null
-                && refusal.verdict() == Verdict.WIPED
-                && session.remote().getKnowsRejoin()
-                && told != null
-                && told.byPeer()
-                && !groupsOf(session.remote()).contains(groupId);
-        return isGuess ? null : refusal;
+        if (refusal == null || refusal.verdict() != Verdict.WIPED || tellsDataId(session.remote(), groupId)) {
+            return refusal;
+        }
+        return told != null && told.byPeer()
+                ? null
+                : new Refusal(Verdict.NOT_YET, "it has yet to say whether group '" + groupId + "' runs there");
+    }
+
+    /** Whether the group's data id is known from this greeting. A group that is not named may have rejoined under an id of its own. */
+    static boolean tellsDataId(Hello hello, String groupId) {
+        return !hello.getKnowsRejoin()
+                || hello.getSelf().getStandingsList().stream()
+                        .anyMatch(each -> each.getGroupId().equals(groupId));
     }
 
     /** Refuses a member of an earlier release or generation. Its own verdict does not count. */
@@ -233,7 +239,7 @@ final class Handshake {
                 .map(Standing::getGeneration)
                 .findFirst()
                 .orElse(other.getGeneration());
-        if (theirs == NO_GENERATION || theirs >= ours || groups.knows(groupId, other.getSelf())) {
+        if (theirs == NO_GENERATION || theirs >= ours || !tellsDataId(other, groupId) || groups.knows(groupId, other.getSelf())) {
             return null;
         }
         return new Refusal(

@@ -129,7 +129,8 @@ final class PeerGroups {
         Map<String, ByteString> runs = Handshake.runsOf(peer);
         for (String groupId : wiring.groups().joined()) {
             ByteString run = runs.getOrDefault(groupId, ByteString.EMPTY);
-            if (!objections.containsKey(groupId) && !run.equals(met.put(groupId, run))) {
+            boolean isTold = runs.containsKey(groupId) || !session.remote().getKnowsRejoin();
+            if (isTold && !objections.containsKey(groupId) && !run.equals(met.put(groupId, run))) {
                 wiring.groups().met(groupId, peer);
             }
         }

@@ -205,7 +205,7 @@ final class PeerLink {
         WelcomedConnection standing = session();
         boolean isOpen = standing != null && groups.objectionTo(groupId) == null;
         wiring.groups().record(Metric.PEER_UP, groupId, peerId, isOpen ? 1 : 0);
-        if (standing != null && isOpen) {
+        if (standing != null && isOpen && Handshake.tellsDataId(standing.remote(), groupId)) {
             wiring.groups().met(groupId, standing.remote().getSelf());
         }
     }

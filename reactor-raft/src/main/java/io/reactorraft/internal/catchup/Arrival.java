@@ -41,6 +41,7 @@ final class Arrival {
     private boolean isSaved;
     private boolean isRestoring;
     private long restoredBytes;
+    private long roomForEntries = Long.MAX_VALUE;
     private long movedNanos;
 
     Arrival(String memberId, GroupRoom room, Places.Ticket place, SnapshotMetadata sent, long nowNanos) {
@@ -122,12 +123,23 @@ final class Arrival {
         return new Transport.BusyException("other snapshots take the room on its disk just now");
     }
 
+    /** The leader sends all that it has held, and none of it can be compacted before the restore has ended. */
+    boolean takeRoomForEntries(long bytes) {
+        boolean fits = bytes <= roomForEntries;
+        roomForEntries -= fits ? bytes : 0;
+        return fits;
+    }
+
     boolean isRestoring() {
         return isRestoring;
     }
 
     void saved(long nowNanos) {
         isSaved = true;
+        Space data = room.dataDisk();
+        if (isBooked && data != null) {
+            roomForEntries = data.freeBytes() - host.booked(data) - host.floor(data) / 2;
+        }
         if (isStream) {
             room.learnFileSize(receivedBytes.get(), storeBytes);
         }

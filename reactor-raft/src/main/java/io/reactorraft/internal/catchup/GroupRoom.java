@@ -79,9 +79,14 @@ final class GroupRoom {
         return !hasStore || storeSize.isAsOf(nanos, nowNanos, this::measureStore);
     }
 
+    /** The same for the disk of the log. */
+    boolean knowsDataDiskAsOf(long nanos, long nowNanos) {
+        return host.dataDisk().isAsOf(nanos, nowNanos, this::measureDataDisk);
+    }
+
     /** The same for the store and both disks. */
     boolean knowsAllAsOf(long nanos, long nowNanos) {
-        boolean knowsData = host.dataDisk().isAsOf(nanos, nowNanos, this::measureDataDisk);
+        boolean knowsData = knowsDataDiskAsOf(nanos, nowNanos);
         boolean knowsStoreDisk = storeDisk.isAsOf(nanos, nowNanos, this::measureStoreDisk);
         return knowsStoreAsOf(nanos, nowNanos) && knowsData && knowsStoreDisk;
     }

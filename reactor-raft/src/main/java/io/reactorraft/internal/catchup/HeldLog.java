@@ -31,7 +31,7 @@ import reactor.core.Disposable;
 public final class HeldLog {
     private static final Logger LOG = LoggerFactory.getLogger(HeldLog.class);
 
-    /** No hold ends for the size of a store that was measured longer ago than this. */
+    /** No hold ends for the size of a store, or the room on a disk, that was measured longer ago than this. */
     private static final Duration FRESH = Duration.ofSeconds(1);
 
     private final NodeContext node;
@@ -147,7 +147,7 @@ public final class HeldLog {
         }
         LogStore.Kept kept = log.kept(node.groupId());
         long most = Math.max(kept.budgetBytes(), room.host().storeBytes());
-        Space disk = room.dataDisk();
+        Space disk = room.knowsDataDiskAsOf(now - FRESH.toNanos(), now) ? room.dataDisk() : null;
         if (disk != null) { // the files may take half of the room above the floor, and have taken theirs already
             long aboveFloor = disk.freeBytes() - room.host().floor(disk);
             // A large disk that is below its floor can still afford a short restart, and could not afford a copy.

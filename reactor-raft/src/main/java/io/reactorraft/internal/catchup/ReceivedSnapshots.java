@@ -42,7 +42,7 @@ public final class ReceivedSnapshots {
     private final GroupRoom room;
     private final Map<Place, Received> received = new LinkedHashMap<>();
     private final Sinks.Empty<Void> end = Sinks.empty();
-    private @Nullable Arrival arrival;
+    private volatile @Nullable Arrival arrival;
     private @Nullable RaftException ended;
     private int refused; // snapshots in a row that could not be saved here
     private long refusedIndex;
@@ -121,6 +121,17 @@ public final class ReceivedSnapshots {
         }
         arrival = new Arrival(node.settings().id(), room, place, sent, now);
         return arrival;
+    }
+
+    /** Whether the entries of this message leave a restore the room that it has booked. The leader sends dropped entries again. */
+    public boolean hasRoomFor(Message message) {
+        Arrival under = arrival;
+        if (under == null || message.getEntriesCount() == 0) {
+            return true;
+        }
+        synchronized (this) {
+            return under.takeRoomForEntries(message.getSerializedSize());
+        }
     }
 
     private synchronized void book(Arrival mine) {

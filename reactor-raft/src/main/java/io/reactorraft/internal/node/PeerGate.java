@@ -68,7 +68,9 @@ final class PeerGate implements Transport.Receiver {
             proposals.heard(message.getFrom());
         }
         if (message.getType() != MessageType.MSG_SNAPSHOT) {
-            pass(message);
+            if (snapshots.hasRoomFor(message)) {
+                pass(message);
+            }
             return;
         }
         Message install = snapshots.localized(message);

@@ -187,8 +187,19 @@ public final class PeerWatch {
                     now.appliedIndex());
         }
         boolean knowsEnough = now.leadership().leading() || knowsOfAdmission(shown);
-        Refusal refusal = hasReadFurther(shown, now) ? null : members.judge(peer, now.appliedIndex(), knowsEnough);
-        return refusal != null ? refusal : disks.objectionTo(peer, shown, now.appliedIndex());
+        Refusal refusal = members.judge(peer, now.appliedIndex(), knowsEnough);
+        if (refusal != null && (!hasReadFurther(shown, now) || mayPassForItsPredecessor(refusal, shown))) {
+            return refusal;
+        }
+        return disks.objectionTo(peer, shown, now.appliedIndex());
+    }
+
+    /**
+     * A successor that has yet to read of its own admission may vote for this node, whose log may go further, and this node would count
+     * that as the vote of the earlier member. Once the successor has its admission, it votes only for logs that have it, too.
+     */
+    private static boolean mayPassForItsPredecessor(Refusal refusal, Standing shown) {
+        return refusal.verdict() == Verdict.WIPED && shown.hasIsNoted() && !shown.getIsNoted();
     }
 
     /**

@@ -269,6 +269,7 @@ public final class NodeStatus implements RunLoop.Turn {
                 .setRunId(node.bootId())
                 .setBegunAt(then.lastIndex)
                 .setHeldIndex(latest().appliedIndex())
+                .setIsNoted(members.notesItself())
                 .setUnsynced(!node.services().log().isSynced())
                 .build();
     }

@@ -2,6 +2,7 @@ package io.reactorraft.internal.catchup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import io.reactorraft.MemoryLog;
 import io.reactorraft.MemoryNetwork;
 import io.reactorraft.MemorySnapshots;
@@ -13,6 +14,7 @@ import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.context.Searches;
 import io.reactorraft.internal.context.SharedBudget;
 import io.reactorraft.internal.room.HostRoom;
+import io.reactorraft.proto.Entry;
 import io.reactorraft.proto.Message;
 import io.reactorraft.proto.MessageType;
 import io.reactorraft.proto.SnapshotMetadata;
@@ -256,6 +258,23 @@ class ReceivedSnapshotsTest {
         received.tick(0, 0, 0);
 
         assertThat(store.kept()).isZero();
+    }
+
+    @Test
+    void entriesLeaveARestoreTheRoomThatItHasBooked() {
+        long halfOfTheFloor = (GIB + (128 << 20)) / 2;
+        Message append = Message.newBuilder()
+                .addEntries(Entry.newBuilder().setData(ByteString.copyFrom(new byte[600])))
+                .build();
+        free = 2 * GIB + halfOfTheFloor + 1_000;
+        received.receive(ofStore(9, GIB), Flux.empty()).block(SOON);
+
+        assertThat(received.hasRoomFor(append)).isTrue();
+        assertThat(received.hasRoomFor(append)).isFalse();
+        assertThat(received.hasRoomFor(Message.getDefaultInstance())).isTrue();
+
+        received.tick(9, 9, 0);
+        assertThat(received.hasRoomFor(append)).isTrue();
     }
 
     private void shrinkTo(long freeBytes) {

@@ -12,6 +12,7 @@ import io.reactorraft.proto.Standing;
 import io.reactorraft.spi.Transport.Refusal;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
 /** A peer that was just started again may not know yet whom the group has added: its word counts only when nobody is elected. */
@@ -85,6 +86,34 @@ class RefusedWhileNobodyLeadsTest {
         assertThat(cluster.network.verdictOf(first, learner))
                 .extracting(Refusal::verdict, Refusal::knownIndex)
                 .containsExactly(Verdict.REMOVED, cluster.node(first).status().appliedIndex());
+    }
+
+    @Test
+    void aStaleVoterTalksToASuccessorOnlyOnceThatHasReadOfItsOwnAdmission() {
+        VirtualCluster cluster = new VirtualCluster(9, 3).started();
+        cluster.pass(Duration.ofSeconds(1));
+        cluster.network.askPeers();
+        Standing ofN3 = cluster.network.transport("observer").status("default").stream()
+                .filter(peer -> peer.peerId().equals("n3"))
+                .map(peer -> Objects.requireNonNull(peer.standing()))
+                .findFirst()
+                .orElseThrow();
+        assertThat(ofN3.getIsNoted()).isTrue();
+        Standing.Builder further = ofN3.toBuilder().setGroupId("default").setHeldIndex(1_000);
+
+        assertThat(cluster.network.verdictOf("n2", successorOfN3(further.setIsNoted(false))))
+                .extracting(Refusal::verdict)
+                .isEqualTo(Verdict.WIPED);
+        assertThat(cluster.network.verdictOf("n2", successorOfN3(further.setIsNoted(true))))
+                .isNull();
+    }
+
+    private static io.reactorraft.proto.Member successorOfN3(Standing.Builder standing) {
+        return io.reactorraft.proto.Member.newBuilder()
+                .setId("n3")
+                .setDataId(ByteString.copyFromUtf8("another data id."))
+                .addStandings(standing)
+                .build();
     }
 
     @Test
