@@ -270,6 +270,16 @@ class LogBudgetTest {
         assertThat(holdersAfter(HolderWatch.TIMEOUT)).containsExactly("quiet with a node");
     }
 
+    @Test
+    void theIndexOfAHeldLogMayTakeAQuarterOfTheHeapOrWhatTheBudgetAllows() {
+        long gib = 1L << 30;
+        long ofBudget = gib / Retention.WAYPOINT_BYTES;
+
+        assertThat(Retention.fillsMemory(8 * ofBudget, gib, gib)).isFalse();
+        assertThat(Retention.fillsMemory(8 * ofBudget + 1, gib, gib)).isTrue();
+        assertThat(Retention.fillsMemory(ofBudget, gib, 1)).isFalse();
+    }
+
     private void open(WalConfig config) {
         open(config, LogBudget.of(config), Disk.REAL);
     }

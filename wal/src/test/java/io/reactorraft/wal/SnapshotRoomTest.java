@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.reactorraft.proto.SnapshotMetadata;
 import io.reactorraft.spi.LogStore.Owner;
+import io.reactorraft.spi.SnapshotStore.Space;
 import io.reactorraft.testkit.InMemoryDisk;
 import io.reactorraft.testkit.InMemoryLogStore;
 import io.reactorraft.wal.internal.files.Disk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
@@ -18,6 +20,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import reactor.core.publisher.Flux;
+import reactor.test.StepVerifier;
 
 /** Snapshots on a disk with little room. */
 class SnapshotRoomTest {
@@ -27,6 +30,7 @@ class SnapshotRoomTest {
     private Path directory;
 
     private final AtomicLong capacity = new AtomicLong(1L << 40);
+    private final AtomicLong total = new AtomicLong(); // 0: nothing is kept for the log
     private final InMemoryLogStore log = new InMemoryLogStore(new InMemoryDisk());
     private final FileSnapshotStore store = new FileSnapshotStore(SnapshotConfig.defaults(), new SmallDisk());
 
@@ -38,7 +42,7 @@ class SnapshotRoomTest {
 
         @Override
         public long totalBytes(Path asked) {
-            return 0; // nothing is kept for the log
+            return total.get();
         }
     }
 
@@ -91,6 +95,45 @@ class SnapshotRoomTest {
 
         assertThat(store.marked(thin).block(Logs.SOON)).isEqualTo(5);
         assertThat(SnapshotCheck.all(directory)).extracting(SnapshotCheck::file).containsExactly(file(thin));
+    }
+
+    @Test
+    void aThinSnapshotIsTakenBelowTheReserve() {
+        total.set(1_000_000);
+        capacity.set(4_096);
+        SnapshotMetadata.Builder outline =
+                SnapshotMetadata.newBuilder().setGroupId(GROUP).setIndex(6).setTerm(1);
+
+        StepVerifier.create(store.save(outline.build(), Flux.empty()))
+                .expectErrorSatisfies(refused -> assertThat(refused).hasMessageContaining("no room"))
+                .verify(Logs.SOON);
+        StepVerifier.create(store.save(outline.setThinFormat(1).build(), Flux.empty()))
+                .expectNextCount(1)
+                .expectComplete()
+                .verify(Logs.SOON);
+    }
+
+    @Test
+    void twoFoldersOfOneDiskHaveTheSameSpace() throws IOException {
+        total.set(1_000_000);
+        capacity.set(4_096);
+        Space ofData = Objects.requireNonNull(store.space(directory).block(Logs.SOON));
+
+        assertThat(store.space(Files.createDirectory(directory.resolve("store"))).block(Logs.SOON))
+                .isEqualTo(new Space(ofData.disk(), 4_096, 1_000_000, 100_000));
+    }
+
+    @Test
+    void aStoreIsMeasuredThroughItsLinkAndWithItsFolders() throws IOException {
+        Path inner = Files.createDirectories(directory.resolve("elsewhere/inner"));
+        Files.write(inner.resolve("a"), new byte[300]);
+        Files.write(inner.resolveSibling("b"), new byte[20]);
+        Path link = Files.createSymbolicLink(directory.resolve("store"), directory.resolve("elsewhere"));
+
+        StepVerifier.create(store.sizeOf(link))
+                .expectNext(320L)
+                .expectComplete()
+                .verify(Logs.SOON);
     }
 
     private SnapshotMetadata save(long index, int bytes) {
