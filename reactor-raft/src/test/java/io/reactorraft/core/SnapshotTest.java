@@ -302,10 +302,15 @@ class SnapshotTest {
     void anOfferIsRefusedUnlessTheFollowerNeedsItAndCanContinueFromIt() {
         RawNode leader = leaderThatWishesASnapshotForN3().raw();
         SnapshotMetadata captured = snapshotAt(4, 2, MEMBERS);
-        ConfState withoutN3 = ConfState.newBuilder().addVoters("n1").addVoters("n2").build();
+        ConfState withoutN3 =
+                ConfState.newBuilder().addVoters("n1").addVoters("n2").build();
 
-        assertThat(leader.offerSnapshot("n3", 1, captured)).as("of an earlier term").isNull();
-        assertThat(leader.offerSnapshot("n2", 2, captured)).as("to an up-to-date member").isNull();
+        assertThat(leader.offerSnapshot("n3", 1, captured))
+                .as("of an earlier term")
+                .isNull();
+        assertThat(leader.offerSnapshot("n2", 2, captured))
+                .as("to an up-to-date member")
+                .isNull();
         assertThat(leader.offerSnapshot("n9", 2, captured)).as("to a stranger").isNull();
         assertThat(List.of(
                         snapshotAt(3, 1, MEMBERS),

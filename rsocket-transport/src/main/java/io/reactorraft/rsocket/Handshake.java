@@ -239,7 +239,10 @@ final class Handshake {
                 .map(Standing::getGeneration)
                 .findFirst()
                 .orElse(other.getGeneration());
-        if (theirs == NO_GENERATION || theirs >= ours || !tellsDataId(other, groupId) || groups.knows(groupId, other.getSelf())) {
+        if (theirs == NO_GENERATION
+                || theirs >= ours
+                || !tellsDataId(other, groupId)
+                || groups.knows(groupId, other.getSelf())) {
             return null;
         }
         return new Refusal(

@@ -119,7 +119,8 @@ class SnapshotRoomTest {
         capacity.set(4_096);
         Space ofData = Objects.requireNonNull(store.space(directory).block(Logs.SOON));
 
-        assertThat(store.space(Files.createDirectory(directory.resolve("store"))).block(Logs.SOON))
+        assertThat(store.space(Files.createDirectory(directory.resolve("store")))
+                        .block(Logs.SOON))
                 .isEqualTo(new Space(ofData.disk(), 4_096, 1_000_000, 100_000));
     }
 
