@@ -41,7 +41,8 @@ final class Arrival {
     private boolean isSaved;
     private boolean isRestoring;
     private long restoredBytes;
-    private long roomForEntries = Long.MAX_VALUE;
+    private @Nullable Space measured;
+    private long entryBytes; // that were taken since that measurement
     private long movedNanos;
 
     Arrival(String memberId, GroupRoom room, Places.Ticket place, SnapshotMetadata sent, long nowNanos) {
@@ -99,18 +100,20 @@ final class Arrival {
             long kept = host.floor(disk);
             long booked = host.booked(disk);
             if (isFirst) {
-                kept = Math.max(disk.reserveBytes(), host.hasStoresBeside(room) ? kept / 2 : 0);
-                boolean isGuess = isStream
-                        && !room.knowsFileSize()
-                        && data != null
-                        && data.disk().equals(disk.disk());
-                booked -= isGuess ? restOfFile() : 0;
+                kept = keptByTheFirst(disk);
+                if (isStream && data != null && data.disk().equals(disk.disk())) {
+                    booked += Math.max(0, room.leastFileBytesOf(storeBytes) - receivedBytes.get()) - restOfFile();
+                }
             }
             if (disk.freeBytes() - booked < kept) {
                 return isFirst ? noRoom(disk, booked, kept) : busy();
             }
         }
         return null;
+    }
+
+    private long keptByTheFirst(Space disk) {
+        return Math.max(disk.reserveBytes(), host.hasStoresBeside(room) ? host.floor(disk) / 2 : 0);
     }
 
     private RuntimeException noRoom(Space disk, long booked, long kept) {
@@ -125,8 +128,14 @@ final class Arrival {
 
     /** The leader sends all that it has held, and none of it can be compacted before the restore has ended. */
     boolean takeRoomForEntries(long bytes) {
-        boolean fits = bytes <= roomForEntries;
-        roomForEntries -= fits ? bytes : 0;
+        Space data = room.dataDisk();
+        if (!isSaved || !isBooked || data == null) {
+            return true;
+        }
+        entryBytes = data.equals(measured) ? entryBytes : 0;
+        measured = data;
+        boolean fits = entryBytes + bytes <= data.freeBytes() - host.booked(data) - keptByTheFirst(data);
+        entryBytes += fits ? bytes : 0;
         return fits;
     }
 
@@ -136,9 +145,8 @@ final class Arrival {
 
     void saved(long nowNanos) {
         isSaved = true;
-        Space data = room.dataDisk();
-        if (isBooked && data != null) {
-            roomForEntries = data.freeBytes() - host.booked(data) - host.floor(data) / 2;
+        if (isBooked) {
+            renewBooking();
         }
         if (isStream) {
             room.learnFileSize(receivedBytes.get(), storeBytes);
@@ -179,7 +187,7 @@ final class Arrival {
     RuntimeException abortIfShort() {
         RuntimeException shortage = isBooked && !isSaved ? shortage() : null;
         if (shortage != null && isStream) {
-            room.learnFileSize(Math.max(fileBytes, receivedBytes.get() / 10 * 11), storeBytes);
+            room.learnLeastFileSize(receivedBytes.get() / 10 * 11, storeBytes);
         }
         return shortage;
     }

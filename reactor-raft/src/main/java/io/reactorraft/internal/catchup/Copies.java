@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
 final class Copies implements Transfers.Listener {
     private static final Logger LOG = LoggerFactory.getLogger(Copies.class);
 
-    /** A member that is silent for so long, or takes no entry after its snapshot, loses its copy. It then counts as absent or slow. */
+    /** A member that is silent for so long, or takes no entry after its restore, loses its copy. It then counts as absent or slow. */
     static final Duration SILENCE = Duration.ofSeconds(30);
 
     /** The core asks again with each answer to a heartbeat. After so many election timeouts without that, a copy is not needed. */
@@ -265,13 +265,13 @@ final class Copies implements Transfers.Listener {
             case SENDING -> false;
             case REPLICATING ->
                 copy.keepsUp(member.match(), core.lastIndex(), timeoutNanos, now)
-                        || now - copy.movedNanos > SILENCE.toNanos();
+                        || (now - copy.movedNanos > SILENCE.toNanos() && !followers.isRestoring(copy.peer));
         };
     }
 
     private void watchRoom(Copy copy, RoomClaim claim, long now) {
         LogStore.Kept kept = log().kept(node.groupId());
-        String shortage = log().isFull() ? "the leader's log is full" : claim.shortage(now);
+        String shortage = log().isFull() ? "the leader's log is full" : claim.shortage(presence.isNeededForMajority(copy.peer, now), now);
         if (shortage == null && kept.fillsMemory()) {
             shortage = "the leader's log has grown so long that its index takes a quarter of the heap";
         }

@@ -36,7 +36,8 @@ final class GroupRoom {
     private final Path folder;
     private final Gauge<Long> storeSize = new Gauge<>();
     private final Gauge<Space> storeDisk = new Gauge<>();
-    private volatile @Nullable Double fileBytesPerByte;
+    private volatile double fileBytesPerByte = 1;
+    private volatile double leastFileBytesPerByte;
     private List<Alarm> alarms = List.of();
     private boolean hadCopies;
     private boolean hasEnded;
@@ -181,16 +182,24 @@ final class GroupRoom {
     void learnFileSize(long fileBytes, long storeBytes) {
         if (storeBytes >= Places.SMALL_BYTES) {
             fileBytesPerByte = (double) fileBytes / storeBytes;
+            leastFileBytesPerByte = 0;
         }
     }
 
-    boolean knowsFileSize() {
-        return fileBytesPerByte != null;
+    /** The snapshot of a store of this size was aborted, and takes more than so many bytes. */
+    void learnLeastFileSize(long fileBytes, long storeBytes) {
+        if (storeBytes >= Places.SMALL_BYTES) {
+            leastFileBytesPerByte = Math.max(leastFileBytesPerByte, (double) fileBytes / storeBytes);
+        }
     }
 
-    /** What the snapshot of a store of this size takes. Until one has travelled, the guess is that it takes as much as the store. */
+    /** A guess of what the snapshot of a store of this size takes. Until one has travelled, that is as much as the store. */
     long fileBytesOf(long storeBytes) {
-        return (long) (storeBytes * Objects.requireNonNullElse(fileBytesPerByte, 1.0));
+        return Math.max((long) (storeBytes * fileBytesPerByte), leastFileBytesOf(storeBytes));
+    }
+
+    long leastFileBytesOf(long storeBytes) {
+        return (long) (storeBytes * leastFileBytesPerByte);
     }
 
     /** A number of bytes, for a message. */

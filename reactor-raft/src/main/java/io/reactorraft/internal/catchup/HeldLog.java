@@ -148,17 +148,25 @@ public final class HeldLog {
         LogStore.Kept kept = log.kept(node.groupId());
         long most = Math.max(kept.budgetBytes(), room.host().storeBytes());
         Space disk = room.knowsDataDiskAsOf(now - FRESH.toNanos(), now) ? room.dataDisk() : null;
-        if (disk != null) { // the files may take half of the room above the floor, and have taken theirs already
-            long aboveFloor = disk.freeBytes() - room.host().floor(disk);
-            // A large disk that is below its floor can still afford a short restart, and could not afford a copy.
-            long little = Math.min(kept.budgetBytes(), disk.freeBytes() / 2 - disk.reserveBytes());
-            most = Math.min(most, Math.max(0, Math.max(aboveFloor, little)));
+        if (disk != null) {
+            most = Math.min(most, affordable(disk, kept.budgetBytes()));
         }
         if (kept.bytes() > most) {
             return "they keep " + GroupRoom.size(kept.bytes()) + " of the log's files, and may keep "
                     + GroupRoom.size(most);
         }
         return kept.fillsMemory() ? "the log's index takes a quarter of the heap" : null;
+    }
+
+    /**
+     * The files may take half of the room above the floor, and have taken theirs already. Ordinary writes may take the log's budget anyway.
+     * A large disk that is below its floor can still afford a short restart, and could not afford a copy.
+     */
+    private long affordable(Space disk, long budgetBytes) {
+        long aboveFloor = disk.freeBytes() - room.host().floor(disk);
+        return aboveFloor > 0
+                ? Math.max(aboveFloor, budgetBytes)
+                : Math.max(0, Math.min(budgetBytes, disk.freeBytes() / 2 - disk.reserveBytes()));
     }
 
     private long missedBytes(Lack lack) {

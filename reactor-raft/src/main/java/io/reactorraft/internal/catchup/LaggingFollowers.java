@@ -5,6 +5,8 @@ import io.reactorraft.Alarm;
 import io.reactorraft.core.Status;
 import io.reactorraft.internal.context.NodeServices;
 import io.reactorraft.internal.context.NodeSettings;
+import io.reactorraft.proto.Fitness;
+import io.reactorraft.proto.Standing;
 import io.reactorraft.spi.PeerStatus;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -151,13 +153,22 @@ final class LaggingFollowers {
         known.run = run(peer);
     }
 
+    /** A member that restores may have no room for entries until it is done. */
+    boolean isRestoring(String peer) {
+        return standing(peer).getFitness() == Fitness.RESTORES;
+    }
+
     private ByteString run(String peer) {
+        return standing(peer).getRunId();
+    }
+
+    private Standing standing(String peer) {
         for (PeerStatus each : services.transport().status(settings.groupId())) {
             if (each.peerId().equals(peer) && each.standing() != null) {
-                return each.standing().getRunId();
+                return each.standing();
             }
         }
-        return ByteString.EMPTY;
+        return Standing.getDefaultInstance();
     }
 
     /** This node does not lead any more. */

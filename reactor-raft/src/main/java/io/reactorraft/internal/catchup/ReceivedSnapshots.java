@@ -6,6 +6,7 @@ import io.reactorraft.RaftStatus.CatchUp;
 import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.room.Places;
 import io.reactorraft.proto.Message;
+import io.reactorraft.proto.MessageType;
 import io.reactorraft.proto.SnapshotMetadata;
 import io.reactorraft.spi.Metric;
 import io.reactorraft.spi.Transport;
@@ -126,7 +127,7 @@ public final class ReceivedSnapshots {
     /** Whether the entries of this message leave a restore the room that it has booked. The leader sends dropped entries again. */
     public boolean hasRoomFor(Message message) {
         Arrival under = arrival;
-        if (under == null || message.getEntriesCount() == 0) {
+        if (under == null || message.getType() != MessageType.MSG_APPEND || message.getEntriesCount() == 0) {
             return true;
         }
         synchronized (this) {

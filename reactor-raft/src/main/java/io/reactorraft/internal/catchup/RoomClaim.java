@@ -20,7 +20,7 @@ final class RoomClaim {
     static @Nullable String obstacle(GroupRoom room, boolean isUrgent, long nowNanos) {
         for (Space disk : room.disks()) {
             long needed =
-                    isUrgent ? room.host().neededToContinue(disk) : room.host().neededToBegin(disk, nowNanos);
+                    isUrgent ? disk.reserveBytes() : room.host().neededToBegin(disk, nowNanos);
             if (disk.freeBytes() < needed) {
                 return shortage(room, disk, needed);
             }
@@ -40,9 +40,9 @@ final class RoomClaim {
 
     /** Why the catch-up must end, or null if it may continue. */
     @Nullable
-    String shortage(long nowNanos) {
+    String shortage(boolean isUrgent, long nowNanos) {
         for (Space disk : room.disks()) {
-            long needed = room.host().neededToContinue(disk);
+            long needed = isUrgent ? disk.reserveBytes() : room.host().neededToContinue(disk);
             if (disk.freeBytes() < needed) {
                 room.host().ranShort(disk, nowNanos);
                 return shortage(room, disk, needed);

@@ -188,8 +188,14 @@ public final class PeerWatch {
         }
         boolean knowsEnough = now.leadership().leading() || knowsOfAdmission(shown);
         Refusal refusal = members.judge(peer, now.appliedIndex(), knowsEnough);
-        if (refusal != null && (!hasReadFurther(shown, now) || mayPassForItsPredecessor(refusal, shown))) {
+        if (refusal != null && !hasReadFurther(shown, now)) {
             return refusal;
+        }
+        if (refusal != null && mayPassForItsPredecessor(refusal, shown)) {
+            return new Refusal(
+                    Verdict.NOT_YET,
+                    "neither '" + settings.id() + "' nor '" + peer.getId() + "' has read yet that the group has let"
+                            + " the new data of '" + peer.getId() + "' in");
         }
         return disks.objectionTo(peer, shown, now.appliedIndex());
     }

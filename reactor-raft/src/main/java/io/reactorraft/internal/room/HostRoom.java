@@ -21,7 +21,7 @@ public final class HostRoom {
     static final long MIN_FLOOR_BYTES = 1L << 30;
 
     /** For so long after a catch-up has reached its limit, no other one gets a lower limit. */
-    static final Duration LIMIT_LASTS = Duration.ofDays(1);
+    static final Duration LIMIT_LASTS = Duration.ofHours(1);
 
     private final Gauge<Space> dataDisk = new Gauge<>();
     private final Places outgoing = new Places();

@@ -6,6 +6,7 @@ import io.reactorraft.Alarm;
 import io.reactorraft.ClusterSteps;
 import io.reactorraft.MemoryLog;
 import io.reactorraft.RaftStatus.CatchUp;
+import io.reactorraft.proto.Fitness;
 import io.reactorraft.proto.MessageType;
 import io.reactorraft.spi.LogStore.Kept;
 import io.reactorraft.spi.Metric;
@@ -235,6 +236,34 @@ class CopiesTest {
         nodes.kill(ClusterSteps.third(nodes.cluster, leader, behind));
 
         assertCatchesUp();
+    }
+
+    @Test
+    void suchAGroupIsRescuedAlsoAfterACopyWasGivenUpAtTheFloor() {
+        startFollower();
+        log.keeps(new Kept(50 * GIB, GIB, false));
+        nodes.freeBytes.put(leader, 10 * GIB);
+        nodes.pass(1);
+        assertThat(nodes.calls(leader, "cancel")).isOne();
+
+        nodes.kill(ClusterSteps.third(nodes.cluster, leader, behind));
+        nodes.pass(10);
+
+        assertCatchesUp();
+    }
+
+    @Test
+    void aFollowerThatRestoresKeepsItsHoldAlthoughItTakesNothing() {
+        nodes.cluster.network.says(behind, NodesOnDisk.STANDING.toBuilder().setFitness(Fitness.RESTORES).build());
+        nodes.cluster.network.lose(message -> message.getTo().equals(behind) && message.getEntriesCount() > 0);
+        startFollower();
+        write(100);
+        log.keeps(new Kept(41 * GIB, GIB, false));
+        readToItsEnd.tryEmitEmpty();
+
+        nodes.pass(120);
+
+        assertThat(log.firstIndex()).isLessThan(150);
     }
 
     @Test

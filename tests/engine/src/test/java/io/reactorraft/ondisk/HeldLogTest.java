@@ -104,6 +104,7 @@ class HeldLogTest {
         "21, 80, false, 1", // more than the host's stores
         "4, 10, false, 0",
         "5, 10, false, 1", // more than is left above the floor
+        "1, 6, false, 0", // within the log's budget
         "1, 3, false, 0", // below the floor, but within the log's budget
         "1, 2, false, 1",
         "1, 80, true, 1"

@@ -198,15 +198,29 @@ class ReceivedSnapshotsTest {
 
     @Test
     void aStreamIsTriedOnceAndAbortedWhileItsStoreStillFits() {
-        CompletableFuture<Void> arriving = begin(received, 60 * GIB);
+        long mib = 1 << 20;
+        free = 128 * mib + 20 * mib;
+        Flux<ByteBuffer> content = Flux.just(ByteBuffer.allocate(8 << 20)).concatWith(Flux.never());
+        CompletableFuture<Void> arriving = received.receive(ofStore(9, 12 * mib), content).toFuture();
         assertThat(arriving).as("its file may be smaller than its store").isNotDone();
 
-        shrinkTo(60 * GIB);
+        shrinkTo(free - 8 * mib - 1);
 
         assertThat(arriving).isCompletedExceptionally();
         assertThat(host.hasBookings()).isFalse();
+        free = 128 * mib + 20 * mib;
+        assertRefused(ofStore(9, 12 * mib), "need 20 MiB more");
+    }
+
+    @Test
+    void aPassingShortageRefusesNoLaterAttempt() {
+        CompletableFuture<Void> arriving = begin(received, 60 * GIB);
+        shrinkTo(GIB);
+        assertThat(arriving).isCompletedExceptionally();
+
         free = 100 * GIB;
-        assertRefused(ofStore(9, 60 * GIB), "need 122880 MiB more");
+
+        assertThat(begin(received, 60 * GIB)).isNotDone();
     }
 
     @Test
@@ -262,19 +276,19 @@ class ReceivedSnapshotsTest {
 
     @Test
     void entriesLeaveARestoreTheRoomThatItHasBooked() {
-        long halfOfTheFloor = (GIB + (128 << 20)) / 2;
         Message append = Message.newBuilder()
+                .setType(MessageType.MSG_APPEND)
                 .addEntries(Entry.newBuilder().setData(ByteString.copyFrom(new byte[600])))
                 .build();
-        free = 2 * GIB + halfOfTheFloor + 1_000;
+        free = GIB + (128 << 20) + 1_000;
         received.receive(ofStore(9, GIB), Flux.empty()).block(SOON);
 
         assertThat(received.hasRoomFor(append)).isTrue();
         assertThat(received.hasRoomFor(append)).isFalse();
         assertThat(received.hasRoomFor(Message.getDefaultInstance())).isTrue();
 
-        received.tick(9, 9, 0);
-        assertThat(received.hasRoomFor(append)).isTrue();
+        shrinkTo(free + 1);
+        assertThat(received.hasRoomFor(append)).as("after the next measurement").isTrue();
     }
 
     private void shrinkTo(long freeBytes) {

@@ -103,7 +103,7 @@ class RefusedWhileNobodyLeadsTest {
 
         assertThat(cluster.network.verdictOf("n2", successorOfN3(further.setIsNoted(false))))
                 .extracting(Refusal::verdict)
-                .isEqualTo(Verdict.WIPED);
+                .isEqualTo(Verdict.NOT_YET);
         assertThat(cluster.network.verdictOf("n2", successorOfN3(further.setIsNoted(true))))
                 .isNull();
     }
