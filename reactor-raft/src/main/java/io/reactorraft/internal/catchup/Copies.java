@@ -213,7 +213,7 @@ final class Copies implements Transfers.Listener {
             LOG.info("{} waits until {} takes its snapshot: {}", prefix(), copy.peer, busy.getMessage());
         }
         long until =
-                node.nanoTime() + (timeoutNanos / 2 << (copy.isUrgent ? 0 : Math.min(copy.refusals, BUSY_DOUBLINGS)));
+                node.nanoTime() + ((timeoutNanos / 2) << (copy.isUrgent ? 0 : Math.min(copy.refusals, BUSY_DOUBLINGS)));
         cancelTransfer(copy);
         copy.refusals++;
         copy.neededNanos = node.nanoTime();
@@ -271,7 +271,9 @@ final class Copies implements Transfers.Listener {
 
     private void watchRoom(Copy copy, RoomClaim claim, long now) {
         LogStore.Kept kept = log().kept(node.groupId());
-        String shortage = log().isFull() ? "the leader's log is full" : claim.shortage(presence.isNeededForMajority(copy.peer, now), now);
+        String shortage = log().isFull()
+                ? "the leader's log is full"
+                : claim.shortage(presence.isNeededForMajority(copy.peer, now), now);
         if (shortage == null && kept.fillsMemory()) {
             shortage = "the leader's log has grown so long that its index takes a quarter of the heap";
         }

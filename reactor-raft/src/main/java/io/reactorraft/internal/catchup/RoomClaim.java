@@ -19,8 +19,7 @@ final class RoomClaim {
     /** Why no claim can begin now, or null if one can. A group without a majority commits nothing, and so takes no room. */
     static @Nullable String obstacle(GroupRoom room, boolean isUrgent, long nowNanos) {
         for (Space disk : room.disks()) {
-            long needed =
-                    isUrgent ? disk.reserveBytes() : room.host().neededToBegin(disk, nowNanos);
+            long needed = isUrgent ? disk.reserveBytes() : room.host().neededToBegin(disk, nowNanos);
             if (disk.freeBytes() < needed) {
                 return shortage(room, disk, needed);
             }

@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import reactor.core.publisher.Flux;
@@ -25,6 +26,7 @@ import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 
 /** A leader streams its store to a follower whose entries it no longer has. */
+@Tag("slow")
 class CopiesTest {
     private static final long GIB = 1L << 30;
 
@@ -254,7 +256,9 @@ class CopiesTest {
 
     @Test
     void aFollowerThatRestoresKeepsItsHoldAlthoughItTakesNothing() {
-        nodes.cluster.network.says(behind, NodesOnDisk.STANDING.toBuilder().setFitness(Fitness.RESTORES).build());
+        nodes.cluster.network.says(
+                behind,
+                NodesOnDisk.STANDING.toBuilder().setFitness(Fitness.RESTORES).build());
         nodes.cluster.network.lose(message -> message.getTo().equals(behind) && message.getEntriesCount() > 0);
         startFollower();
         write(100);

@@ -201,7 +201,8 @@ class ReceivedSnapshotsTest {
         long mib = 1 << 20;
         free = 128 * mib + 20 * mib;
         Flux<ByteBuffer> content = Flux.just(ByteBuffer.allocate(8 << 20)).concatWith(Flux.never());
-        CompletableFuture<Void> arriving = received.receive(ofStore(9, 12 * mib), content).toFuture();
+        CompletableFuture<Void> arriving =
+                received.receive(ofStore(9, 12 * mib), content).toFuture();
         assertThat(arriving).as("its file may be smaller than its store").isNotDone();
 
         shrinkTo(free - 8 * mib - 1);
