@@ -81,6 +81,7 @@
               <excludes>
                 <exclude>io/reactorraft/core/package-info.class</exclude>
                 <exclude>io/reactorraft/coordination/package-info.class</exclude>
+                <exclude>io/reactorraft/internal/node/package-info.class</exclude>
               </excludes>
             </filter>
           </filters>

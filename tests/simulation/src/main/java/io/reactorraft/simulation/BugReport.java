@@ -135,6 +135,7 @@ final class BugReport {
                                 BugResult.SCRIPTS,
                                 BugResult.REPLICAS,
                                 BugResult.DISK,
+                                BugResult.HOSTS,
                                 BugResult.DEPLOYMENT,
                                 BugResult.STORE,
                                 BugResult.FAILOVER,

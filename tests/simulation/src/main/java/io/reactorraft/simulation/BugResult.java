@@ -25,6 +25,8 @@ record BugResult(String id, String digest, List<Finding> findings) {
     /** The same, with state on disk. */
     static final String DISK = "disk";
 
+    static final String HOSTS = "hosts";
+
     static final String DEPLOYMENT = "deployment";
 
     static final String STORE = "store";

@@ -56,7 +56,7 @@ final class BugTrial {
         try (BrokenCore core = new BrokenCore(CoreCompiler.compile(sources), materials.testClasses);
                 Patience patience = new Patience()) {
             if (sources.hasBrokenRuntime()
-                    || List.of(BugResult.DISK, BugResult.FAILOVER).contains(simulationOf(id))) {
+                    || List.of(BugResult.DISK, BugResult.HOSTS, BugResult.FAILOVER).contains(simulationOf(id))) {
                 runtime(simulationOf(id), effort.most, core, patience, findings);
                 requireCheck(findings.get(0));
             } else {
@@ -114,6 +114,7 @@ final class BugTrial {
             for (String suite : List.of(
                     BugResult.REPLICAS,
                     BugResult.DISK,
+                    BugResult.HOSTS,
                     BugResult.DEPLOYMENT,
                     BugResult.STORE,
                     BugResult.FAILOVER,
@@ -140,6 +141,7 @@ final class BugTrial {
             case 'K' -> BugResult.DISK;
             case 'M' -> BugResult.FAILOVER;
             case 'N' -> BugResult.CANARY;
+            case 'U' -> BugResult.HOSTS;
             case 'W' -> BugResult.WRONG;
             default -> BugResult.REPLICAS;
         };

@@ -21,6 +21,7 @@ import picocli.CommandLine.Spec;
             ReplayCommand.class,
             ConnectionsCommand.class,
             ReplicasCommand.class,
+            HostsCommand.class,
             DeploymentCommand.class,
             GrowthCommand.class,
             BugsCommand.class,
@@ -56,7 +57,7 @@ public final class SimulationMain implements Runnable {
     public void run() {
         throw new ParameterException(
                 spec.commandLine(),
-                "name what to do: conformance, histories, explore, replay, connections, replicas, deployment, growth, bugs or trace");
+                "name what to do: conformance, histories, explore, replay, connections, replicas, hosts, deployment, growth, bugs or trace");
     }
 
     /** From the manifest; a build that was not packaged has none. */

@@ -5,6 +5,7 @@ import io.reactorraft.simulation.deployment.CanaryRun;
 import io.reactorraft.simulation.deployment.DeploymentRun;
 import io.reactorraft.simulation.deployment.FailoverRun;
 import io.reactorraft.simulation.deployment.StoreRun;
+import io.reactorraft.simulation.hosts.HostRun;
 import io.reactorraft.simulation.replicas.Mode;
 import io.reactorraft.simulation.replicas.ReplicaRun;
 import io.reactorraft.spi.RaftSchedulers;
@@ -46,6 +47,11 @@ final class Suites {
     /** What this seed of {@code replicas --on-disk} violates; null: nothing. */
     static @Nullable String disk(long seed) {
         return ReplicaRun.run(Mode.ON_DISK, seed, null).violation();
+    }
+
+    /** What this seed of {@code hosts} violates; null: nothing. */
+    static @Nullable String hosts(long seed) {
+        return HostRun.run(seed, null).violation();
     }
 
     /** What this seed of {@code deployment} violates; null: nothing. */

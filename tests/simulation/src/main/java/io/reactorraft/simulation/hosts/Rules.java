@@ -1,0 +1,202 @@
+package io.reactorraft.simulation.hosts;
+
+import io.reactorraft.Alarm;
+import io.reactorraft.proto.Message;
+import io.reactorraft.proto.MessageType;
+import io.reactorraft.proto.SnapshotMetadata;
+import io.reactorraft.spi.Metric;
+import io.reactorraft.spi.Transport;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The checks of a catch-up. Some hold only while it is <em>undisturbed</em>: from a whole cluster on, with room to spare, and with no
+ * fault but the one that the member has to recover from.
+ */
+final class Rules {
+    /** Two large copies or eight small ones have a place at a time. */
+    private static final int PLACES = 8;
+
+    private static final long LARGE_BYTES = 4 * Scene.MIB;
+
+    private static final Set<Metric> FAILURES =
+            EnumSet.of(Metric.SNAPSHOT_SEND_FAILURES, Metric.SNAPSHOT_RECEIVE_FAILURES, Metric.SNAPSHOT_SAVE_FAILURES);
+    private static final Set<Alarm.Kind> ALARMS = EnumSet.of(Alarm.Kind.MEMBER_BEHIND, Alarm.Kind.SNAPSHOTS_FAIL);
+
+    /** The snapshots that were offered, and have not ended. */
+    final List<Transfer> transfers = new ArrayList<>();
+
+    private final Scene scene;
+
+    /** The shards that must not get a copy, and those that have got one, since the cluster was whole. */
+    private final Set<String> spared = new HashSet<>();
+
+    private final Set<String> copied = new HashSet<>();
+
+    /** The data ids that the shards had before they were deleted. */
+    private final Map<String, Set<String>> formerIds = new HashMap<>();
+
+    /** The answers on their way, with the data ids that their senders no longer have. */
+    private final Map<Message, Set<String>> answers = new IdentityHashMap<>();
+
+    private boolean isUndisturbed;
+
+    Rules(Scene scene) {
+        this.scene = scene;
+    }
+
+    private static String shard(Group group, Host host) {
+        return group.id + "/" + host.id;
+    }
+
+    void beginUndisturbed() {
+        isUndisturbed = true;
+        spared.clear();
+        copied.clear();
+    }
+
+    /** A fault has come, or the catch-up is over. */
+    void disturb() {
+        isUndisturbed = false;
+    }
+
+    boolean isUndisturbed() {
+        return isUndisturbed;
+    }
+
+    /** The member has missed far less than a copy would take. */
+    void expectNoCopy(Group group, Host host) {
+        spared.add(shard(group, host));
+    }
+
+    boolean hasCopied(Group group, Host host) {
+        return copied.contains(shard(group, host));
+    }
+
+    /** Ten times a second. */
+    void look() {
+        for (Host host : scene.hosts) {
+            if (!host.disk().isFilled && host.disk().isFull()) {
+                scene.world.violation("a catch-up has filled the disk of " + host.id);
+            }
+            for (Shard shard : isUndisturbed ? host.shards() : List.<Shard>of()) {
+                shard.status().alarms().stream()
+                        .filter(alarm -> ALARMS.contains(alarm.kind()))
+                        .forEach(alarm -> shard.violation("raises an alarm, though nothing has failed: " + alarm));
+            }
+        }
+    }
+
+    void recorded(Host host, String groupId, Metric metric) {
+        if (isUndisturbed && FAILURES.contains(metric)) {
+            scene.world.violation(groupId + "/" + host.id + " counts " + metric + ", though nothing has failed");
+        }
+    }
+
+    void cancelsCapture(Shard shard) {
+        if (shard.host.disk().freeBytes() < Disk.FLOOR_BYTES && !shard.mayFallBack) {
+            scene.count(Reached.CAPTURE_GIVEN_UP_AT_THE_FLOOR);
+            shard.mayFallBack = true;
+        }
+    }
+
+    /** The host begins to save a snapshot that is not thin. */
+    void writesFile(Host host, SnapshotMetadata snapshot) {
+        Group group = scene.group(snapshot.getGroupId());
+        Shard shard = host.shard(group);
+        boolean isReceived = transfers.stream()
+                .anyMatch(each -> each.to == host && each.group == group && each.metadata.getIndex() == snapshot.getIndex());
+        if (group.storeBytes > 0 && shard != null && !isReceived && !shard.mayFallBack) {
+            shard.violation("writes a copy of its own store to a file");
+        }
+    }
+
+    void accepted(Transfer transfer) {
+        int sent = placesTaken(each -> each.from == transfer.from);
+        if (sent > PLACES || placesTaken(each -> each.to == transfer.to) > PLACES) {
+            scene.world.violation("a host has more copies than places: " + transfers);
+        } else if (sent == PLACES) {
+            scene.count(Reached.ALL_PLACES_OF_A_SENDER_TAKEN);
+        }
+        String shard = shard(transfer.group, transfer.to);
+        if (isUndisturbed && spared.contains(shard)) {
+            scene.world.violation(shard + " has missed little, and gets " + transfer);
+        }
+        if (isUndisturbed && !copied.add(shard) && transfer.group.storeBytes > 0) {
+            scene.world.violation(shard + " needs a second copy: " + transfer);
+        }
+    }
+
+    private int placesTaken(Predicate<Transfer> which) {
+        return transfers.stream()
+                .filter(which.and(Transfer::isUnderWay))
+                .mapToInt(each -> each.group.storeBytes >= LARGE_BYTES ? PLACES / 2 : 1)
+                .sum();
+    }
+
+    void ended(Transfer transfer, @Nullable Throwable failure) {
+        transfers.remove(transfer);
+        if (failure instanceof Transport.BusyException) {
+            scene.count(Reached.BUSY_RECEIVER);
+        } else if (failure == null && transfer.isStream) {
+            scene.count(Reached.STREAMED_COPY);
+        } else if (failure == null) {
+            boolean hasStore = transfer.group.storeBytes > 0;
+            scene.count(hasStore ? Reached.FILE_AS_THE_FALLBACK : Reached.FILE_OF_AN_ORDINARY_STATE_MACHINE);
+        }
+    }
+
+    /** The shard has lost its votes and its log, which the group knew under this data id. */
+    void forgets(Group group, Host host, String dataId) {
+        Set<String> ids = new HashSet<>(formerIds.getOrDefault(shard(group, host), Set.of()));
+        ids.add(dataId);
+        formerIds.put(shard(group, host), ids);
+    }
+
+    void sends(Host host, Group group, Message message) {
+        MessageType type = message.getType();
+        if (!message.getReject()
+                && (type == MessageType.MSG_VOTE_RESPONSE
+                        || type == MessageType.MSG_PRE_VOTE_RESPONSE
+                        || type == MessageType.MSG_APPEND_RESPONSE)) {
+            answers.put(message, formerIds.getOrDefault(shard(group, host), Set.of()));
+        }
+    }
+
+    void heard(Host host, Group group, Message message) {
+        Set<String> former = answers.remove(message);
+        Shard shard = host.shard(group);
+        if (former != null
+                && !former.isEmpty()
+                && shard != null
+                && former.contains(shard.node.membership().dataId(message.getFrom()))) {
+            shard.violation("takes " + message.getType() + " of " + message.getFrom() + " for one of its former self");
+        }
+    }
+
+    /** What is left of a catch-up; null: nothing. */
+    @Nullable
+    String leftover() {
+        for (Host host : scene.hosts) {
+            for (Shard shard : host.shards()) {
+                if (shard.chain instanceof ChainStore store && store.openCaptures() > 0) {
+                    return shard + " has not released a capture";
+                }
+            }
+            for (SnapshotMetadata file : host.disk().files) {
+                if (scene.group(file.getGroupId()).storeBytes > 0) {
+                    return host.id + " keeps a copy of the store of " + file.getGroupId() + " at index " + file.getIndex();
+                }
+            }
+        }
+        return null;
+    }
+}

@@ -1,0 +1,64 @@
+package io.reactorraft.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.reactorraft.harness.Campaigns;
+import io.reactorraft.harness.FullCampaign;
+import io.reactorraft.simulation.hosts.HostRun;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Bringing a member of a host back never endangers the others, and a fault of each rule is noticed by that rule's check. */
+class HostsTest {
+    private final StringWriter out = new StringWriter();
+
+    @Test
+    void aSeedIsCleanAndGivesTheSameRunWhetherItIsToldOrNot() {
+        List<String> story = new ArrayList<>();
+        HostRun.Result told = HostRun.run(1, story::add);
+
+        assertThat(told.violation()).isNull();
+        assertThat(told).isEqualTo(HostRun.run(1, null));
+        assertThat(story).anyMatch(line -> line.contains("the stream of") && line.endsWith("has arrived"));
+    }
+
+    @Test
+    @Tag("campaign")
+    void nothingIsViolatedAndAllIsReached() {
+        int seeds = Campaigns.share(2_000, 60);
+
+        assertThat(run("hosts", "--seeds", "1.." + seeds)).as("%s", out).isZero();
+        assertThat(out.toString()).containsPattern("seeds " + seeds + ", events \\d+, violations 0");
+    }
+
+    /** Each bug has all classes loaded once more, so only the full campaign tries these. */
+    @FullCampaign
+    @Tag("campaign")
+    @ParameterizedTest
+    @CsvSource({"U01, has filled the disk"})
+    void aSeededBugIsNoticedByTheCheckOfItsRule(String bug, String violation) {
+        int exitCode = run(
+                "bugs",
+                bug,
+                "--no-control",
+                "--seeds",
+                "300",
+                "--patches",
+                "seeded-bugs",
+                "--sources",
+                "../../reactor-raft/src/main/java");
+
+        assertThat(exitCode).as("%s", out).isZero();
+        assertThat(out.toString()).containsPattern(bug + ": simulation hosts seed \\d+: .*(" + violation + ")");
+    }
+
+    private int run(String... arguments) {
+        return SimulationMain.execute(new PrintWriter(out, true), new PrintWriter(out, true), arguments);
+    }
+}
