@@ -39,6 +39,9 @@ final class Disk {
     /** Other programs have taken all room, so the nodes are not to blame for a full disk. */
     boolean isFilled;
 
+    /** At the latest measurement. */
+    boolean wasBelowFloor;
+
     private final Host host;
 
     /** For each group, its last index in each segment that it needs. */
@@ -114,7 +117,8 @@ final class Disk {
         return before == null ? 0 : before.getValue();
     }
 
-    void losePower() {
+    /** The process before has crashed. */
+    void restart() {
         content.losePower();
         unfinishedFileBytes = 0;
     }

@@ -39,7 +39,7 @@ final class DiskSnapshots implements SnapshotStore {
             isOpen = true;
             disk.files.removeIf(file -> {
                 SnapshotMetadata mark = log.snapshotMark(file.getGroupId());
-                return file.getIndex() >= mark.getIndex() && !isSame(file, mark);
+                return (file.getIndex() >= mark.getIndex() || mark.getThinFormat() > 0) && !isSame(file, mark);
             });
             return store.open(directory, owner, log);
         });
@@ -123,6 +123,7 @@ final class DiskSnapshots implements SnapshotStore {
     @Override
     public Mono<Space> space(Path folder) {
         return Mono.fromSupplier(() -> new Space(host.id, disk.freeBytes(), Disk.TOTAL_BYTES, Disk.RESERVE_BYTES))
+                .doOnNext(space -> disk.wasBelowFloor = space.freeBytes() < Disk.FLOOR_BYTES)
                 .subscribeOn(thread);
     }
 

@@ -27,7 +27,7 @@ final class Host {
 
     /** The sizes fit a disk of {@link Disk#TOTAL_BYTES}. An idle group with this heartbeat costs few events. */
     private static final RaftConfig CONFIG = RaftConfig.defaults()
-            .withHeartbeatInterval(Duration.ofMillis(200))
+            .withHeartbeatInterval(Duration.ofMillis(250))
             .withSnapshotLogBytes(Scene.MIB / 2)
             .withSnapshotPause(Duration.ofSeconds(1))
             .withKeepEntries(2);
@@ -102,6 +102,7 @@ final class Host {
     void start() {
         if (running == null) {
             tell("starts");
+            disk.restart(); // not at the crash: a node finishes its task, and may still read the log
             process = scene.world.newProcess(member().address(), 0);
             process.moveTo(side, false);
             running = new Running(new VirtualHost(), new Wire(this), new DiskLog(this), new DiskSnapshots(this));
@@ -171,7 +172,6 @@ final class Host {
             running = null;
             shards.clear();
             process.kill();
-            disk.losePower();
         }
     }
 

@@ -62,11 +62,12 @@ public final class HostRun {
         scene.hosts.forEach(Host::start);
         scene.groups.forEach(Group::beginToWrite);
         recover();
-        scene.pass(world.between(0, 6_000));
+        scene.pass(world.between(0, 4_000));
+        long shortOne = world.between(0, EPISODES - 1);
         for (int i = 0; i < EPISODES && !world.hasEnded(); i++) {
             Host host = world.oneOf(scene.hosts);
-            boolean isRough = world.percent(60);
-            switch ((int) world.between(isRough ? 1 : 0, 3)) {
+            boolean isRough = world.percent(70);
+            switch (i == shortOne ? 0 : (int) world.between(1, 3)) {
                 case 0 -> shortAbsence(host);
                 case 1 -> catchUp(host, isRough, () -> leave(host, world.between(8_000, 30_000)));
                 case 2 -> catchUp(host, isRough, () -> operator.replaceMachine(host));
@@ -143,7 +144,7 @@ public final class HostRun {
         Host stale = world.oneOf(scene.hosts.stream().filter(other -> other != host).toList());
         stale.moveTo(1);
         operator.returnShard(scene.group("quiet"), host);
-        scene.pass(world.between(0, 3_000));
+        scene.pass(world.oneOf(List.of(0, 300, 3_000)));
         host.moveTo(1);
         scene.count(Reached.RETURN_BESIDE_A_STALE_VOTER);
         scene.pass(world.between(2_000, 6_000));

@@ -88,11 +88,20 @@ final class Rules {
                 scene.world.violation("a catch-up has filled the disk of " + host.id);
             }
             for (Shard shard : isUndisturbed ? host.shards() : List.<Shard>of()) {
-                shard.status().alarms().stream()
-                        .filter(alarm -> ALARMS.contains(alarm.kind()))
-                        .forEach(alarm -> shard.violation("raises an alarm, though nothing has failed: " + alarm));
+                if (alarm(shard) != null) {
+                    shard.violation("raises an alarm, though nothing has failed: " + alarm(shard));
+                }
             }
         }
+    }
+
+    private static @Nullable Alarm alarm(Shard shard) {
+        for (Alarm alarm : shard.status().alarms()) {
+            if (ALARMS.contains(alarm.kind())) {
+                return alarm;
+            }
+        }
+        return null;
     }
 
     void recorded(Host host, String groupId, Metric metric) {
@@ -102,7 +111,7 @@ final class Rules {
     }
 
     void cancelsCapture(Shard shard) {
-        if (shard.host.disk().freeBytes() < Disk.FLOOR_BYTES && !shard.mayFallBack) {
+        if ((shard.host.disk().wasBelowFloor || shard.host.disk().isFull()) && !shard.mayFallBack) {
             scene.count(Reached.CAPTURE_GIVEN_UP_AT_THE_FLOOR);
             shard.mayFallBack = true;
         }
@@ -119,12 +128,19 @@ final class Rules {
         }
     }
 
-    void accepted(Transfer transfer) {
-        int sent = placesTaken(each -> each.from == transfer.from);
-        if (sent > PLACES || placesTaken(each -> each.to == transfer.to) > PLACES) {
-            scene.world.violation("a host has more copies than places: " + transfers);
-        } else if (sent == PLACES) {
+    void offered(Transfer transfer) {
+        transfers.add(transfer);
+        int taken = placesTaken(each -> each.from == transfer.from);
+        if (taken > PLACES) {
+            scene.world.violation(transfer.from.id + " sends more copies than it has places: " + transfers);
+        } else if (taken == PLACES) {
             scene.count(Reached.ALL_PLACES_OF_A_SENDER_TAKEN);
+        }
+    }
+
+    void accepted(Transfer transfer) {
+        if (placesTaken(each -> each.to == transfer.to && each.isAccepted()) > PLACES) {
+            scene.world.violation(transfer.to.id + " receives more copies than it has places: " + transfers);
         }
         String shard = shard(transfer.group, transfer.to);
         if (isUndisturbed && spared.contains(shard)) {
@@ -137,7 +153,7 @@ final class Rules {
 
     private int placesTaken(Predicate<Transfer> which) {
         return transfers.stream()
-                .filter(which.and(Transfer::isUnderWay))
+                .filter(which.and(each -> !each.isBroken()))
                 .mapToInt(each -> each.group.storeBytes >= LARGE_BYTES ? PLACES / 2 : 1)
                 .sum();
     }
@@ -163,10 +179,9 @@ final class Rules {
 
     void sends(Host host, Group group, Message message) {
         MessageType type = message.getType();
-        if (!message.getReject()
-                && (type == MessageType.MSG_VOTE_RESPONSE
-                        || type == MessageType.MSG_PRE_VOTE_RESPONSE
-                        || type == MessageType.MSG_APPEND_RESPONSE)) {
+        if (type == MessageType.MSG_VOTE_RESPONSE
+                || type == MessageType.MSG_PRE_VOTE_RESPONSE
+                || type == MessageType.MSG_APPEND_RESPONSE) {
             answers.put(message, formerIds.getOrDefault(shard(group, host), Set.of()));
         }
     }
@@ -187,6 +202,9 @@ final class Rules {
     String leftover() {
         for (Host host : scene.hosts) {
             for (Shard shard : host.shards()) {
+                if (alarm(shard) != null) {
+                    return shard + " shows " + alarm(shard);
+                }
                 if (shard.chain instanceof ChainStore store && store.openCaptures() > 0) {
                     return shard + " has not released a capture";
                 }

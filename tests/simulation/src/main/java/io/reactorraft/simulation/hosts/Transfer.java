@@ -47,7 +47,7 @@ final class Transfer {
 
     void begin(Transport.Receiver node, Flux<ByteBuffer> snapshot) {
         content = snapshot;
-        scene.rules.transfers.add(this);
+        scene.rules.offered(this);
         end.onCancel(() -> {
             isCancelled = true;
             finish(new IOException("the sender has cancelled the snapshot"));
@@ -66,12 +66,11 @@ final class Transfer {
         sender.after(0, () -> content.subscribe(reader));
     }
 
-    /** Whether it takes a place on both hosts. */
-    boolean isUnderWay() {
-        return arriving != null && sender.isRunning() && receiver.isRunning();
+    boolean isAccepted() {
+        return arriving != null;
     }
 
-    private boolean isBroken() {
+    boolean isBroken() {
         return !sender.isRunning() || !receiver.isRunning() || !from.isBeside(to);
     }
 

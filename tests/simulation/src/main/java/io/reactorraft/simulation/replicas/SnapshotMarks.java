@@ -1,15 +1,10 @@
 package io.reactorraft.simulation.replicas;
 
 import com.google.protobuf.ByteString;
-import io.reactorraft.Leadership;
-import io.reactorraft.Peer;
-import io.reactorraft.RaftStatus;
-import io.reactorraft.Role;
 import io.reactorraft.proto.SnapshotMetadata;
 import io.reactorraft.testkit.SimulatedHost.SnapshotStep;
 import io.reactorraft.testkit.SimulatedWorld;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /** Follows the snapshots of one process, in a run with stores on disk. It judges each mark, and passes the traps between the steps. */
 final class SnapshotMarks implements Consumer<SnapshotStep> {
@@ -19,10 +14,6 @@ final class SnapshotMarks implements Consumer<SnapshotStep> {
     private boolean wasThin;
     private long installedIndex;
     private int unfinishedSaves;
-    private @Nullable Copy copy;
-
-    /** The latest mark is of a full snapshot that the leader of this term has made for a follower. */
-    private record Copy(long index, long term, long nanos) {}
 
     SnapshotMarks(Replica replica, Group group) {
         this.replica = replica;
@@ -62,52 +53,23 @@ final class SnapshotMarks implements Consumer<SnapshotStep> {
                 replica.id(),
                 () -> "marks " + (isLeaders ? "a leader's " : "its own ") + (isThin(mark) ? "thin" : "full")
                         + " snapshot at index " + mark.getIndex());
-        Copy replaced = copy;
-        copy = null;
         if (isThin(mark) && isLeaders) {
             world.violation(replica.id() + " was sent a thin snapshot");
         } else if (isThin(mark)) {
             requireStoreAt(mark);
-            requireUnneeded(replaced);
             group.count(StoreReached.THIN_MARK);
         } else if (isLeaders && replica.store() != null) {
             group.count(StoreReached.LEADERS_SNAPSHOT_INTO_A_STORE);
+            if (group.leader().filter(leader -> leader.store() != null).isPresent()) {
+                group.count(StoreReached.STORES_SNAPSHOT_INTO_A_STORE);
+            }
         } else if (isLeaders
                 && group.leader().filter(leader -> leader.store() != null).isPresent()) {
             group.count(StoreReached.STORES_SNAPSHOT_INTO_AN_ORDINARY_STATE_MACHINE);
         } else if (!isLeaders && wasThin && !replica.wasAskedForSnapshot()) {
-            group.count(StoreReached.FULL_SNAPSHOT_FOR_A_FOLLOWER);
-            Leadership now = replica.node().status().leadership();
-            copy = now.role() == Role.LEADER ? new Copy(mark.getIndex(), now.term(), world.now()) : null;
+            world.violation(replica.id() + " writes its store to a file, although nobody has asked for one");
         }
         wasThin = isThin(mark);
-    }
-
-    /** A follower that loses its snapshot, or the entries after it, needs the next one at once, and may never catch up. */
-    private void requireUnneeded(@Nullable Copy replaced) {
-        RaftStatus status = replica.node().status();
-        if (replaced == null
-                || hasUnfinishedSave()
-                || status.leadership().term() != replaced.term
-                || world.now() - replaced.nanos
-                        > group.config().electionTimeout().toNanos()) {
-            return;
-        }
-        for (Peer peer : status.peers()) {
-            Peer.Progress progress = peer.progress();
-            if (peer.active() && progress != null && progress.match() < replaced.index) {
-                world.after(1, () -> stillNeeded(peer, replaced));
-            }
-        }
-    }
-
-    /** The status shows only after the loop's turn that a leader has stepped down in it, and owes nobody a snapshot. */
-    private void stillNeeded(Peer peer, Copy replaced) {
-        Leadership now = replica.isUp() ? replica.node().status().leadership() : null;
-        if (now != null && now.role() == Role.LEADER && now.term() == replaced.term) {
-            world.violation(replica.id() + " gives up its full snapshot, which "
-                    + peer.member().id() + " still needs");
-        }
     }
 
     /** A crash at this moment must leave a store that the log can count on. */
