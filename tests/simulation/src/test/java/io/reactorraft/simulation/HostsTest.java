@@ -41,7 +41,18 @@ class HostsTest {
     @FullCampaign
     @Tag("campaign")
     @ParameterizedTest
-    @CsvSource({"U01, has filled the disk"})
+    @CsvSource({
+        "U01, has filled the disk",
+        "U02, has missed little",
+        "U03, has missed little",
+        "U04, needs a second copy",
+        "U05, own store to a file",
+        "U06, twice",
+        "U07, sends more copies",
+        "U08, receives more copies",
+        "U09, though nothing has failed",
+        "U10, former self"
+    })
     void aSeededBugIsNoticedByTheCheckOfItsRule(String bug, String violation) {
         int exitCode = run(
                 "bugs",

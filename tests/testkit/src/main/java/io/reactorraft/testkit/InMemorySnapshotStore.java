@@ -246,14 +246,22 @@ public final class InMemorySnapshotStore implements SnapshotStore {
             SnapshotMetadata whole = metadata.toBuilder()
                     .setSizeBytes(size)
                     .setCrc32C(checksum)
-                    .setSnapshotId(metadata.getGroupId() + "-" + metadata.getIndex() + "-" + store.snapshots.size()
-                            + "-" + saved++)
+                    .setSnapshotId(freeId(store, metadata))
                     .build();
             unmarked.add(whole.getSnapshotId());
             store.snapshots.put(
                     whole.getSnapshotId(), new InMemorySnapshot(whole, store.owner.dataId(), List.copyOf(buffers)));
             return whole;
         }
+    }
+
+    /** An earlier store on this disk has counted from 0, too, and may have saved a snapshot at the same index. */
+    private String freeId(Opened store, SnapshotMetadata metadata) {
+        String id;
+        do {
+            id = metadata.getGroupId() + "-" + metadata.getIndex() + "-" + store.snapshots.size() + "-" + saved++;
+        } while (store.snapshots.containsKey(id));
+        return id;
     }
 
     private Mono<List<ByteString>> copy(Flux<ByteBuffer> content) {

@@ -53,13 +53,14 @@ final class ChainStore extends Chain implements DiskStateMachine<ByteBuffer, Lon
         }
         Path file = directory.resolve("store");
         if (!Files.exists(file)) {
-            disk.commits.remove(group);
+            if (disk.commits.remove(group) != null) {
+                disk.stores.remove(group);
+            }
             Files.createFile(file);
         }
         Commit last = disk.commits.get(group);
         index = last == null ? 0 : last.index;
         hash = last == null ? 0 : last.hash;
-        disk.stores.put(group, index == 0 ? 0 : group.storeBytes);
         return Optional.ofNullable(last).map(commit -> commit.note.asReadOnlyByteBuffer());
     }
 
@@ -113,6 +114,7 @@ final class ChainStore extends Chain implements DiskStateMachine<ByteBuffer, Lon
     @Override
     public Mono<Void> restore(Flux<ByteBuffer> snapshot) {
         isRestoring = true;
+        disk.stores.remove(group);
         shard.passes(Step.STORE_EMPTIED);
         Duration pause = Duration.ofMillis(shard.host.scene.world.oneOf(List.of(1, 1, 100)));
         return super.restore(snapshot.delayElements(pause, shard.process.newThread()));

@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 
 /**
  * What takes room on a host: the log, snapshot files, stores, open captures, and the files of other programs. The log is one sequence of
@@ -39,9 +40,6 @@ final class Disk {
     /** Other programs have taken all room, so the nodes are not to blame for a full disk. */
     boolean isFilled;
 
-    /** At the latest measurement. */
-    boolean wasBelowFloor;
-
     private final Host host;
 
     /** For each group, its last index in each segment that it needs. */
@@ -49,6 +47,7 @@ final class Disk {
 
     private long writtenBytes;
     private long cut;
+    private long belowFloorNanos = Long.MIN_VALUE;
 
     Disk(Host host, InMemoryDisk content, Path path) {
         this.host = host;
@@ -68,6 +67,19 @@ final class Disk {
             used += shard.chain instanceof ChainStore store ? store.capturedBytes() : 0;
         }
         return Math.max(0, TOTAL_BYTES - used);
+    }
+
+    /** Tells a node the free bytes. */
+    long measure() {
+        if (freeBytes() < FLOOR_BYTES) {
+            belowFloorNanos = host.scene.world.now();
+        }
+        return freeBytes();
+    }
+
+    /** Whether a node has reason to give a capture up. Another node may just have freed some room. */
+    boolean seemsShort() {
+        return isFull() || belowFloorNanos > host.scene.world.now() - TimeUnit.SECONDS.toNanos(1);
     }
 
     boolean isFull() {

@@ -29,7 +29,7 @@ final class DiskSnapshots implements SnapshotStore {
         this.thread = process.newThread();
     }
 
-    /** Only the first call removes files that no mark names. Later, such a file may be about to be marked. */
+    /** Only the first call removes the files that a crash has left. Later, such a file may be about to be marked. */
     @Override
     public Mono<Void> open(Path directory, LogStore.Owner owner, LogStore log) {
         return Mono.defer(() -> {
@@ -122,8 +122,7 @@ final class DiskSnapshots implements SnapshotStore {
 
     @Override
     public Mono<Space> space(Path folder) {
-        return Mono.fromSupplier(() -> new Space(host.id, disk.freeBytes(), Disk.TOTAL_BYTES, Disk.RESERVE_BYTES))
-                .doOnNext(space -> disk.wasBelowFloor = space.freeBytes() < Disk.FLOOR_BYTES)
+        return Mono.fromSupplier(() -> new Space(host.id, disk.measure(), Disk.TOTAL_BYTES, Disk.RESERVE_BYTES))
                 .subscribeOn(thread);
     }
 

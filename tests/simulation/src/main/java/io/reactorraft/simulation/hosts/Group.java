@@ -19,7 +19,7 @@ final class Group {
 
     final String id;
 
-    /** What the store takes on a disk, once it has a command. 0: the state machine is an ordinary one. */
+    /** What the store takes on a disk. 0: the state machine is an ordinary one. */
     final long storeBytes;
 
     /** Of a snapshot. Some stores are compressed, so that their snapshots are larger than they are. */

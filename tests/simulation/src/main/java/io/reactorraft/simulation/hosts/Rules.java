@@ -1,6 +1,8 @@
 package io.reactorraft.simulation.hosts;
 
+import com.google.protobuf.ByteString;
 import io.reactorraft.Alarm;
+import io.reactorraft.internal.directory.PeerVerdict;
 import io.reactorraft.proto.Message;
 import io.reactorraft.proto.MessageType;
 import io.reactorraft.proto.SnapshotMetadata;
@@ -10,6 +12,7 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.HexFormat;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
@@ -111,7 +114,7 @@ final class Rules {
     }
 
     void cancelsCapture(Shard shard) {
-        if ((shard.host.disk().wasBelowFloor || shard.host.disk().isFull()) && !shard.mayFallBack) {
+        if (shard.host.disk().seemsShort() && !shard.mayFallBack) {
             scene.count(Reached.CAPTURE_GIVEN_UP_AT_THE_FLOOR);
             shard.mayFallBack = true;
         }
@@ -177,11 +180,23 @@ final class Rules {
         formerIds.put(shard(group, host), ids);
     }
 
+    /** A member may take the word of a peer that has read more of the log, since only a leader gives the log to a newcomer. */
+    void welcomes(Host host, Group group, io.reactorraft.proto.Member peer) {
+        Shard shard = host.shard(group);
+        Set<String> former = formerIds.getOrDefault(group.id + "/" + peer.getId(), Set.of());
+        if (shard == null || !former.contains(shard.node.membership().dataId(peer.getId()))) {
+            return;
+        }
+        ByteString dataId = PeerVerdict.inGroup(peer, group.id).getDataId();
+        boolean isNewcomer = !former.contains(HexFormat.of().formatHex(dataId.toByteArray()));
+        if (isNewcomer && PeerVerdict.shownBy(peer, group.id).getHeldIndex() <= shard.status().appliedIndex()) {
+            shard.violation("welcomes " + peer.getId() + " as its former self");
+        }
+    }
+
     void sends(Host host, Group group, Message message) {
         MessageType type = message.getType();
-        if (type == MessageType.MSG_VOTE_RESPONSE
-                || type == MessageType.MSG_PRE_VOTE_RESPONSE
-                || type == MessageType.MSG_APPEND_RESPONSE) {
+        if (!message.getReject() && (type == MessageType.MSG_VOTE_RESPONSE || type == MessageType.MSG_APPEND_RESPONSE)) {
             answers.put(message, formerIds.getOrDefault(shard(group, host), Set.of()));
         }
     }

@@ -33,6 +33,8 @@ final class Scene {
         groups.add(new Group("quiet", largeStore(), hosts, this));
         groups.add(new Group("third", world.percent(75) ? largeStore() : MIB, hostsOfAGroup(), this));
         groups.add(new Group("plain", 0, hostsOfAGroup(), this));
+        // A node measures its store seldom, so the first stores are as large from the start as they are going to be.
+        groups.forEach(group -> group.hosts.forEach(host -> host.disk().stores.put(group, group.storeBytes)));
     }
 
     /** From 4 MiB on, only two copies have a place at a time. */

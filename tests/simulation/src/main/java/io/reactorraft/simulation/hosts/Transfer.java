@@ -63,7 +63,11 @@ final class Transfer {
         arriving = sink;
         tell("is accepted");
         scene.rules.accepted(this);
-        sender.after(0, () -> content.subscribe(reader));
+        sender.after(0, () -> {
+            if (!isOver) {
+                content.subscribe(reader);
+            }
+        });
     }
 
     boolean isAccepted() {

@@ -17,7 +17,7 @@ import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
-/** The transport of one process. The checks see each message that arrives, and a {@link Transfer} carries each snapshot. */
+/** The transport of one process. The checks see each verdict and each message, and a {@link Transfer} carries each snapshot. */
 final class Wire implements Transport {
     private final Host host;
     private final Scene scene;
@@ -54,7 +54,11 @@ final class Wire implements Transport {
                 group.heard(message);
                 scene.rules.heard(host, group, message);
             }
-            return method.getName().equals("equals") ? proxy == arguments[0] : method.invoke(receiver, arguments);
+            Object answer = method.getName().equals("equals") ? proxy == arguments[0] : method.invoke(receiver, arguments);
+            if (method.getName().equals("judge") && answer == null) {
+                scene.rules.welcomes(host, group, (Member) arguments[0]);
+            }
+            return answer;
         };
         return transport.join(groupId, (Receiver)
                 Proxy.newProxyInstance(Receiver.class.getClassLoader(), new Class<?>[] {Receiver.class}, watched));
