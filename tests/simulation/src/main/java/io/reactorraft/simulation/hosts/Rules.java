@@ -25,9 +25,8 @@ import org.jspecify.annotations.Nullable;
  * fault but the one that the member has to recover from.
  */
 final class Rules {
-    /** Two large copies or eight small ones have a place at a time. */
-    private static final int PLACES = 8;
-
+    private static final int LARGE_PLACES = 2;
+    private static final int SMALL_PLACES = 8;
     private static final long LARGE_BYTES = 4 * Scene.MIB;
 
     private static final Set<Metric> FAILURES =
@@ -133,16 +132,16 @@ final class Rules {
 
     void offered(Transfer transfer) {
         transfers.add(transfer);
-        int taken = placesTaken(each -> each.from == transfer.from);
-        if (taken > PLACES) {
+        int free = freePlaces(transfer, each -> each.from == transfer.from);
+        if (free < 0) {
             scene.world.violation(transfer.from.id + " sends more copies than it has places: " + transfers);
-        } else if (taken == PLACES) {
+        } else if (free == 0) {
             scene.count(Reached.ALL_PLACES_OF_A_SENDER_TAKEN);
         }
     }
 
     void accepted(Transfer transfer) {
-        if (placesTaken(each -> each.to == transfer.to && each.isAccepted()) > PLACES) {
+        if (freePlaces(transfer, each -> each.to == transfer.to && each.isAccepted()) < 0) {
             scene.world.violation(transfer.to.id + " receives more copies than it has places: " + transfers);
         }
         String shard = shard(transfer.group, transfer.to);
@@ -154,11 +153,17 @@ final class Rules {
         }
     }
 
-    private int placesTaken(Predicate<Transfer> which) {
-        return transfers.stream()
-                .filter(which.and(each -> !each.isBroken()))
-                .mapToInt(each -> each.group.storeBytes >= LARGE_BYTES ? PLACES / 2 : 1)
-                .sum();
+    /** Of the places for copies of this size. A group that needs its member for a majority has one more. */
+    private int freePlaces(Transfer like, Predicate<Transfer> ofHost) {
+        List<Transfer> taken = transfers.stream()
+                .filter(ofHost.and(each -> !each.isBroken() && isLarge(each) == isLarge(like)))
+                .toList();
+        boolean isUrgent = taken.stream().anyMatch(each -> each.metadata.getIsUrgent());
+        return (isLarge(like) ? LARGE_PLACES : SMALL_PLACES) + (isUrgent ? 1 : 0) - taken.size();
+    }
+
+    private static boolean isLarge(Transfer transfer) {
+        return transfer.group.storeBytes >= LARGE_BYTES;
     }
 
     void ended(Transfer transfer, @Nullable Throwable failure) {
