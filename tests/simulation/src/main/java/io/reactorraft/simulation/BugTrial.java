@@ -56,7 +56,8 @@ final class BugTrial {
         try (BrokenCore core = new BrokenCore(CoreCompiler.compile(sources), materials.testClasses);
                 Patience patience = new Patience()) {
             if (sources.hasBrokenRuntime()
-                    || List.of(BugResult.DISK, BugResult.HOSTS, BugResult.FAILOVER).contains(simulationOf(id))) {
+                    || List.of(BugResult.DISK, BugResult.HOSTS, BugResult.FAILOVER)
+                            .contains(simulationOf(id))) {
                 runtime(simulationOf(id), effort.most, core, patience, findings);
                 requireCheck(findings.get(0));
             } else {

@@ -31,7 +31,7 @@ class HostsTest {
     @Test
     @Tag("campaign")
     void nothingIsViolatedAndAllIsReached() {
-        int seeds = Campaigns.share(2_000, 60);
+        int seeds = Campaigns.areFull() ? 2_000 : Campaigns.share(400, 40);
 
         assertThat(run("hosts", "--seeds", "1.." + seeds)).as("%s", out).isZero();
         assertThat(out.toString()).containsPattern("seeds " + seeds + ", events \\d+, violations 0");

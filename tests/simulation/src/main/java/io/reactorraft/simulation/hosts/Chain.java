@@ -42,7 +42,9 @@ class Chain implements StateMachine<ByteBuffer, Long> {
 
     @Override
     public Flux<ByteBuffer> snapshot() {
-        ByteBuffer page = ByteBuffer.allocate(shard.group.storeBytes > 0 ? PAGE_BYTES : 2 * Long.BYTES).putLong(0, index).putLong(Long.BYTES, hash);
+        ByteBuffer page = ByteBuffer.allocate(shard.group.storeBytes > 0 ? PAGE_BYTES : 2 * Long.BYTES)
+                .putLong(0, index)
+                .putLong(Long.BYTES, hash);
         return Flux.range(0, shard.group.pages).map(number -> page.asReadOnlyBuffer());
     }
 

@@ -117,7 +117,8 @@ final class DiskSnapshots implements SnapshotStore {
     @Override
     public Mono<Void> delete(String groupId) {
         return store.delete(groupId)
-                .doOnSuccess(done -> disk.files.removeIf(file -> file.getGroupId().equals(groupId)));
+                .doOnSuccess(
+                        done -> disk.files.removeIf(file -> file.getGroupId().equals(groupId)));
     }
 
     @Override

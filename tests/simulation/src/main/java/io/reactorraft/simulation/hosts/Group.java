@@ -80,7 +80,8 @@ final class Group {
         }
         boolean isBusy = id.equals("busy");
         leader().ifPresent(leader -> {
-            ByteBuffer command = ByteBuffer.allocate(isBusy ? BUSY_COMMAND_BYTES : 100).putLong(0, ++commands);
+            ByteBuffer command =
+                    ByteBuffer.allocate(isBusy ? BUSY_COMMAND_BYTES : 100).putLong(0, ++commands);
             writtenBytes += command.remaining();
             leader.node.propose(command).subscribe(this::acknowledged, unknown -> {});
         });
@@ -115,7 +116,8 @@ final class Group {
             case MSG_APPEND, MSG_HEARTBEAT, MSG_SNAPSHOT -> {
                 String first = leaderByTerm.putIfAbsent(term, message.getFrom());
                 if (first != null && !first.equals(message.getFrom())) {
-                    world.violation(id + " has two leaders in term " + term + ": " + first + " and " + message.getFrom());
+                    world.violation(
+                            id + " has two leaders in term " + term + ": " + first + " and " + message.getFrom());
                 }
             }
             default -> {}
@@ -137,14 +139,16 @@ final class Group {
             return id + " has no leader, or a member does not run";
         }
         if (!leader.status().catchUps().isEmpty()) {
-            return leader + " shows " + leader.status().catchUps() + " and " + leader.status().alarms();
+            return leader + " shows " + leader.status().catchUps() + " and "
+                    + leader.status().alarms();
         }
         for (Shard shard : running()) {
             Membership known = shard.node.membership();
             if (!leader.host.id.equals(shard.status().leadership().leaderId())
                     || !hosts.stream().allMatch(host -> known.members().contains(host.member()))
                     || hosts.stream().anyMatch(host -> known.dataId(host.id).isEmpty())) {
-                return shard + " has the members " + known.members() + " and " + shard.status().leadership();
+                return shard + " has the members " + known.members() + " and "
+                        + shard.status().leadership();
             }
             if (shard.chain.index < Math.max(1, acknowledgedIndex)) {
                 return shard + " is at index " + shard.chain.index + ", and " + acknowledgedIndex

@@ -106,14 +106,15 @@ final class Host {
             process = scene.world.newProcess(member().address(), 0);
             process.moveTo(side, false);
             running = new Running(new VirtualHost(), new Wire(this), new DiskLog(this), new DiskSnapshots(this));
-            scene.groupsOf(this).stream().filter(group -> !stopped.contains(group)).forEach(this::start);
+            scene.groupsOf(this).stream()
+                    .filter(group -> !stopped.contains(group))
+                    .forEach(this::start);
         }
     }
 
     void start(Group group) {
-        Shard shard = new Shard(this, group, process, chain -> running()
-                .nodes
-                .create(settings(group), services(), chain, threads()));
+        Shard shard = new Shard(
+                this, group, process, chain -> running().nodes.create(settings(group), services(), chain, threads()));
         shards.put(group, shard);
         shard.node.closed().subscribe(ending -> ended(shard, ending), failure -> ended(shard, failure));
         shard.node.start().subscribe(nothing -> {}, failure -> {}); // closed() tells why

@@ -26,7 +26,11 @@ public final class HostRun {
      * @param digest of all that happened: two runs of a seed have the same
      * @param violation what must never have happened; null: nothing
      */
-    public record Result(long events, long digest, Map<String, Long> reached, @Nullable String violation) {}
+    public record Result(
+            long events,
+            long digest,
+            Map<String, Long> reached,
+            @Nullable String violation) {}
 
     private HostRun(SimulatedWorld world) {
         this.world = world;
@@ -49,7 +53,7 @@ public final class HostRun {
     public static Map<String, Long> goals(long runs) {
         Map<String, Long> least = new LinkedHashMap<>();
         for (Reached each : Reached.values()) {
-            least.put(each.toString(), Goal.share(each.inHundredRuns(), runs));
+            least.put(each.toString(), Goal.share(each.inThousandRuns(), runs) / 10);
         }
         long crashes = runs / 100;
         Step.OF_A_COPY.forEach(step -> least.put(step.crashOf("sender"), crashes));
@@ -99,15 +103,20 @@ public final class HostRun {
         Map<Group, Long> written = new LinkedHashMap<>();
         scene.groupsOf(host).forEach(group -> written.put(group, group.writtenBytes()));
         List<Group> led = scene.groups.stream()
-                .filter(group -> group.leader().filter(leader -> leader.host == host).isPresent())
+                .filter(group ->
+                        group.leader().filter(leader -> leader.host == host).isPresent())
                 .toList();
         leave(host, world.between(500, 8_000));
-        written.entrySet().removeIf(each -> each.getKey().writtenBytes() - each.getValue() >= each.getKey().storeBytes / 3);
+        written.entrySet()
+                .removeIf(each -> each.getKey().writtenBytes() - each.getValue() >= each.getKey().storeBytes / 3);
         written.keySet().forEach(group -> rules.expectNoCopy(group, host));
         comeBack(host);
         recover();
         for (Group group : rules.isUndisturbed() ? written.keySet() : Set.<Group>of()) {
-            scene.count(led.contains(group) ? Reached.RETURN_TO_A_NEW_LEADER_WITHOUT_A_COPY : Reached.RETURN_WITHOUT_A_COPY);
+            scene.count(
+                    led.contains(group)
+                            ? Reached.RETURN_TO_A_NEW_LEADER_WITHOUT_A_COPY
+                            : Reached.RETURN_WITHOUT_A_COPY);
         }
         rules.disturb();
     }
@@ -141,7 +150,8 @@ public final class HostRun {
             operator.returnShard(group, host);
             return;
         }
-        Host stale = world.oneOf(scene.hosts.stream().filter(other -> other != host).toList());
+        Host stale =
+                world.oneOf(scene.hosts.stream().filter(other -> other != host).toList());
         stale.moveTo(1);
         operator.returnShard(scene.group("quiet"), host);
         scene.pass(world.oneOf(List.of(0, 300, 3_000)));

@@ -48,8 +48,12 @@ final class Operator {
         } else {
             scene.count(Reached.SHARD_REMOVED_AND_ADDED);
             change(group, "remove " + host.id, members -> members.remove(host.id, dataId));
-            change(group, "add " + host.id, members -> members.add(host.member()).onErrorResume(
-                    RaftException.OutcomeUnknown.class, waitsForTheMember -> Mono.just(List.of())));
+            change(
+                    group,
+                    "add " + host.id,
+                    members -> members.add(host.member())
+                            .onErrorResume(
+                                    RaftException.OutcomeUnknown.class, waitsForTheMember -> Mono.just(List.of())));
         }
         scene.completes(10_000, shard.node.stop());
         scene.mishaps.pass(Step.NODE_STOPPED, host, group);
@@ -67,9 +71,11 @@ final class Operator {
     }
 
     private void change(Group group, String what, Function<Membership, Mono<List<Member>>> change) {
-        repeat(what + " in " + group.id, () -> group.leader()
-                .filter(leader -> scene.completes(12_000, change.apply(leader.node.membership())))
-                .isPresent());
+        repeat(
+                what + " in " + group.id,
+                () -> group.leader()
+                        .filter(leader -> scene.completes(12_000, change.apply(leader.node.membership())))
+                        .isPresent());
     }
 
     /** The steps of {@code RaftHost.delete}. */
@@ -90,8 +96,11 @@ final class Operator {
     private boolean open(Host host) {
         Path path = host.disk().path;
         return host.isUp()
-                && scene.completes(1_000, host.log().open(path, Host.CLUSTER, host.id).flatMap(owner -> host.snapshots()
-                        .open(path, owner, host.log())))
+                && scene.completes(
+                        1_000,
+                        host.log()
+                                .open(path, Host.CLUSTER, host.id)
+                                .flatMap(owner -> host.snapshots().open(path, owner, host.log())))
                 && host.isUp();
     }
 

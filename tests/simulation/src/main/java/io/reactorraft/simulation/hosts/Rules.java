@@ -124,7 +124,8 @@ final class Rules {
         Group group = scene.group(snapshot.getGroupId());
         Shard shard = host.shard(group);
         boolean isReceived = transfers.stream()
-                .anyMatch(each -> each.to == host && each.group == group && each.metadata.getIndex() == snapshot.getIndex());
+                .anyMatch(each ->
+                        each.to == host && each.group == group && each.metadata.getIndex() == snapshot.getIndex());
         if (group.storeBytes > 0 && shard != null && !isReceived && !shard.mayFallBack) {
             shard.violation("writes a copy of its own store to a file");
         }
@@ -194,14 +195,17 @@ final class Rules {
         }
         ByteString dataId = PeerVerdict.inGroup(peer, group.id).getDataId();
         boolean isNewcomer = !former.contains(HexFormat.of().formatHex(dataId.toByteArray()));
-        if (isNewcomer && PeerVerdict.shownBy(peer, group.id).getHeldIndex() <= shard.status().appliedIndex()) {
+        if (isNewcomer
+                && PeerVerdict.shownBy(peer, group.id).getHeldIndex()
+                        <= shard.status().appliedIndex()) {
             shard.violation("welcomes " + peer.getId() + " as its former self");
         }
     }
 
     void sends(Host host, Group group, Message message) {
         MessageType type = message.getType();
-        if (!message.getReject() && (type == MessageType.MSG_VOTE_RESPONSE || type == MessageType.MSG_APPEND_RESPONSE)) {
+        if (!message.getReject()
+                && (type == MessageType.MSG_VOTE_RESPONSE || type == MessageType.MSG_APPEND_RESPONSE)) {
             answers.put(message, formerIds.getOrDefault(shard(group, host), Set.of()));
         }
     }
@@ -231,7 +235,8 @@ final class Rules {
             }
             for (SnapshotMetadata file : host.disk().files) {
                 if (scene.group(file.getGroupId()).storeBytes > 0) {
-                    return host.id + " keeps a copy of the store of " + file.getGroupId() + " at index " + file.getIndex();
+                    return host.id + " keeps a copy of the store of " + file.getGroupId() + " at index "
+                            + file.getIndex();
                 }
             }
         }

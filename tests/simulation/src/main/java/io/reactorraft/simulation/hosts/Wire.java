@@ -54,7 +54,8 @@ final class Wire implements Transport {
                 group.heard(message);
                 scene.rules.heard(host, group, message);
             }
-            Object answer = method.getName().equals("equals") ? proxy == arguments[0] : method.invoke(receiver, arguments);
+            Object answer =
+                    method.getName().equals("equals") ? proxy == arguments[0] : method.invoke(receiver, arguments);
             if (method.getName().equals("judge") && answer == null) {
                 scene.rules.welcomes(host, group, (Member) arguments[0]);
             }
