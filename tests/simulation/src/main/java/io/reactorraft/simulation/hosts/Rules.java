@@ -47,7 +47,7 @@ final class Rules {
     private final Map<String, Set<String>> formerIds = new HashMap<>();
 
     /** The answers on their way, with the data ids that their senders no longer have. */
-    private final Map<Message, Set<String>> answers = new IdentityHashMap<>();
+    private final IdentityHashMap<Message, Set<String>> answers = new IdentityHashMap<>();
 
     private boolean isUndisturbed;
 
