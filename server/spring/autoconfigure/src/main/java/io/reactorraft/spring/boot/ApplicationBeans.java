@@ -18,6 +18,7 @@ import io.reactorraft.spring.boot.internal.lifecycle.Shutdown;
 import io.reactorraft.spring.boot.internal.node.NodeConfig;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -90,8 +91,9 @@ class ApplicationBeans {
 
     @Bean
     @Lazy(false)
-    NodeShutdown raftLastStop(Runner runner, DestructionOrder others, Shutdown shutdown) {
-        return new NodeShutdown(runner, others, shutdown);
+    NodeShutdown raftLastStop(
+            Map<String, Runner> runners, DestructionOrder others, Shutdown shutdown, ApplicationContext context) {
+        return new NodeShutdown(Runner.ownOf(runners, context), others, shutdown);
     }
 
     @Bean
