@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
@@ -43,7 +44,7 @@ final class Disk {
     private final Host host;
 
     /** For each group, its last index in each segment that it needs. */
-    private final Map<String, TreeMap<Long, Long>> needed = new HashMap<>();
+    private final Map<String, NavigableMap<Long, Long>> needed = new HashMap<>();
 
     private long writtenBytes;
     private long cut;
@@ -92,13 +93,13 @@ final class Disk {
 
     private long oldestSegment() {
         long oldest = currentSegment();
-        for (TreeMap<Long, Long> segments : needed.values()) {
+        for (NavigableMap<Long, Long> segments : needed.values()) {
             oldest = segments.isEmpty() ? oldest : Math.min(oldest, segments.firstKey());
         }
         return oldest;
     }
 
-    private TreeMap<Long, Long> segmentsOf(String groupId) {
+    private NavigableMap<Long, Long> segmentsOf(String groupId) {
         return needed.computeIfAbsent(groupId, none -> new TreeMap<>());
     }
 
@@ -120,7 +121,7 @@ final class Disk {
 
     /** The bytes of the full segments from the oldest one that the group needs. */
     long keptBytes(String groupId) {
-        TreeMap<Long, Long> segments = segmentsOf(groupId);
+        NavigableMap<Long, Long> segments = segmentsOf(groupId);
         return segments.isEmpty() ? 0 : (currentSegment() - segments.firstKey()) * SEGMENT_BYTES;
     }
 
