@@ -3,6 +3,8 @@ package io.reactorraft.benchmarks;
 import io.reactorraft.benchmarks.compare.CompareCommand;
 import io.reactorraft.benchmarks.compare.DiskCommand;
 import io.reactorraft.benchmarks.compare.GroupsCommand;
+import io.reactorraft.benchmarks.compare.JoinCommand;
+import io.reactorraft.benchmarks.compare.ShardsCommand;
 import io.reactorraft.benchmarks.load.BenchmarkException;
 import java.io.PrintStream;
 import picocli.CommandLine;
@@ -36,6 +38,8 @@ public final class BenchmarksMain {
         line.addSubcommand(new IdleCommand(out));
         line.addSubcommand(new GroupsCommand(out, progress));
         line.addSubcommand(new DiskCommand(out));
+        line.addSubcommand(new JoinCommand(out));
+        line.addSubcommand(new ShardsCommand(out, progress));
         line.addSubcommand(new WatchersCommand(out));
         line.addSubcommand(new CoordinationCommand(out));
         line.addSubcommand(new NodeCommand());

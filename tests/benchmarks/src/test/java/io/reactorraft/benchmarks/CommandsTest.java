@@ -18,7 +18,7 @@ import picocli.CommandLine;
 
 class CommandsTest {
     private static final List<String> COMMANDS = List.of(
-            "compare", "cluster", "failover", "jmh", "log", "idle", "groups", "disk", "watchers", "coordination");
+            "compare", "cluster", "failover", "jmh", "log", "idle", "groups", "disk", "join", "shards", "watchers", "coordination");
 
     private final ByteArrayOutputStream results = new ByteArrayOutputStream();
     private final ByteArrayOutputStream progress = new ByteArrayOutputStream();
@@ -58,6 +58,11 @@ class CommandsTest {
             disk --heap 31                     | --heap must be at least 32 MiB, got 31
             disk --restarts 1001               | --restarts must be 0 to 1000, got 1001
             disk --peers none.jar              | --peers none.jar is not there
+            join --state 1                     | --state must be 2 to 65536 MiB, got 1
+            join --rate 0                      | --rate must be 1 to 100000, got 0
+            join --systems etcd                | etcd is no system and no jar
+            shards --disks a,b                 | --disks must name 3 folders, got 2
+            shards --disks a,b,c --peak 101    | --peak must be 1 to 100, got 101
             failover --times 0                 | --times must be 1 to 10000, got 0
             log --entries 1,4097               | --entries must be 1 to 4096
             log --seconds 0                    | --seconds must be 1 to 3600

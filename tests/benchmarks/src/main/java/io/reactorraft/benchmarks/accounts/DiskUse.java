@@ -10,13 +10,25 @@ import java.nio.file.Path;
 public final class DiskUse {
     private DiskUse() {}
 
-    /** In MiB, without the folders of the name {@code except}; 0 if there is no such folder. Files may come and go meanwhile. */
+    /**
+     * In MiB, without the subfolder {@code except} and without hard links to its files; 0 if there is no such folder. Files may come and
+     * go meanwhile.
+     */
     public static double mebibytes(Path folder, String except) throws InterruptedException {
+        return ofLast(folder, "du", "-sk", folder.resolve(except).toString(), folder.toString());
+    }
+
+    public static double mebibytes(Path folder) throws InterruptedException {
+        return ofLast(folder, "du", "-sk", folder.toString());
+    }
+
+    /** {@code du} counts a file only for the first of its arguments that has the file. */
+    private static double ofLast(Path folder, String... command) throws InterruptedException {
         if (!Files.exists(folder)) {
             return 0;
         }
         try {
-            Process du = new ProcessBuilder("du", "-sk", "--exclude=" + except, folder.toString())
+            Process du = new ProcessBuilder(command)
                     .redirectError(ProcessBuilder.Redirect.DISCARD)
                     .start();
             String answer = new String(du.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
@@ -24,13 +36,10 @@ public final class DiskUse {
             if (answer.isEmpty()) {
                 throw new BenchmarkException("du did not measure " + folder + ": is it that of GNU?");
             }
-            return Long.parseLong(answer.split("\\s", 2)[0]) / 1024.0;
+            String last = answer.substring(answer.stripTrailing().lastIndexOf('\n') + 1);
+            return Long.parseLong(last.split("\\s", 2)[0]) / 1024.0;
         } catch (IOException failed) {
             throw new BenchmarkException("cannot run du", failed);
         }
-    }
-
-    public static double mebibytes(Path folder) throws InterruptedException {
-        return mebibytes(folder, "");
     }
 }

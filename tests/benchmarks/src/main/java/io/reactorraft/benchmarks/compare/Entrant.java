@@ -22,8 +22,10 @@ record Entrant(
         int clients,
         @Nullable String build) {
     private static final String PEERS = "io.reactorraft.peers.";
-    /** It lies among the other systems, because they bring RocksDB. */
+    /** These lie among the other systems, because those bring RocksDB. */
     private static final String OURS_ON_ROCKSDB = PEERS + "store.RaftStore";
+
+    private static final String SHARDS_ON_ROCKSDB = PEERS + "store.RaftShards";
 
     static Entrant ours(String name, Class<? extends Contender> contender) {
         return ours(name, contender, 0);
@@ -35,6 +37,10 @@ record Entrant(
 
     static Entrant oursOnRocksDb(String name) {
         return new Entrant(name, OURS_ON_ROCKSDB, Place.MEMBERS, 0, null);
+    }
+
+    static Entrant shardsOnRocksDb(String name) {
+        return new Entrant(name, SHARDS_ON_ROCKSDB, Place.MEMBERS, 0, null);
     }
 
     static Entrant peer(String name, String contender, int clients) {
@@ -50,7 +56,7 @@ record Entrant(
     }
 
     boolean isPeer() {
-        return needsPeers() && !contender.equals(OURS_ON_ROCKSDB);
+        return needsPeers() && !contender.equals(OURS_ON_ROCKSDB) && !contender.equals(SHARDS_ON_ROCKSDB);
     }
 
     boolean needsPeers() {

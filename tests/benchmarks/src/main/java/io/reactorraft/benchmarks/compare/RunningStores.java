@@ -98,10 +98,7 @@ final class RunningStores {
      * @return the counts of each process
      */
     List<ResultLine> verify() throws InterruptedException {
-        List<ResultLine> counts = new ArrayList<>();
-        for (NodeProcess member : system.processes()) {
-            counts.add(ask(member, "counts"));
-        }
+        List<ResultLine> counts = askAll(system.processes(), "counts");
         Optional<String> difference = ledger.difference(counts);
         if (difference.isPresent()) {
             throw new BenchmarkException(system.name() + ": " + difference.get());
@@ -120,7 +117,32 @@ final class RunningStores {
 
     static ResultLine ask(NodeProcess member, String order) throws InterruptedException {
         member.send("store " + order);
+        return answer(member);
+    }
+
+    /** The members work at the same time. */
+    static List<ResultLine> askAll(List<NodeProcess> members, String order) throws InterruptedException {
+        members.forEach(member -> member.send("store " + order));
+        List<ResultLine> answers = new ArrayList<>();
+        for (NodeProcess member : members) {
+            answers.add(answer(member));
+        }
+        return answers;
+    }
+
+    static ResultLine answer(NodeProcess member) throws InterruptedException {
         return ResultLine.parse(RunningSystem.await(member, "store", LONGEST_ORDER));
+    }
+
+    /** What a result tells of a load. */
+    static ResultLine writes(ResultLine load) {
+        return ResultLine.empty()
+                .with("writes", load.text("ops"))
+                .with("writesPerSec", load.number("ops") / load.number("secs"), 0)
+                .with("p99Ms", load.number("p99") / 1e3, 1)
+                .with("maxMs", load.number("max") / 1e3, 0)
+                .with("failed", load.text("errors"))
+                .with("firstError", load.text("firstError"));
     }
 
     private String newest() {

@@ -4,7 +4,6 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * A process whose state machine keeps keys and values on disk. A command is a key of eight bytes that is not negative, and then the value.
- * A process beyond the first {@link Place#MEMBERS} is a new member that wants to join.
  */
 public interface StoreMember extends Contender.Writes {
     /** The system property with the number of keys. */
@@ -17,16 +16,8 @@ public interface StoreMember extends Contender.Writes {
     /** A linearizable read in this process. A key that was never written has an empty value. */
     CompletionStage<byte[]> get(long key);
 
-    /** On the leader: returns once the new member is a voter. */
-    void admit(int member, int port) throws Exception;
-
-    /** On the leader: returns once the member has left the group. */
-    void remove(int member, int port) throws Exception;
-
     /** Stops the member in order. */
     void stop() throws Exception;
-
-    Work work();
 
     /**
      * What this process has done since its start.

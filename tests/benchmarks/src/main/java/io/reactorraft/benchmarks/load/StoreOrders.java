@@ -3,12 +3,12 @@ package io.reactorraft.benchmarks.load;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Objects;
-import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongUnaryOperator;
@@ -18,10 +18,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * What the process of a {@link StoreMember} does for the order {@code store WORD}. Each value has new random bytes, so nothing compresses.
  *
- * <p><b>Threads.</b> One caller, and one writer at a time; writes complete on any thread.
+ * <p><b>Threads.</b> One caller; loads write, and writes complete, on any thread.
  */
 final class StoreOrders {
     private static final int BULK_IN_FLIGHT = 1024;
+    private static final int BULK_BYTES_IN_FLIGHT = 4 << 20;
+    private static final int PADDING_BYTES = 8 << 10;
     private static final int SAMPLED_KEYS = 200;
     private static final Duration BETWEEN_READS = Duration.ofMillis(10);
     private static final Duration LONGEST_READ = Duration.ofMinutes(10);
@@ -30,11 +32,11 @@ final class StoreOrders {
     private final StoreMember member;
     private final long keys = Long.getLong(StoreMember.KEYS, 1);
     private final int commandBytes = Integer.getInteger(StoreMember.COMMAND_BYTES, Long.BYTES);
-    private final SplittableRandom random = new SplittableRandom();
     private final AtomicLong acknowledged = new AtomicLong();
     private final AtomicLong failed = new AtomicLong();
     private final AtomicReference<String> firstError = new AtomicReference<>(LoadDriver.NO_ERROR);
     private @Nullable Background background;
+    private @Nullable PacedLoad paced;
 
     StoreOrders(StoreMember member) {
         this.member = member;
@@ -44,35 +46,77 @@ final class StoreOrders {
     ResultLine obey(String[] words) throws Exception {
         ResultLine answer = ResultLine.empty().with("done", words[1]);
         switch (words[1]) {
-            case "fill" -> writeAll(keys, number -> number);
-            case "write" -> writeAll(Long.parseLong(words[2]), number -> random.nextLong(keys));
+            case "fill" -> writeAll(keys, commandBytes, number -> number);
+            case "range" -> writeAll(Long.parseLong(words[3]), commandBytes, number -> Long.parseLong(words[2]) + number);
+            case "write" -> {
+                int step = words.length > 3 ? Integer.parseInt(words[3]) : 1;
+                writeAll(Long.parseLong(words[2]), commandBytes, number -> anyKey() / step * step);
+            }
+            // One key beyond the others gets all values, so the log grows and the store does not.
+            case "pad" -> writeAll((Long.parseLong(words[2]) << 20) / PADDING_BYTES, PADDING_BYTES, number -> keys);
+            case "pace" -> paced = new PacedLoad(Integer.parseInt(words[2]), this::writeAnyKey);
+            case "lap", "last-lap" -> {
+                return answer.with(Objects.requireNonNull(paced).lap(words[1].equals("last-lap")).line());
+            }
             case "begin" -> background = beginLoad(Integer.parseInt(words[2]));
             case "end" -> {
                 return answer.with(Objects.requireNonNull(background).end().line());
             }
-            case "read" -> {
-                read(0);
-                StoreMember.Work work = member.work();
-                return answer.with("commands", work.commands()).with("snapshots", work.snapshots());
-            }
             case "counts" -> {
                 return answer.with(counts());
             }
-            case "admit" -> member.admit(Integer.parseInt(words[2]), Integer.parseInt(words[3]));
-            case "remove" -> member.remove(Integer.parseInt(words[2]), Integer.parseInt(words[3]));
             case "stop" -> member.stop();
+            default -> {
+                return answer.with(member instanceof ShardMember host ? obey(host, words) : obey((JoinMember) member, words));
+            }
+        }
+        return answer;
+    }
+
+    private ResultLine obey(JoinMember node, String[] words) throws Exception {
+        ResultLine answer = ResultLine.empty();
+        switch (words[1]) {
+            case "preload" -> node.preload(keys, commandBytes - Long.BYTES);
+            case "admit" -> node.admit(Integer.parseInt(words[2]), Integer.parseInt(words[3]));
+            case "remove" -> node.remove(Integer.parseInt(words[2]), Integer.parseInt(words[3]));
+            case "restored" -> {
+                JoinMember.Restore restore = node.firstRestore().get();
+                return answer.with("beganNanos", restore.beganNanos()).with("endedNanos", restore.endedNanos());
+            }
+            case "read" -> {
+                read(0);
+                StoreMember.Work work = node.work();
+                return answer.with("commands", work.commands()).with("snapshots", work.snapshots());
+            }
+            default -> throw new BenchmarkException("there is no order 'store " + words[1] + "'");
+        }
+        return answer;
+    }
+
+    private static ResultLine obey(ShardMember host, String[] words) throws Exception {
+        ResultLine answer = ResultLine.empty();
+        switch (words[1]) {
+            case "spread" -> host.spread();
+            case "replace" -> host.replace(Integer.parseInt(words[2]));
+            case "status" -> answer = host.status();
+            case "restores" -> answer = answer.with("restores", host.restores());
+            case "digest" -> answer = answer.with("digest", host.digest());
             default -> throw new BenchmarkException("there is no order 'store " + words[1] + "'");
         }
         return answer;
     }
 
     CompletionStage<?> writeAnyKey() {
-        return write(random.nextLong(keys));
+        return write(anyKey(), commandBytes);
     }
 
-    private CompletionStage<?> write(long key) {
-        byte[] command = new byte[commandBytes];
-        random.nextBytes(command);
+    private long anyKey() {
+        return ThreadLocalRandom.current().nextLong(keys);
+    }
+
+    private CompletionStage<?> write(long key, int bytes) {
+        byte[] command = new byte[bytes];
+        ThreadLocalRandom.current().nextBytes(command);
         ByteBuffer.wrap(command).putLong(key);
         CompletionStage<?> written;
         try {
@@ -91,14 +135,15 @@ final class StoreOrders {
     }
 
     /** A failed write ends the run, because the store would be smaller than the result says. */
-    private void writeAll(long writes, LongUnaryOperator keyOfNumber) throws InterruptedException {
+    private void writeAll(long writes, int bytes, LongUnaryOperator keyOfNumber) throws InterruptedException {
         long failedBefore = failed.get();
-        Semaphore permits = new Semaphore(BULK_IN_FLIGHT);
+        int inFlight = Math.min(BULK_IN_FLIGHT, BULK_BYTES_IN_FLIGHT / bytes);
+        Semaphore permits = new Semaphore(inFlight);
         for (long number = 0; number < writes && failed.get() == failedBefore; number++) {
             permits.acquire();
-            write(keyOfNumber.applyAsLong(number)).whenComplete((result, error) -> permits.release());
+            write(keyOfNumber.applyAsLong(number), bytes).whenComplete((result, error) -> permits.release());
         }
-        permits.acquire(BULK_IN_FLIGHT);
+        permits.acquire(inFlight);
         if (failed.get() != failedBefore) {
             throw new BenchmarkException("a write failed; the first error: " + firstError.get());
         }

@@ -7,12 +7,15 @@ import com.alipay.sofa.jraft.core.StateMachineAdapter;
 import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
+import io.reactorraft.benchmarks.load.JoinMember;
 import io.reactorraft.benchmarks.load.StoreMember;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.stream.Stream;
 import org.apache.commons.io.FileUtils;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +31,7 @@ import org.rocksdb.WriteOptions;
  * write-ahead log and without fsync. A snapshot is a checkpoint, and a start goes back to the latest checkpoint. RheaKV also packs each
  * checkpoint into an archive. This store saves that time, and uses hard links.
  *
- * <p><b>Threads.</b> SOFAJRaft's apply thread, and any thread for {@link #get} and {@link #work}.
+ * <p><b>Threads.</b> SOFAJRaft's apply thread, and any thread for the methods that SOFAJRaft does not call.
  */
 final class CheckpointMachine extends StateMachineAdapter {
     /** As often as Reactor Raft compacts its log. SOFAJRaft's default is once an hour, and a restart would apply that hour again. */
@@ -39,6 +42,7 @@ final class CheckpointMachine extends StateMachineAdapter {
     private final Options options = Rocks.options();
     private final WriteOptions withoutLog = new WriteOptions().setDisableWAL(true);
     private final WriteBatch batch = new WriteBatch();
+    private final CompletableFuture<JoinMember.Restore> firstRestore = new CompletableFuture<>();
     private @Nullable RocksDB db;
     private long count;
     private long bytesSinceCheckpoint;
@@ -97,6 +101,7 @@ final class CheckpointMachine extends StateMachineAdapter {
 
     @Override
     public synchronized boolean onSnapshotLoad(SnapshotReader reader) {
+        long began = System.nanoTime();
         try {
             empty();
             for (String name : reader.listFiles()) {
@@ -112,7 +117,16 @@ final class CheckpointMachine extends StateMachineAdapter {
             throw new IllegalStateException("cannot load " + reader.getPath(), failed);
         }
         work = new StoreMember.Work(work.commands(), work.snapshots() + 1);
+        firstRestore.complete(new JoinMember.Restore(began, System.nanoTime()));
         return true;
+    }
+
+    synchronized void preload(long keys, int valueBytes) throws RocksDBException {
+        RocksImport.generate(db(), options, directory, keys, valueBytes);
+    }
+
+    Future<JoinMember.Restore> firstRestore() {
+        return firstRestore;
     }
 
     synchronized byte[] get(long key) throws RocksDBException {

@@ -3,14 +3,16 @@ package io.reactorraft.peers.store;
 import io.reactorraft.RaftNode;
 import io.reactorraft.RaftNodeBuilder;
 import io.reactorraft.benchmarks.load.Daemons;
+import io.reactorraft.benchmarks.load.JoinMember;
 import io.reactorraft.benchmarks.load.Place;
-import io.reactorraft.benchmarks.load.StoreMember;
 import java.io.IOException;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Future;
+import org.rocksdb.RocksDBException;
 
 /** A member of Reactor Raft with default settings, on a {@link RocksMachine}. It runs with {@code benchmarks.jar} first on the class path. */
-public final class RaftStore implements StoreMember {
+public final class RaftStore implements JoinMember {
     private final RocksMachine machine = new RocksMachine();
     private final RaftNode<byte[], Long> node;
 
@@ -64,6 +66,17 @@ public final class RaftStore implements StoreMember {
     @Override
     public void stop() {
         node.stop().block();
+    }
+
+    @Override
+    public void preload(long keys, int valueBytes) throws RocksDBException {
+        node.ready().block();
+        machine.preload(keys, valueBytes);
+    }
+
+    @Override
+    public Future<Restore> firstRestore() {
+        return machine.firstRestore();
     }
 
     @Override

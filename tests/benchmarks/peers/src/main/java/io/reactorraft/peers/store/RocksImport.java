@@ -3,6 +3,7 @@ package io.reactorraft.peers.store;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.EnvOptions;
 import org.rocksdb.IngestExternalFileOptions;
@@ -32,6 +33,23 @@ final class RocksImport {
         this.options = options;
         this.file = directory.resolve("import").toString();
         this.fileBytes = options.targetFileSizeBase();
+    }
+
+    /** Imports so many keys from 0 on, with random values that are the same in every call. */
+    static void generate(RocksDB db, Options options, Path directory, long keys, int valueBytes) throws RocksDBException {
+        RocksImport files = new RocksImport(db, options, directory);
+        try {
+            SplittableRandom random = new SplittableRandom(keys);
+            byte[] value = new byte[valueBytes];
+            ByteBuffer record = ByteBuffer.allocate(Long.BYTES + Integer.BYTES + valueBytes);
+            for (long key = 0; key < keys; key++) {
+                random.nextBytes(value);
+                files.add(record.clear().putLong(key).putInt(valueBytes).put(value).flip());
+            }
+            files.finish();
+        } finally {
+            files.close();
+        }
     }
 
     synchronized void add(ByteBuffer records) {

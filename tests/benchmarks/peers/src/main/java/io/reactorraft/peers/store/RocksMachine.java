@@ -3,18 +3,24 @@ package io.reactorraft.peers.store;
 import io.reactorraft.Codec;
 import io.reactorraft.Committed;
 import io.reactorraft.DiskStateMachine;
+import io.reactorraft.benchmarks.load.JoinMember;
 import io.reactorraft.benchmarks.load.StoreMember;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.zip.CRC32;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.Options;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
+import org.rocksdb.RocksIterator;
 import org.rocksdb.WriteBatchWithIndex;
 import org.rocksdb.WriteOptions;
 import reactor.core.publisher.Flux;
@@ -31,6 +37,7 @@ final class RocksMachine implements DiskStateMachine<byte[], Long> {
     static final byte[] NOTE = Rocks.bytes(-1);
 
     private final List<RocksCapture> captures = new ArrayList<>();
+    private final CompletableFuture<JoinMember.Restore> firstRestore = new CompletableFuture<>();
     private @Nullable Store store;
     private long count;
     private long commands;
@@ -94,6 +101,32 @@ final class RocksMachine implements DiskStateMachine<byte[], Long> {
         return new StoreMember.Work(commands, snapshots);
     }
 
+    /** A query for a checksum of all keys and values. */
+    long digest() {
+        CRC32 checksum = new CRC32();
+        try (RocksIterator records = store().changes.newIteratorWithBase(store().db.newIterator())) {
+            // The count in the store and the note come last, and depend on when this member has committed.
+            for (records.seekToFirst(); records.isValid() && !Arrays.equals(records.key(), Rocks.COUNT); records.next()) {
+                checksum.update(records.key());
+                checksum.update(records.value());
+            }
+            records.status();
+        } catch (RocksDBException failed) {
+            throw new IllegalStateException("RocksDB cannot read all keys", failed);
+        }
+        return checksum.getValue();
+    }
+
+    /** For {@link JoinMember#preload} alone: an application must never change its store outside of a command. */
+    void preload(long keys, int valueBytes) throws RocksDBException {
+        RocksImport.generate(store().db, store().options, store().directory, keys, valueBytes);
+    }
+
+    /** Any thread. */
+    Future<JoinMember.Restore> firstRestore() {
+        return firstRestore;
+    }
+
     @Override
     public void commit(ByteBuffer note) throws RocksDBException {
         Store open = store();
@@ -136,6 +169,7 @@ final class RocksMachine implements DiskStateMachine<byte[], Long> {
     @Override
     public Mono<Void> restore(Flux<ByteBuffer> snapshot) {
         Store open = store();
+        long began = System.nanoTime();
         return Mono.using(
                         () -> new RocksImport(open.db, open.options, open.directory),
                         files -> snapshot.doOnNext(files::add).then(Mono.fromCallable(files::finish)),
@@ -143,6 +177,7 @@ final class RocksMachine implements DiskStateMachine<byte[], Long> {
                 .doOnNext(restoredCount -> {
                     count = restoredCount;
                     snapshots++;
+                    firstRestore.complete(new JoinMember.Restore(began, System.nanoTime()));
                 })
                 .then();
     }

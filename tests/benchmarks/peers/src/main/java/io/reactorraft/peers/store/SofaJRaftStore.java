@@ -8,18 +8,19 @@ import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.entity.Task;
 import com.alipay.sofa.jraft.option.NodeOptions;
+import io.reactorraft.benchmarks.load.JoinMember;
 import io.reactorraft.benchmarks.load.Place;
-import io.reactorraft.benchmarks.load.StoreMember;
 import io.reactorraft.peers.SofaJRaft;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Future;
 import org.rocksdb.RocksDBException;
 
 /** A member of SOFAJRaft that fsyncs its log, on a {@link CheckpointMachine}. */
-public final class SofaJRaftStore implements StoreMember {
+public final class SofaJRaftStore implements JoinMember {
     private static final int ATTEMPTS_TO_ADMIT = 10;
 
     private final CheckpointMachine machine;
@@ -102,6 +103,16 @@ public final class SofaJRaftStore implements StoreMember {
     public void stop() throws InterruptedException {
         service.shutdown();
         service.join();
+    }
+
+    @Override
+    public void preload(long keys, int valueBytes) throws RocksDBException {
+        machine.preload(keys, valueBytes);
+    }
+
+    @Override
+    public Future<Restore> firstRestore() {
+        return machine.firstRestore();
     }
 
     @Override

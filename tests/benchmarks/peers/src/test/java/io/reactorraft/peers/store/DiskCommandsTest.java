@@ -3,6 +3,7 @@ package io.reactorraft.peers.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.benchmarks.load.ResultLine;
+import io.reactorraft.benchmarks.load.ShardMember;
 import io.reactorraft.harness.FullCampaign;
 import io.reactorraft.harness.Java;
 import java.io.File;
@@ -10,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.jar.Attributes;
 import java.util.jar.JarOutputStream;
@@ -21,14 +23,13 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the commands on RocksDB with tiny sizes. They fail by themselves if the members do not agree on the writes. */
-@Tag("campaign")
-@FullCampaign
 @Timeout(600)
 class DiskCommandsTest {
     @TempDir
     Path directory;
 
     @Test
+    @FullCampaign
     void aMemberJoinsUnderLoad() throws Exception {
         List<ResultLine> lines = run("disk --large 2 --restarts 0");
 
@@ -39,6 +40,7 @@ class DiskCommandsTest {
     }
 
     @Test
+    @FullCampaign
     void aRestartAppliesOnlyTheEndOfTheLog() throws Exception {
         List<ResultLine> lines = run("disk --large 8 --small 4 --restarts 1");
 
@@ -49,6 +51,7 @@ class DiskCommandsTest {
     }
 
     @Test
+    @FullCampaign
     void bothSystemsWriteRestartAndJoin() throws Exception {
         List<ResultLine> lines = run("compare disk --state 2 --loads write-64 --warm 0 --turns 1 --restarts 1");
 
@@ -58,6 +61,32 @@ class DiskCommandsTest {
                     .extracting(line -> line.text("op"))
                     .containsExactly("write", "restart-after-kill", "restart-after-stop", "join");
         }
+    }
+
+    @Test
+    @FullCampaign
+    void aMemberOfEachSystemJoinsByOneSnapshotAtAFixedRateOfWrites() throws Exception {
+        List<ResultLine> lines = run("join --state 8 --rate 100 --warm 0 --jvm=-Xmx1g");
+
+        assertThat(lines).extracting(line -> line.text("peer")).containsExactly("reactor-raft", "sofa-jraft");
+        assertThat(lines).allSatisfy(line -> {
+            assertThat(line.number("snapshots")).isEqualTo(1);
+            assertThat(line.number("writes")).isPositive();
+        });
+    }
+
+    @Test
+    @Tag("slow")
+    void aReplacedHostGetsACopyOfEachShardAndARestartedHostOfNoQuietShard() throws Exception {
+        String disks = String.join(",", Collections.nCopies(3, directory.resolve("data").toString()));
+
+        List<ResultLine> lines = run("shards --peak 100 --state 16 --rate 50 --steady 0 --busy 4 --disks " + disks
+                + " --jvm=-D" + ShardMember.SNAPSHOT_LOG_BYTES + "=262144");
+
+        assertThat(lines)
+                .extracting(line -> line.text("op"))
+                .containsExactly("fill", "steady", "elections", "replace", "restart-after-stop", "restart-after-kill", "end");
+        assertThat(lines.get(3).text("restores").split(",", -1)).hasSize(ShardMember.SHARDS).doesNotContain("0");
     }
 
     private List<ResultLine> run(String arguments) throws IOException, InterruptedException {
