@@ -42,6 +42,17 @@
     </dependency>
     <dependency>
       <groupId>io.reactorraft</groupId>
+      <artifactId>reactor-raft-wal</artifactId>
+      <scope>provided</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>io.reactorraft</groupId>
       <artifactId>reactor-raft-testkit</artifactId>
       <scope>test</scope>
     </dependency>

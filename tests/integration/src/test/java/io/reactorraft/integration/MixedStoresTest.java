@@ -8,9 +8,7 @@ import io.reactorraft.RaftException;
 import io.reactorraft.RaftNode;
 import io.reactorraft.Session;
 import io.reactorraft.harness.Java;
-import io.reactorraft.spi.LogStore;
 import io.reactorraft.testkit.FreePorts;
-import io.reactorraft.wal.ChronicleLogStore;
 import java.io.File;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -39,7 +37,6 @@ class MixedStoresTest {
     private final List<String> addresses = FreePorts.find(2).stream().map(port -> "127.0.0.1:" + port).toList();
     private final List<ServerProcess> processes = new ArrayList<>();
     private final NumbersInAFile machine = new NumbersInAFile();
-    private final LogStore log = new ChronicleLogStore();
     private final List<RaftNode<Long, Long>> nodes = new ArrayList<>();
 
     static Stream<Released> releases() {
@@ -74,7 +71,7 @@ class MixedStoresTest {
 
         ServerProcess newcomer = start(released, NEWCOMER);
         awaitTwoVoters(founder);
-        assertThat(log.snapshotMark("default").getThinFormat()).as("the sender has no full snapshot").isPositive();
+        assertThat(machine.log.snapshotMark("default").getThinFormat()).as("the sender has no full snapshot").isPositive();
         writeTheRest(founder);
         awaitState(newcomer, ALL_WRITES, 1);
 
@@ -84,7 +81,6 @@ class MixedStoresTest {
 
     private RaftNode<Long, Long> startThisBuild(int member) {
         RaftNode<Long, Long> node = machine.member(id(member), data(member), addresses.get(member), addresses.get(FOUNDER))
-                .logStore(log)
                 .build();
         nodes.add(node);
         node.start().then(node.ready()).block(SOON);
@@ -92,7 +88,7 @@ class MixedStoresTest {
     }
 
     private void stopThisBuild() {
-        Flux.fromIterable(nodes).flatMap(RaftNode::stop).then(log.close()).block(SOON);
+        Flux.fromIterable(nodes).flatMap(RaftNode::stop).then(machine.log.close()).block(SOON);
     }
 
     private ServerProcess start(Released released, int member) {

@@ -6,6 +6,9 @@ import io.reactorraft.DiskStateMachine;
 import io.reactorraft.RaftConfig;
 import io.reactorraft.RaftNode;
 import io.reactorraft.RaftNodeBuilder;
+import io.reactorraft.spi.LogStore;
+import io.reactorraft.wal.ChronicleLogStore;
+import io.reactorraft.wal.WalConfig;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -18,7 +21,8 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * Keeps its commands in one file, which is enough for a test without crashes. Its snapshot is padded, so that it takes many chunks.
+ * Keeps its commands in one file, which is enough for a test without crashes. The numbers are padded, so that they fill segments of the
+ * log and many chunks of a snapshot.
  *
  * <p>{@link #main} runs on the libraries of a release, so this class may use only the API of 0.6.
  */
@@ -26,6 +30,7 @@ final class NumbersInAFile implements DiskStateMachine<Long, Long> {
     static final int FIRST_WRITES = 200;
     private static final int PADDED_BYTES = 100_000;
 
+    final LogStore log = new ChronicleLogStore(WalConfig.defaults().withSegmentBytes(4 << 20));
     private final List<Long> numbers = new ArrayList<>();
     private Path file = Path.of("");
     private int restores;
@@ -44,18 +49,16 @@ final class NumbersInAFile implements DiskStateMachine<Long, Long> {
     /** The member whose address is the seed founds the group, and any other member joins. */
     RaftNodeBuilder<Long, Long> member(String id, Path directory, String address, String seed) {
         RaftNodeBuilder<Long, Long> builder = RaftNode.builder(id, this)
-                .dataDir(directory)
-                .config(RaftConfig.defaults().withSnapshotEntries(20).withKeepEntries(0).withSnapshotPause(Duration.ZERO));
+                .dataDir(directory).logStore(log)
+                .config(RaftConfig.defaults().withSnapshotLogBytes(1 << 20).withKeepEntries(0));
         return address.equals(seed) ? builder.members(id + "=" + address) : builder.address(address).join(seed);
     }
 
-    /** Afterwards a new member needs a snapshot. Sessions add the entries that bring the next compaction about, and leave the numbers alone. */
+    /** Afterwards a new member needs a snapshot. */
     static void writeAndCompact(RaftNode<Long, Long> founder) {
-        founder.proposeAll(Flux.range(0, FIRST_WRITES).map(Long::valueOf)).blockLast();
+        Flux.range(0, FIRST_WRITES).concatMap(number -> founder.propose((long) number)).blockLast();
         Flux.interval(Duration.ofMillis(20))
-                .onBackpressureDrop()
-                .concatMap(tick -> founder.session())
-                .filter(any -> founder.status().firstIndex() > FIRST_WRITES)
+                .filter(any -> founder.status().firstIndex() > 2)
                 .blockFirst();
     }
 
@@ -100,7 +103,7 @@ final class NumbersInAFile implements DiskStateMachine<Long, Long> {
 
     @Override
     public Flux<ByteBuffer> snapshot() {
-        return Flux.fromIterable(List.copyOf(numbers)).map(number -> ByteBuffer.allocate(PADDED_BYTES).putLong(0, number));
+        return Flux.fromIterable(List.copyOf(numbers)).map(commandCodec()::encode);
     }
 
     @Override
@@ -111,7 +114,7 @@ final class NumbersInAFile implements DiskStateMachine<Long, Long> {
 
     @Override
     public Codec<Long> commandCodec() {
-        return Codec.int64();
+        return Codec.of(number -> ByteBuffer.allocate(PADDED_BYTES).putLong(0, number), ByteBuffer::getLong);
     }
 
     @Override

@@ -7,8 +7,8 @@ public interface ShardMember extends StoreMember {
     int SHARDS = 8;
     /** The system property with the data directories of the members, separated by commas. */
     String DIRECTORIES = "benchmarks.directories";
-    /** The system property for a tiny run: each shard compacts its whole log after so many bytes. */
-    String SNAPSHOT_LOG_BYTES = "benchmarks.snapshotLogBytes";
+    /** The system property for a tiny run. If it is true, the log has small segments and is compacted early. */
+    String SHORT_LOG = "benchmarks.shortLog";
 
     /** Hands the leadership of each shard to the member whose index is the remainder of the shard's division by {@link Place#MEMBERS}. */
     void spread();

@@ -3,12 +3,15 @@ package io.reactorraft.peers.store;
 import io.reactorraft.RaftConfig;
 import io.reactorraft.RaftException;
 import io.reactorraft.RaftHost;
+import io.reactorraft.RaftHostBuilder;
 import io.reactorraft.RaftNode;
 import io.reactorraft.benchmarks.load.Daemons;
 import io.reactorraft.benchmarks.load.Pause;
 import io.reactorraft.benchmarks.load.Place;
 import io.reactorraft.benchmarks.load.ResultLine;
 import io.reactorraft.benchmarks.load.ShardMember;
+import io.reactorraft.wal.ChronicleLogStore;
+import io.reactorraft.wal.WalConfig;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.FileStore;
@@ -48,12 +51,15 @@ public final class RaftShards implements ShardMember {
         Rocks.loadLibrary(place);
         Path directory = Path.of(System.getProperty(DIRECTORIES).split(",", -1)[place.index()]);
         disk = Files.getFileStore(Files.createDirectories(directory));
-        host = RaftHost.builder(Place.id(place.index()))
+        RaftHostBuilder builder = RaftHost.builder(Place.id(place.index()))
                 .dataDir(directory)
                 .members(Place.forAll(member -> Place.id(member) + "=" + place.address(member, 0))
-                        .split(",", -1))
-                .config(config())
-                .build();
+                        .split(",", -1));
+        if (Boolean.getBoolean(SHORT_LOG)) {
+            builder.config(RaftConfig.defaults().withSnapshotLogBytes(256 << 10).withKeepEntries(0))
+                    .logStore(new ChronicleLogStore(WalConfig.defaults().withSegmentBytes(4 << 20)));
+        }
+        host = builder.build();
         for (int shard = 0; shard < SHARDS; shard++) {
             RocksMachine machine = new RocksMachine();
             shards.add(new Shard(host.group("shard-" + shard, machine).build(), machine));
@@ -71,11 +77,6 @@ public final class RaftShards implements ShardMember {
                 Pause.REAL.pass(BETWEEN_SAMPLES);
             }
         });
-    }
-
-    private static RaftConfig config() {
-        Long logBytes = Long.getLong(SNAPSHOT_LOG_BYTES);
-        return logBytes == null ? RaftConfig.defaults() : RaftConfig.defaults().withSnapshotLogBytes(logBytes).withKeepEntries(0);
     }
 
     @Override

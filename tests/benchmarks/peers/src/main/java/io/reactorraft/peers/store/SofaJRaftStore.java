@@ -26,13 +26,19 @@ public final class SofaJRaftStore implements JoinMember {
     private final CheckpointMachine machine;
     private final RaftGroupService service;
     private final Node node;
+    /** A leader that took checkpoints during a long transfer would drop the log that the new member needs, and send it another copy. */
+    private volatile boolean admitting;
 
     public SofaJRaftStore(Place place) throws IOException {
         System.setProperty("logging.path", place.data().toString()); // Bolt would log to the home directory
         Rocks.loadLibrary(place);
         CompletableFuture<Node> started = new CompletableFuture<>();
         machine = new CheckpointMachine(
-                place.data().resolve("stores"), () -> started.join().snapshot(null));
+                place.data().resolve("stores"), () -> {
+                    if (!admitting) {
+                        started.join().snapshot(null);
+                    }
+                });
         NodeOptions options = SofaJRaft.options(place.data());
         options.setSnapshotUri(place.data().resolve("snapshots").toString());
         options.setInitialConf(place.isMember() ? new Configuration(SofaJRaft.peers(place)) : new Configuration());
@@ -78,11 +84,13 @@ public final class SofaJRaftStore implements JoinMember {
     /** The leader gives up if the new member is silent for an election timeout, which happens in a new JVM. */
     @Override
     public void admit(int member, int port) {
+        admitting = true;
         for (int attempt = 1; ; attempt++) {
             CompletableFuture<Boolean> added = new CompletableFuture<>();
             node.addPeer(new PeerId(Place.HOST, port), SofaJRaft.completing(added));
             try {
                 added.join();
+                admitting = false;
                 return;
             } catch (CompletionException failed) {
                 if (attempt == ATTEMPTS_TO_ADMIT) {

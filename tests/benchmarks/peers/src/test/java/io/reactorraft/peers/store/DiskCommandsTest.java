@@ -80,8 +80,8 @@ class DiskCommandsTest {
     void aReplacedHostGetsACopyOfEachShardAndARestartedHostOfNoQuietShard() throws Exception {
         String disks = String.join(",", Collections.nCopies(3, directory.resolve("data").toString()));
 
-        List<ResultLine> lines = run("shards --peak 100 --state 16 --rate 50 --steady 0 --busy 4 --disks " + disks
-                + " --jvm=-D" + ShardMember.SNAPSHOT_LOG_BYTES + "=262144");
+        List<ResultLine> lines = run("shards --peak 100 --state 24 --rate 50 --steady 0 --busy 24 --disks " + disks
+                + " --jvm=-D" + ShardMember.SHORT_LOG + "=true");
 
         assertThat(lines)
                 .extracting(line -> line.text("op"))
