@@ -75,9 +75,9 @@ final class RunningShards {
     /** Follows the manual, and ends the steady load. A write belongs to the step in which it was proposed. */
     void replace(Path directory) throws InterruptedException {
         kill();
-        RunDirectory.remove(directory);
         awaitOtherLeaders();
         endStep("elections", RunningStores.writes(ask(writer, "lap")));
+        RunDirectory.remove(directory);
         ask(writer, "replace " + VICTIM);
         restartVictim();
         await("the new member's votes", status -> ofShards(status, "voters").stream().allMatch("3"::equals));
