@@ -5,6 +5,7 @@ import io.reactorraft.benchmarks.compare.DiskCommand;
 import io.reactorraft.benchmarks.compare.GroupsCommand;
 import io.reactorraft.benchmarks.compare.JoinCommand;
 import io.reactorraft.benchmarks.compare.ShardsCommand;
+import io.reactorraft.benchmarks.compare.SnapshotCommand;
 import io.reactorraft.benchmarks.load.BenchmarkException;
 import java.io.PrintStream;
 import picocli.CommandLine;
@@ -40,6 +41,7 @@ public final class BenchmarksMain {
         line.addSubcommand(new DiskCommand(out));
         line.addSubcommand(new JoinCommand(out));
         line.addSubcommand(new ShardsCommand(out, progress));
+        line.addSubcommand(new SnapshotCommand(out));
         line.addSubcommand(new WatchersCommand(out));
         line.addSubcommand(new CoordinationCommand(out));
         line.addSubcommand(new NodeCommand());
