@@ -67,7 +67,7 @@ public final class JoinCommand implements Callable<Integer> {
     private int rate = 1000;
 
     @Option(names = "--warm", paramLabel = "SECONDS", description = "Of writes before the join (default: ${DEFAULT-VALUE}).")
-    private int warm = 10;
+    private int warm = 45;
 
     @Option(names = "--jvm", paramLabel = "FLAG", description = "One more JVM flag for all processes; may be repeated.")
     private List<String> flags = new ArrayList<>();
