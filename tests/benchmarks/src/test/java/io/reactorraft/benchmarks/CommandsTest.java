@@ -18,7 +18,18 @@ import picocli.CommandLine;
 
 class CommandsTest {
     private static final List<String> COMMANDS = List.of(
-            "compare", "cluster", "failover", "jmh", "log", "idle", "groups", "disk", "join", "shards", "watchers", "coordination");
+            "compare",
+            "cluster",
+            "failover",
+            "jmh",
+            "log",
+            "idle",
+            "groups",
+            "disk",
+            "join",
+            "shards",
+            "watchers",
+            "coordination");
 
     private final ByteArrayOutputStream results = new ByteArrayOutputStream();
     private final ByteArrayOutputStream progress = new ByteArrayOutputStream();

@@ -4,7 +4,6 @@ import static io.reactorraft.integration.NumbersInAFile.FIRST_WRITES;
 import static io.reactorraft.integration.ServerCluster.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.reactorraft.RaftException;
 import io.reactorraft.RaftNode;
 import io.reactorraft.Session;
 import io.reactorraft.harness.Java;
@@ -34,7 +33,8 @@ class MixedStoresTest {
     @TempDir
     Path directory;
 
-    private final List<String> addresses = FreePorts.find(2).stream().map(port -> "127.0.0.1:" + port).toList();
+    private final List<String> addresses =
+            FreePorts.find(2).stream().map(port -> "127.0.0.1:" + port).toList();
     private final List<ServerProcess> processes = new ArrayList<>();
     private final NumbersInAFile machine = new NumbersInAFile();
     private final List<RaftNode<Long, Long>> nodes = new ArrayList<>();
@@ -71,7 +71,9 @@ class MixedStoresTest {
 
         ServerProcess newcomer = start(released, NEWCOMER);
         awaitTwoVoters(founder);
-        assertThat(machine.log.snapshotMark("default").getThinFormat()).as("the sender has no full snapshot").isPositive();
+        assertThat(machine.log.snapshotMark("default").getThinFormat())
+                .as("the sender has no full snapshot")
+                .isPositive();
         writeTheRest(founder);
         awaitState(newcomer, ALL_WRITES, 1);
 
@@ -80,7 +82,8 @@ class MixedStoresTest {
     }
 
     private RaftNode<Long, Long> startThisBuild(int member) {
-        RaftNode<Long, Long> node = machine.member(id(member), data(member), addresses.get(member), addresses.get(FOUNDER))
+        RaftNode<Long, Long> node = machine.member(
+                        id(member), data(member), addresses.get(member), addresses.get(FOUNDER))
                 .build();
         nodes.add(node);
         node.start().then(node.ready()).block(SOON);
@@ -88,13 +91,19 @@ class MixedStoresTest {
     }
 
     private void stopThisBuild() {
-        Flux.fromIterable(nodes).flatMap(RaftNode::stop).then(machine.log.close()).block(SOON);
+        Flux.fromIterable(nodes)
+                .flatMap(RaftNode::stop)
+                .then(machine.log.close())
+                .block(SOON);
     }
 
     private ServerProcess start(Released released, int member) {
         List<String> command = Java.quick()
                 .openedToLog()
-                .with("-cp", released.jar() + File.pathSeparator + "target/test-classes", NumbersInAFile.class.getName())
+                .with(
+                        "-cp",
+                        released.jar() + File.pathSeparator + "target/test-classes",
+                        NumbersInAFile.class.getName())
                 .command(id(member), data(member).toString(), addresses.get(member), addresses.get(FOUNDER));
         ServerProcess process = ServerProcess.run(directory.resolve("logs"), id(member), command);
         processes.add(process);
@@ -102,16 +111,23 @@ class MixedStoresTest {
     }
 
     private void awaitTwoVoters(RaftNode<Long, Long> node) {
-        TooSlow.await("two voters", SOON, processes, () -> node.membership().members().stream().filter(member -> !member.learner()).count() == 2);
+        TooSlow.await(
+                "two voters",
+                SOON,
+                processes,
+                () -> node.membership().members().stream()
+                                .filter(member -> !member.learner())
+                                .count()
+                        == 2);
     }
 
     /** A session applies each write once, even if the leader changes. */
     private static void writeTheRest(RaftNode<Long, Long> node) {
-        Session<Long, Long> session = node.session()
-                .retryWhen(Retry.fixedDelay(Long.MAX_VALUE, Duration.ofMillis(50)).filter(RaftException::retryable))
-                .blockOptional(SOON)
-                .orElseThrow();
-        LongStream.range(FIRST_WRITES, ALL_WRITES).forEach(number -> session.propose(number).block(SOON));
+        Retry again = Retry.fixedDelay(Long.MAX_VALUE, Duration.ofMillis(50));
+        Session<Long, Long> session = node.session().retryWhen(again).blockOptional(SOON).orElseThrow();
+        for (long number = FIRST_WRITES; number < ALL_WRITES; number++) {
+            session.propose(number).retryWhen(again).block(SOON);
+        }
     }
 
     /** After a rollback, no restore means that the writes came from the member's own directory. */

@@ -29,6 +29,7 @@ import reactor.core.publisher.Mono;
 final class NumbersInAFile implements DiskStateMachine<Long, Long> {
     static final int FIRST_WRITES = 200;
     private static final int PADDED_BYTES = 100_000;
+    private static final Duration LOOK_AGAIN = Duration.ofMillis(20);
 
     final LogStore log = new ChronicleLogStore(WalConfig.defaults().withSegmentBytes(4 << 20));
     private final List<Long> numbers = new ArrayList<>();
@@ -38,26 +39,32 @@ final class NumbersInAFile implements DiskStateMachine<Long, Long> {
     /** Takes the arguments of {@link #member}, and prints each {@link #state}. A founder first makes the {@link #FIRST_WRITES}. */
     public static void main(String[] args) {
         NumbersInAFile machine = new NumbersInAFile();
-        RaftNode<Long, Long> node = machine.member(args[0], Path.of(args[1]), args[2], args[3]).build();
+        RaftNode<Long, Long> node =
+                machine.member(args[0], Path.of(args[1]), args[2], args[3]).build();
         node.start().then(node.ready()).block();
         if (node.read(machine.numbers::isEmpty).retry().blockOptional().orElseThrow()) {
             writeAndCompact(node);
         }
-        node.watch(machine::state).retry().doOnNext(System.out::println).blockLast();
+        Mono.delay(LOOK_AGAIN).then(node.read(machine::state)).retry().repeat().distinctUntilChanged().doOnNext(System.out::println).blockLast();
     }
 
     /** The member whose address is the seed founds the group, and any other member joins. */
     RaftNodeBuilder<Long, Long> member(String id, Path directory, String address, String seed) {
         RaftNodeBuilder<Long, Long> builder = RaftNode.builder(id, this)
-                .dataDir(directory).logStore(log)
+                .dataDir(directory)
+                .logStore(log)
                 .config(RaftConfig.defaults().withSnapshotLogBytes(1 << 20).withKeepEntries(0));
-        return address.equals(seed) ? builder.members(id + "=" + address) : builder.address(address).join(seed);
+        return address.equals(seed)
+                ? builder.members(id + "=" + address)
+                : builder.address(address).join(seed);
     }
 
     /** Afterwards a new member needs a snapshot. */
     static void writeAndCompact(RaftNode<Long, Long> founder) {
-        Flux.range(0, FIRST_WRITES).concatMap(number -> founder.propose((long) number)).blockLast();
-        Flux.interval(Duration.ofMillis(20))
+        Flux.range(0, FIRST_WRITES)
+                .concatMap(number -> founder.propose((long) number))
+                .blockLast();
+        Flux.interval(LOOK_AGAIN)
                 .filter(any -> founder.status().firstIndex() > 2)
                 .blockFirst();
     }

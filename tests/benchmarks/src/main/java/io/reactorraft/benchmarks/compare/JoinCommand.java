@@ -57,7 +57,8 @@ public final class JoinCommand implements Callable<Integer> {
             names = "--systems",
             split = ",",
             paramLabel = "NAME",
-            description = "reactor-raft, sofa-jraft, or the raft-server.jar of a build from 0.6 on (default: ${DEFAULT-VALUE}).")
+            description =
+                    "reactor-raft, sofa-jraft, or the raft-server.jar of a build from 0.6 on (default: ${DEFAULT-VALUE}).")
     private List<String> systems = List.of("reactor-raft", "sofa-jraft");
 
     @Option(names = "--state", paramLabel = "MIB", description = "All keys and values (default: ${DEFAULT-VALUE}).")
@@ -66,7 +67,10 @@ public final class JoinCommand implements Callable<Integer> {
     @Option(names = "--rate", paramLabel = "N", description = "Writes a second (default: ${DEFAULT-VALUE}).")
     private int rate = 1000;
 
-    @Option(names = "--warm", paramLabel = "SECONDS", description = "Of writes before the join (default: ${DEFAULT-VALUE}).")
+    @Option(
+            names = "--warm",
+            paramLabel = "SECONDS",
+            description = "Of writes before the join (default: ${DEFAULT-VALUE}).")
     private int warm = 45;
 
     @Option(names = "--jvm", paramLabel = "FLAG", description = "One more JVM flag for all processes; may be repeated.")
@@ -134,7 +138,8 @@ public final class JoinCommand implements Callable<Integer> {
         RunningStores.ask(leader, "pace " + rate);
         Pause.REAL.pass(Duration.ofSeconds(warm));
         RunningStores.ask(leader, "lap");
-        try (DiskWatch ofLeader = new DiskWatch(List.of(system.data(system.processes().indexOf(leader))));
+        try (DiskWatch ofLeader =
+                        new DiskWatch(List.of(system.data(system.processes().indexOf(leader))));
                 DiskWatch ofNewcomer = new DiskWatch(List.of(system.data(Place.MEMBERS)))) {
             ResultLine phases = phases(system, leader);
             ResultLine load = RunningStores.ask(leader, "last-lap");
@@ -143,7 +148,11 @@ public final class JoinCommand implements Callable<Integer> {
                     .with("leaderBesideStoreMb", ofLeader.peakMb(), 0)
                     .with("newcomerBesideStoreMb", ofNewcomer.peakMb(), 0)
                     .with("leaderResidentMb", accounts.peakResidentMb(leader.pid()), 0)
-                    .with("newcomerResidentMb", accounts.peakResidentMb(system.processes().get(Place.MEMBERS).pid()), 0);
+                    .with(
+                            "newcomerResidentMb",
+                            accounts.peakResidentMb(
+                                    system.processes().get(Place.MEMBERS).pid()),
+                            0);
         }
     }
 
@@ -169,7 +178,7 @@ public final class JoinCommand implements Callable<Integer> {
         RunningStores.answer(leader);
         long voted = System.nanoTime();
         double received = restore.number("beganNanos");
-        double firstBytes = Math.min(seen, received); // a small snapshot may arrive between two looks
+        double firstBytes = Math.min((double) seen, received); // a small snapshot may arrive between two looks
         return system.heading("join")
                 .with("seconds", (voted - began) / 1e9, 1)
                 .with("start", (firstBytes - began) / 1e9, 1)

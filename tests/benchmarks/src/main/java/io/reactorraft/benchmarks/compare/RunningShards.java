@@ -80,7 +80,9 @@ final class RunningShards {
         RunDirectory.remove(directory);
         ask(writer, "replace " + VICTIM);
         restartVictim();
-        await("the new member's votes", status -> ofShards(status, "voters").stream().allMatch("3"::equals));
+        await(
+                "the new member's votes",
+                status -> ofShards(status, "voters").stream().allMatch("3"::equals));
         ask(victim(), "counts");
         endStep("replace", writesThatMustSucceed("last-lap").with("restores", restores()));
     }
@@ -108,7 +110,12 @@ final class RunningShards {
         if (!restores.matches("\\d+(,0)+")) {
             faults.add(step + " copied quiet shards: " + restores);
         }
-        endStep(step, ResultLine.empty().with("catchUpSeconds", seconds, 1).with("leaders", leaders).with("restores", restores));
+        endStep(
+                step,
+                ResultLine.empty()
+                        .with("catchUpSeconds", seconds, 1)
+                        .with("leaders", leaders)
+                        .with("restores", restores));
     }
 
     /** Compares the replicas with each other and with the acknowledged writes, and answers all that went wrong in the run. */
@@ -165,7 +172,8 @@ final class RunningShards {
     private ResultLine look() throws InterruptedException {
         boolean reports = System.nanoTime() - reported > BETWEEN_REPORTS.toNanos();
         reported = reports ? System.nanoTime() : reported;
-        List<ResultLine> statuses = RunningStores.askAll(system.processes().subList(0, victimRuns ? Place.MEMBERS : VICTIM), "status");
+        List<ResultLine> statuses =
+                RunningStores.askAll(system.processes().subList(0, victimRuns ? Place.MEMBERS : VICTIM), "status");
         for (int member = 0; member < statuses.size(); member++) {
             ResultLine status = statuses.get(member);
             String id = Place.id(member);

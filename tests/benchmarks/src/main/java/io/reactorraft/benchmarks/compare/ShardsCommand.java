@@ -30,7 +30,7 @@ import picocli.CommandLine.Spec;
         description = {
             "Replaces and restarts a host of eight RocksDB shards, on disks that are nearly full.",
             "",
-            "Three hosts with 256 MiB of heap take a steady load of 4 KiB a write, and new keys until a disk has reached its peak. "
+            "Three hosts with 256 MiB of heap take a steady load of 4 KiB a write, and new keys until a disk is full enough. "
                     + "Then n3 is killed, loses its data, and is replaced under that load. Afterwards n3 is stopped, and later killed, "
                     + "while one shard is busy and the others are quiet.",
             "",
@@ -53,16 +53,25 @@ public final class ShardsCommand implements Callable<Integer> {
             description = "A folder for each of the three hosts, each on a small file system of its own.")
     private List<Path> disks = List.of();
 
-    @Option(names = "--peak", paramLabel = "PERCENT", description = "Of a disk, ends the filling (default: ${DEFAULT-VALUE}).")
-    private int peak = 70;
+    @Option(
+            names = "--peak",
+            paramLabel = "PERCENT",
+            description = "The use of a disk that ends the filling. The peak is some points higher (default: ${DEFAULT-VALUE}).")
+    private int peak = 65;
 
     @Option(names = "--state", paramLabel = "MIB", description = "Also ends the filling (default: ${DEFAULT-VALUE}).")
     private int state = 8192;
 
-    @Option(names = "--rate", paramLabel = "N", description = "Writes a second of the steady load (default: ${DEFAULT-VALUE}).")
+    @Option(
+            names = "--rate",
+            paramLabel = "N",
+            description = "Writes a second of the steady load (default: ${DEFAULT-VALUE}).")
     private int rate = 1000;
 
-    @Option(names = "--steady", paramLabel = "SECONDS", description = "From the filling to the kill (default: ${DEFAULT-VALUE}).")
+    @Option(
+            names = "--steady",
+            paramLabel = "SECONDS",
+            description = "From the filling to the kill (default: ${DEFAULT-VALUE}).")
     private int steady = 20;
 
     @Option(

@@ -47,7 +47,8 @@ final class StoreOrders {
         ResultLine answer = ResultLine.empty().with("done", words[1]);
         switch (words[1]) {
             case "fill" -> writeAll(keys, commandBytes, number -> number);
-            case "range" -> writeAll(Long.parseLong(words[3]), commandBytes, number -> Long.parseLong(words[2]) + number);
+            case "range" ->
+                writeAll(Long.parseLong(words[3]), commandBytes, number -> Long.parseLong(words[2]) + number);
             case "write" -> {
                 int step = words.length > 3 ? Integer.parseInt(words[3]) : 1;
                 writeAll(Long.parseLong(words[2]), commandBytes, number -> anyKey() / step * step);
@@ -56,7 +57,9 @@ final class StoreOrders {
             case "pad" -> writeAll((Long.parseLong(words[2]) << 20) / PADDING_BYTES, PADDING_BYTES, number -> keys);
             case "pace" -> paced = new PacedLoad(Integer.parseInt(words[2]), this::writeAnyKey);
             case "lap", "last-lap" -> {
-                return answer.with(Objects.requireNonNull(paced).lap(words[1].equals("last-lap")).line());
+                return answer.with(Objects.requireNonNull(paced)
+                        .lap(words[1].equals("last-lap"))
+                        .line());
             }
             case "begin" -> background = beginLoad(Integer.parseInt(words[2]));
             case "end" -> {
@@ -67,7 +70,8 @@ final class StoreOrders {
             }
             case "stop" -> member.stop();
             default -> {
-                return answer.with(member instanceof ShardMember host ? obey(host, words) : obey((JoinMember) member, words));
+                return answer.with(
+                        member instanceof ShardMember host ? obey(host, words) : obey((JoinMember) member, words));
             }
         }
         return answer;

@@ -49,7 +49,7 @@ public final class RaftShards implements ShardMember {
 
     public RaftShards(Place place) throws IOException {
         Rocks.loadLibrary(place);
-        Path directory = Path.of(System.getProperty(DIRECTORIES).split(",", -1)[place.index()]);
+        Path directory = Path.of(System.getProperty(DIRECTORIES, "").split(",", -1)[place.index()]);
         disk = Files.getFileStore(Files.createDirectories(directory));
         RaftHostBuilder builder = RaftHost.builder(Place.id(place.index()))
                 .dataDir(directory)
@@ -66,7 +66,9 @@ public final class RaftShards implements ShardMember {
         }
         each(shard -> shard.node.start()).blockLast();
         Daemons.start("end-of-node", () -> {
-            Object ending = Flux.fromIterable(shards).flatMap(shard -> shard.node.closed()).blockFirst();
+            Object ending = Flux.fromIterable(shards)
+                    .flatMap(shard -> shard.node.closed())
+                    .blockFirst();
             if (!stopping) {
                 throw new IllegalStateException("a node has ended: " + ending);
             }
@@ -87,7 +89,8 @@ public final class RaftShards implements ShardMember {
     @Override
     public CompletionStage<byte[]> get(long key) {
         if (key == COUNT_KEY) {
-            return each(shard -> shard.node.read(() -> ByteBuffer.wrap(shard.machine.get(key)).getLong()))
+            return each(shard -> shard.node.read(
+                            () -> ByteBuffer.wrap(shard.machine.get(key)).getLong()))
                     .reduce(Long::sum)
                     .map(Rocks::bytes)
                     .toFuture();
@@ -113,7 +116,10 @@ public final class RaftShards implements ShardMember {
     public synchronized ResultLine status() throws IOException {
         sample();
         ResultLine status = ResultLine.empty()
-                .with("leaders", joined(shard -> Stream.of(shard.node.status().leadership().leaderId())))
+                .with(
+                        "leaders",
+                        joined(shard ->
+                                Stream.of(shard.node.status().leadership().leaderId())))
                 .with("voters", joined(shard -> Stream.of(voters(shard))))
                 .with("catchUps", joined(RaftShards::catchUps))
                 .with("alarms", String.join(",", alarms))
@@ -125,11 +131,16 @@ public final class RaftShards implements ShardMember {
 
     private synchronized void sample() throws IOException {
         peakDiskPercent = Math.max(peakDiskPercent, 100 - 100.0 * disk.getUsableSpace() / disk.getTotalSpace());
-        shards.forEach(shard -> shard.node.status().alarms().forEach(alarm -> alarms.add(alarm.kind().name())));
+        shards.forEach(shard -> shard.node
+                .status()
+                .alarms()
+                .forEach(alarm -> alarms.add(alarm.kind().name())));
     }
 
     private static long voters(Shard shard) {
-        return shard.node.membership().members().stream().filter(member -> !member.learner()).count();
+        return shard.node.membership().members().stream()
+                .filter(member -> !member.learner())
+                .count();
     }
 
     private static Stream<String> catchUps(Shard shard) {
@@ -148,12 +159,17 @@ public final class RaftShards implements ShardMember {
 
     @Override
     public String restores() {
-        return joined(shard -> Stream.of(Objects.requireNonNull(shard.node.inspect(shard.machine::work).block()).snapshots()));
+        return joined(shard -> Stream.of(
+                Objects.requireNonNull(shard.node.inspect(shard.machine::work).block())
+                        .snapshots()));
     }
 
     @Override
     public String digest() {
-        return joined(shard -> Stream.of(shard.node.read(shard.machine::digest).retryWhen(FOR_TWO_MINUTES).block()));
+        return joined(shard -> Stream.of(shard.node
+                .read(shard.machine::digest)
+                .retryWhen(FOR_TWO_MINUTES)
+                .block()));
     }
 
     @Override

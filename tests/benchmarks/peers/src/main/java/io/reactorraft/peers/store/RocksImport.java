@@ -36,7 +36,8 @@ final class RocksImport {
     }
 
     /** Imports so many keys from 0 on, with random values that are the same in every call. */
-    static void generate(RocksDB db, Options options, Path directory, long keys, int valueBytes) throws RocksDBException {
+    static void generate(RocksDB db, Options options, Path directory, long keys, int valueBytes)
+            throws RocksDBException {
         RocksImport files = new RocksImport(db, options, directory);
         try {
             SplittableRandom random = new SplittableRandom(keys);
@@ -44,7 +45,11 @@ final class RocksImport {
             ByteBuffer record = ByteBuffer.allocate(Long.BYTES + Integer.BYTES + valueBytes);
             for (long key = 0; key < keys; key++) {
                 random.nextBytes(value);
-                files.add(record.clear().putLong(key).putInt(valueBytes).put(value).flip());
+                files.add(record.clear()
+                        .putLong(key)
+                        .putInt(valueBytes)
+                        .put(value)
+                        .flip());
             }
             files.finish();
         } finally {

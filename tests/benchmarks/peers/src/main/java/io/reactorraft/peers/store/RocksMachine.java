@@ -104,9 +104,12 @@ final class RocksMachine implements DiskStateMachine<byte[], Long> {
     /** A query for a checksum of all keys and values. */
     long digest() {
         CRC32 checksum = new CRC32();
-        try (RocksIterator records = store().changes.newIteratorWithBase(store().db.newIterator())) {
+        try (RocksIterator records =
+                store().changes.newIteratorWithBase(store().db.newIterator())) {
             // The count in the store and the note come last, and depend on when this member has committed.
-            for (records.seekToFirst(); records.isValid() && !Arrays.equals(records.key(), Rocks.COUNT); records.next()) {
+            for (records.seekToFirst();
+                    records.isValid() && !Arrays.equals(records.key(), Rocks.COUNT);
+                    records.next()) {
                 checksum.update(records.key());
                 checksum.update(records.value());
             }

@@ -33,12 +33,11 @@ public final class SofaJRaftStore implements JoinMember {
         System.setProperty("logging.path", place.data().toString()); // Bolt would log to the home directory
         Rocks.loadLibrary(place);
         CompletableFuture<Node> started = new CompletableFuture<>();
-        machine = new CheckpointMachine(
-                place.data().resolve("stores"), () -> {
-                    if (!admitting) {
-                        started.join().snapshot(null);
-                    }
-                });
+        machine = new CheckpointMachine(place.data().resolve("stores"), () -> {
+            if (!admitting) {
+                started.join().snapshot(null);
+            }
+        });
         NodeOptions options = SofaJRaft.options(place.data());
         options.setSnapshotUri(place.data().resolve("snapshots").toString());
         options.setInitialConf(place.isMember() ? new Configuration(SofaJRaft.peers(place)) : new Configuration());

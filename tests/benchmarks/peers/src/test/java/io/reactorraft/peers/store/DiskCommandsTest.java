@@ -78,15 +78,19 @@ class DiskCommandsTest {
     @Test
     @Tag("slow")
     void aReplacedHostGetsACopyOfEachShardAndARestartedHostOfNoQuietShard() throws Exception {
-        String disks = String.join(",", Collections.nCopies(3, directory.resolve("data").toString()));
+        String disks = String.join(
+                ",", Collections.nCopies(3, directory.resolve("data").toString()));
 
         List<ResultLine> lines = run("shards --peak 100 --state 24 --rate 50 --steady 0 --busy 24 --disks " + disks
                 + " --jvm=-D" + ShardMember.SHORT_LOG + "=true");
 
         assertThat(lines)
                 .extracting(line -> line.text("op"))
-                .containsExactly("fill", "steady", "elections", "replace", "restart-after-stop", "restart-after-kill", "end");
-        assertThat(lines.get(3).text("restores").split(",", -1)).hasSize(ShardMember.SHARDS).doesNotContain("0");
+                .containsExactly(
+                        "fill", "steady", "elections", "replace", "restart-after-stop", "restart-after-kill", "end");
+        assertThat(lines.get(3).text("restores").split(",", -1))
+                .hasSize(ShardMember.SHARDS)
+                .doesNotContain("0");
     }
 
     private List<ResultLine> run(String arguments) throws IOException, InterruptedException {
