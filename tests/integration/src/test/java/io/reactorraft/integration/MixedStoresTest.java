@@ -57,7 +57,7 @@ class MixedStoresTest {
         RaftNode<Long, Long> newcomer = startThisBuild(NEWCOMER);
         awaitTwoVoters(newcomer);
         writeTheRest(newcomer);
-        assertThat(newcomer.inspect(machine::state).block(SOON)).isEqualTo(state(ALL_WRITES, 1));
+        assertThat(newcomer.read(machine::state).retry().block(SOON)).isEqualTo(state(ALL_WRITES, 1));
 
         stopThisBuild();
         awaitState(start(released, NEWCOMER), ALL_WRITES, 0);
@@ -124,7 +124,8 @@ class MixedStoresTest {
     /** A session applies each write once, even if the leader changes. */
     private static void writeTheRest(RaftNode<Long, Long> node) {
         Retry again = Retry.fixedDelay(Long.MAX_VALUE, Duration.ofMillis(50));
-        Session<Long, Long> session = node.session().retryWhen(again).blockOptional(SOON).orElseThrow();
+        Session<Long, Long> session =
+                node.session().retryWhen(again).blockOptional(SOON).orElseThrow();
         for (long number = FIRST_WRITES; number < ALL_WRITES; number++) {
             session.propose(number).retryWhen(again).block(SOON);
         }

@@ -45,7 +45,13 @@ final class NumbersInAFile implements DiskStateMachine<Long, Long> {
         if (node.read(machine.numbers::isEmpty).retry().blockOptional().orElseThrow()) {
             writeAndCompact(node);
         }
-        Mono.delay(LOOK_AGAIN).then(node.read(machine::state)).retry().repeat().distinctUntilChanged().doOnNext(System.out::println).blockLast();
+        Mono.delay(LOOK_AGAIN)
+                .then(node.read(machine::state))
+                .retry()
+                .repeat()
+                .distinctUntilChanged()
+                .doOnNext(System.out::println)
+                .blockLast();
     }
 
     /** The member whose address is the seed founds the group, and any other member joins. */

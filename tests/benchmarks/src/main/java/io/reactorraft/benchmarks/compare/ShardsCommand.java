@@ -56,7 +56,8 @@ public final class ShardsCommand implements Callable<Integer> {
     @Option(
             names = "--peak",
             paramLabel = "PERCENT",
-            description = "The use of a disk that ends the filling. The peak is some points higher (default: ${DEFAULT-VALUE}).")
+            description =
+                    "The use of a disk that ends the filling. The peak is some points higher (default: ${DEFAULT-VALUE}).")
     private int peak = 65;
 
     @Option(names = "--state", paramLabel = "MIB", description = "Also ends the filling (default: ${DEFAULT-VALUE}).")
