@@ -8,30 +8,36 @@ import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.entity.Task;
 import com.alipay.sofa.jraft.option.NodeOptions;
+import io.reactorraft.benchmarks.load.JoinMember;
 import io.reactorraft.benchmarks.load.Place;
-import io.reactorraft.benchmarks.load.StoreMember;
 import io.reactorraft.peers.SofaJRaft;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Future;
 import org.rocksdb.RocksDBException;
 
 /** A member of SOFAJRaft that fsyncs its log, on a {@link CheckpointMachine}. */
-public final class SofaJRaftStore implements StoreMember {
+public final class SofaJRaftStore implements JoinMember {
     private static final int ATTEMPTS_TO_ADMIT = 10;
 
     private final CheckpointMachine machine;
     private final RaftGroupService service;
     private final Node node;
+    /** A leader that took checkpoints during a long transfer would drop the log that the new member needs, and send it another copy. */
+    private volatile boolean admitting;
 
     public SofaJRaftStore(Place place) throws IOException {
         System.setProperty("logging.path", place.data().toString()); // Bolt would log to the home directory
         Rocks.loadLibrary(place);
         CompletableFuture<Node> started = new CompletableFuture<>();
-        machine = new CheckpointMachine(
-                place.data().resolve("stores"), () -> started.join().snapshot(null));
+        machine = new CheckpointMachine(place.data().resolve("stores"), () -> {
+            if (!admitting) {
+                started.join().snapshot(null);
+            }
+        });
         NodeOptions options = SofaJRaft.options(place.data());
         options.setSnapshotUri(place.data().resolve("snapshots").toString());
         options.setInitialConf(place.isMember() ? new Configuration(SofaJRaft.peers(place)) : new Configuration());
@@ -77,11 +83,13 @@ public final class SofaJRaftStore implements StoreMember {
     /** The leader gives up if the new member is silent for an election timeout, which happens in a new JVM. */
     @Override
     public void admit(int member, int port) {
+        admitting = true;
         for (int attempt = 1; ; attempt++) {
             CompletableFuture<Boolean> added = new CompletableFuture<>();
             node.addPeer(new PeerId(Place.HOST, port), SofaJRaft.completing(added));
             try {
                 added.join();
+                admitting = false;
                 return;
             } catch (CompletionException failed) {
                 if (attempt == ATTEMPTS_TO_ADMIT) {
@@ -102,6 +110,16 @@ public final class SofaJRaftStore implements StoreMember {
     public void stop() throws InterruptedException {
         service.shutdown();
         service.join();
+    }
+
+    @Override
+    public void preload(long keys, int valueBytes) throws RocksDBException {
+        machine.preload(keys, valueBytes);
+    }
+
+    @Override
+    public Future<Restore> firstRestore() {
+        return machine.firstRestore();
     }
 
     @Override
