@@ -61,6 +61,9 @@ class CommandsTest {
             compare groups --idle 0            | --idle must be 0.1 to 3600 seconds, got 0.0
             groups --groups 1025               | --groups must be 1 to 1024, got 1025
             groups --heap 31                   | --heap must be at least 32 MiB, got 31
+            groups --busy -1                   | --busy must be 0 to 3600 seconds, got -1
+            groups --groups 1 --wake           | --wake needs at least 2 groups, got 1
+            groups --against none.jar          | --against none.jar is not there
             compare disk --state 0             | --state must be 1 to 65536 MiB, got 0
             compare disk --restarts 1001       | --restarts must be 0 to 1000, got 1001
             compare disk --peers none.jar      | reactor-raft needs none.jar

@@ -116,6 +116,36 @@ class RealClusterTest {
     }
 
     @Test
+    @FullCampaign
+    void idleGroupsAreWokenAndLoseAHost() {
+        run("groups --groups 6 --heap 128 --busy 1 --warm 0 --seconds 1 --wake --faults --no-restart".split(" ", -1));
+
+        List<ResultLine> lines = resultLines();
+        assertThat(lines)
+                .extracting(line -> line.text("op"))
+                .containsExactly("start", "write", "idle", "idle", "idle", "wake", "wake", "freeze", "kill", "end");
+        assertThat(lines.subList(5, 7)).allSatisfy(line -> {
+            assertThat(line.text("writes")).isEqualTo("3");
+            assertThat(line.number("firstToNext")).isPositive();
+        });
+        assertThat(lines.subList(7, 9)).allSatisfy(line -> {
+            assertThat(line.number("allWrittenSeconds")).isPositive();
+            assertThat(line.text("led")).isEqualTo("2,2,2");
+        });
+    }
+
+    @Test
+    @FullCampaign
+    void aStreamOfProposalsIsMeasured() {
+        run("compare bulk --loads write-512 --warm 0 --turns 1".split(" ", -1));
+
+        assertThat(resultLines()).singleElement().satisfies(line -> {
+            assertThat(line.number("opsPerSec")).isPositive();
+            assertThat(line.text("errors")).as(line.text("firstError")).isEqualTo("0");
+        });
+    }
+
+    @Test
     void readsAreMeasured() {
         runUndisturbed(
                 "cluster",

@@ -334,7 +334,6 @@ public final class CompareCommand implements Callable<Integer> {
             for (Entrant entrant : entrants) {
                 systems.add(startGroups(entrant, loads, scope));
             }
-            Random order = new Random(1);
             for (double delay : delays) {
                 delay(delay);
                 for (int turn = 0; turn < turns; turn++) {
@@ -343,7 +342,7 @@ public final class CompareCommand implements Callable<Integer> {
                             note(system.turn(load, duration(seconds)), delay);
                         }
                     }
-                    Collections.shuffle(systems, order);
+                    Collections.reverse(systems); // so that a drift of the machine's speed favours nobody
                 }
             }
             delay(0);

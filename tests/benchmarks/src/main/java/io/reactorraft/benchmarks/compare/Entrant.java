@@ -1,10 +1,12 @@
 package io.reactorraft.benchmarks.compare;
 
+import io.reactorraft.benchmarks.load.BenchmarkException;
 import io.reactorraft.benchmarks.load.Contender;
 import io.reactorraft.benchmarks.load.Place;
 import java.io.File;
+import java.io.IOException;
 import java.nio.file.Path;
-import java.util.Objects;
+import java.util.jar.JarFile;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -81,7 +83,23 @@ record Entrant(
         if (isPeer()) {
             return peers.toString();
         }
-        String ours = Objects.requireNonNullElse(build, System.getProperty("java.class.path"));
-        return needsPeers() ? ours + File.pathSeparator + peers : ours;
+        return needsPeers() ? ourClassPath() + File.pathSeparator + peers : ourClassPath();
+    }
+
+    /** A build that is older than the contender gets that class from this build. The older build's own classes come first. */
+    String ourClassPath() {
+        String here = System.getProperty("java.class.path");
+        if (build == null) {
+            return here;
+        }
+        return needsPeers() || hasContender(build) ? build : build + File.pathSeparator + here;
+    }
+
+    private boolean hasContender(String jar) {
+        try (JarFile classes = new JarFile(jar)) {
+            return classes.getEntry(contender.replace('.', '/') + ".class") != null;
+        } catch (IOException unreadable) {
+            throw new BenchmarkException(jar + " is no jar", unreadable);
+        }
     }
 }

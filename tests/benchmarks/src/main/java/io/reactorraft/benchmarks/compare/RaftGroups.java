@@ -5,9 +5,12 @@ import io.reactorraft.RaftHost;
 import io.reactorraft.RaftNode;
 import io.reactorraft.benchmarks.load.GroupMember;
 import io.reactorraft.benchmarks.load.Place;
+import io.reactorraft.spi.Metric;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import reactor.core.publisher.Flux;
 
 /** A host with default settings, which has the higher priority in its third of the groups. */
@@ -15,16 +18,18 @@ public final class RaftGroups implements GroupMember {
     private final RaftHost host;
     private final List<CountingMachine> machines = new ArrayList<>();
     private final List<RaftNode<byte[], Long>> nodes = new ArrayList<>();
+    private final Set<String> asleep = ConcurrentHashMap.newKeySet();
 
     public RaftGroups(Place place) {
         host = RaftHost.builder(Place.id(place.index()))
                 .dataDir(place.data())
                 .members(RaftWrites.members(place))
+                .metrics((metric, groupId, peerId, value) -> noteSleep(metric, groupId, value))
                 .build();
         for (int group = 0; group < GroupMember.count(); group++) {
             CountingMachine machine = new CountingMachine();
             machines.add(machine);
-            nodes.add(host.group("group-" + group, machine)
+            nodes.add(host.group(id(group), machine)
                     .leaderPriority(GroupMember.preferredLeader(group) == place.index() ? 1 : 0)
                     .build());
         }
@@ -56,6 +61,16 @@ public final class RaftGroups implements GroupMember {
     }
 
     @Override
+    public long term(int group) {
+        return nodes.get(group).status().leadership().term();
+    }
+
+    @Override
+    public boolean isAsleep(int group) {
+        return asleep.contains(id(group));
+    }
+
+    @Override
     public void awaitReady() {
         Flux.fromIterable(nodes).flatMap(RaftNode::ready).blockLast();
     }
@@ -63,5 +78,19 @@ public final class RaftGroups implements GroupMember {
     @Override
     public void stop() {
         host.stop().block();
+    }
+
+    private void noteSleep(Metric metric, String groupId, long value) {
+        if (metric.name().equals("ASLEEP")) {
+            if (value == 1) {
+                asleep.add(groupId);
+            } else {
+                asleep.remove(groupId);
+            }
+        }
+    }
+
+    private static String id(int group) {
+        return "group-" + group;
     }
 }

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /** Three processes, each of which is a {@link GroupMember}. */
 final class RunningGroups {
@@ -21,11 +22,15 @@ final class RunningGroups {
     private static final Duration CATCH_UP = Duration.ofSeconds(20);
 
     private static final Duration PATIENCE = Duration.ofMinutes(1);
-    private static final Duration BETWEEN_QUESTIONS = Duration.ofMillis(200);
+    /** Beyond the usual patience, because release 0.6 takes over a minute to start 1,000 groups. */
+    private static final Duration SLOW_ANSWER = Duration.ofMinutes(2);
+
+    static final Duration BETWEEN_QUESTIONS = Duration.ofMillis(200);
 
     private final RunningSystem system;
     private final int groups;
     private final WriteLedger ledger;
+    private final LinuxAccounts accounts = new LinuxAccounts();
 
     RunningGroups(RunningSystem system, int groups) {
         this.system = system;
@@ -45,7 +50,7 @@ final class RunningGroups {
      */
     boolean awaitSpread(boolean asksForHandovers) throws InterruptedException {
         long end = System.nanoTime() + PATIENCE.toNanos();
-        while (sum(ask("leaders"), "preferred") < groups) {
+        while (!isSpread(ask("leaders"))) {
             if (System.nanoTime() - end > 0) {
                 return false;
             }
@@ -55,6 +60,11 @@ final class RunningGroups {
             Pause.REAL.pass(BETWEEN_QUESTIONS);
         }
         return true;
+    }
+
+    /** A process that was frozen believes for a moment that it still leads, and then there are more leaders than groups. */
+    private boolean isSpread(List<ResultLine> leaders) {
+        return sum(leaders, "preferred") == groups && sum(leaders, "led") == groups;
     }
 
     /** One turn of writes. Each process has the share of the writes in flight that it has of the leaders. */
@@ -103,22 +113,16 @@ final class RunningGroups {
 
     /** Leaves the processes alone for the window, and returns a line for each. The collection for the heap comes last. */
     List<ResultLine> idle(Duration window) throws InterruptedException {
-        LinuxAccounts accounts = new LinuxAccounts();
-        List<Long> pids = system.processes().stream().map(NodeProcess::pid).toList();
-        long begin = System.nanoTime();
-        double[] before = pids.stream().mapToDouble(accounts::cpuSeconds).toArray();
-        Pause.REAL.pass(window);
-        double[] after = pids.stream().mapToDouble(accounts::cpuSeconds).toArray();
-        double seconds = (System.nanoTime() - begin) / 1e9;
+        double[] percents = percentsOfCore(window);
         List<ResultLine> leaders = ask("leaders");
         List<ResultLine> lines = new ArrayList<>();
         for (int member = 0; member < Place.MEMBERS; member++) {
-            long pid = pids.get(member);
+            long pid = system.processes().get(member).pid();
             lines.add(system.heading("idle")
                     .with("groups", groups)
                     .with("process", Place.id(member))
                     .with("led", leaders.get(member).text("led"))
-                    .with("percentOfCore", 100 * (after[member] - before[member]) / seconds, 1)
+                    .with("percentOfCore", percents[member], 1)
                     .with("threads", accounts.threads(pid), 0)
                     .with("rssMb", accounts.residentBytes(pid) >> 20)
                     .with("heapMb", askOne(member, "heap").text("heapMb")));
@@ -126,9 +130,33 @@ final class RunningGroups {
         return lines;
     }
 
+    /** The memory that each process has resident, in MiB. */
+    String residentMb() {
+        return Place.forAll(member -> Long.toString(
+                accounts.residentBytes(system.processes().get(member).pid()) >> 20));
+    }
+
+    /** The CPU that each process takes during the window. */
+    double[] percentsOfCore(Duration window) throws InterruptedException {
+        List<Long> pids = system.processes().stream().map(NodeProcess::pid).toList();
+        long begin = System.nanoTime();
+        double[] before = pids.stream().mapToDouble(accounts::cpuSeconds).toArray();
+        Pause.REAL.pass(window);
+        double[] after = pids.stream().mapToDouble(accounts::cpuSeconds).toArray();
+        double seconds = (System.nanoTime() - begin) / 1e9;
+        return IntStream.range(0, pids.size())
+                .mapToDouble(member -> 100 * (after[member] - before[member]) / seconds)
+                .toArray();
+    }
+
+    /** Keeps the counts of a process that is about to end. The process must not write afterwards. */
+    void keepCounts(int member) throws InterruptedException {
+        ledger.keep(askOne(member, "proposed"));
+    }
+
     /** Stops a process in order, starts it again, and returns when it has caught up in every group. */
     void restart(int member) throws InterruptedException {
-        ledger.keep(askOne(member, "counts"));
+        keepCounts(member);
         askOne(member, "stop");
         system.restart(member);
         askOne(member, "ready");
@@ -148,15 +176,20 @@ final class RunningGroups {
         return leaders;
     }
 
-    private ResultLine askOne(int member, String word) throws InterruptedException {
+    ResultLine askOne(int member, String word) throws InterruptedException {
         return ask(List.of(system.processes().get(member)), word).get(0);
     }
 
     private static List<ResultLine> ask(List<NodeProcess> processes, String word) throws InterruptedException {
         processes.forEach(process -> process.send("groups " + word));
+        return answers(processes);
+    }
+
+    /** The answers to the orders that these processes were sent. */
+    static List<ResultLine> answers(List<NodeProcess> processes) throws InterruptedException {
         List<ResultLine> answers = new ArrayList<>();
         for (NodeProcess process : processes) {
-            answers.add(ResultLine.parse(RunningSystem.await(process, "groups", Duration.ZERO)));
+            answers.add(ResultLine.parse(RunningSystem.await(process, "groups", SLOW_ANSWER)));
         }
         return answers;
     }
@@ -166,7 +199,7 @@ final class RunningGroups {
         return leaders.stream().map(each -> each.text("led")).collect(Collectors.joining(","));
     }
 
-    private static long sum(List<ResultLine> lines, String key) {
+    static long sum(List<ResultLine> lines, String key) {
         return lines.stream().mapToLong(line -> (long) line.number(key)).sum();
     }
 }

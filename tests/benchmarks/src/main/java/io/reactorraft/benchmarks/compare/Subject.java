@@ -13,6 +13,8 @@ enum Subject {
             Entrant.peer("jgroups", "JGroupsWrites", 0),
             Entrant.peer("microraft", "microraft.MicroRaftWrites", 0),
             Entrant.peer("bare-append", "BareAppend", 0)),
+    /** Commands that the leader's process gives to one {@code proposeAll}. */
+    BULK("write-8192", Entrant.ours("reactor-raft", RaftBulk.class)),
     /** Commands in many groups, whose leaders are spread over the processes. */
     GROUPS(
             "write-64,write-1024",

@@ -86,7 +86,7 @@ public final class ContenderMain {
         switch (words[0]) {
             case "role" -> answers.println("@role " + (contender.leads() ? "leader" : "other"));
             case "groups" ->
-                answers.println("@groups " + Objects.requireNonNull(groups).obey(words[1]));
+                answers.println("@groups " + Objects.requireNonNull(groups).obey(words));
             case "store" ->
                 answers.println("@store " + Objects.requireNonNull(store).obey(words));
             case "watch" -> {

@@ -27,6 +27,16 @@ public interface GroupMember extends Contender {
     /** Begins to hand a group that this process leads to its preferred leader. If that fails, the call is repeated. */
     void handOver(int group);
 
+    /** The term in which this process is. 0 if the system does not say. */
+    default long term(int group) {
+        return 0;
+    }
+
+    /** Whether the group sleeps in this process. The question does not wake the group. */
+    default boolean isAsleep(int group) {
+        return false;
+    }
+
     /** Returns when this process has caught up in every group. */
     default void awaitReady() {}
 

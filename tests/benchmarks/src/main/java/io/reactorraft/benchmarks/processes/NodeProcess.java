@@ -122,6 +122,14 @@ public final class NodeProcess {
         process.toHandle().destroy(); // the process's own destroy would close its streams
     }
 
+    /** Sends a signal that Java lacks, such as {@code STOP} or {@code CONT}. */
+    public void signal(String signal) throws IOException, InterruptedException {
+        Process kill = new ProcessBuilder("sh", "-c", "kill -" + signal + " " + pid()).start();
+        if (kill.waitFor() != 0) {
+            throw new BenchmarkException("cannot send SIG" + signal + " to " + name + ", has it ended?");
+        }
+    }
+
     /** Returns when the process has ended by itself. */
     public void awaitEnd(Duration longest) throws InterruptedException {
         if (!process.waitFor(longest.toNanos(), TimeUnit.NANOSECONDS)) {
