@@ -13,9 +13,9 @@ import org.jspecify.annotations.Nullable;
  * @param commitIndex the highest index that is known to be committed
  * @param appliedIndex the highest index that is applied; at most {@code commitIndex}
  * @param peers all members, this node included; renewed when leadership or the members change, and else about once in
- *     an election timeout
+ *     an election timeout. A sleeping group of a host renews round trips and clock skews once a minute
  * @param alarms problems that an operator should look at
- * @param timers time-outs that are running; null before the node was started
+ * @param timers time-outs that are running, which stand still while a group sleeps; null before the node was started
  * @param parts the parts of the group's state that the group has, or that this node was built with, by name
  * @param rules the version of the node's own state machine that is in force, and the latest that this node knows
  * @param catchUps the members that this leader brings up to date, or this member itself while it gets a snapshot

@@ -17,6 +17,11 @@ final class Countdown {
         elapsed = 0;
     }
 
+    /** The timeout ends after so many further ticks. */
+    void leave(int ticks) {
+        elapsed = Math.max(0, length - ticks);
+    }
+
     long elapsed() {
         return elapsed;
     }

@@ -56,6 +56,11 @@ final class Follower implements RoleState {
     }
 
     @Override
+    public boolean isAtRest() {
+        return !leaderId().isEmpty() && context.mayRest();
+    }
+
+    @Override
     public StepOutcome propose(Message proposal) {
         return context.config().proposalForwarding ? forward(proposal, 0) : StepOutcome.PROPOSAL_DROPPED;
     }

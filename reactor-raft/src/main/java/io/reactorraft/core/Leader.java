@@ -12,6 +12,9 @@ import java.util.List;
  * <p>An event first changes what the leader knows, and marks the followers that are due an append. Then {@link #dispatch} sends what is due.
  */
 final class Leader implements RoleState {
+    /** The runtime looks at who was heard after each tick, and a roll call forgets that. So it does not come with the first tick. */
+    private static final int TICKS_TO_ROLL_CALL_AFTER_SLEEP = 2;
+
     final Followers followers;
     final Replication replication;
     final Proposals proposals;
@@ -111,11 +114,30 @@ final class Leader implements RoleState {
         return isAtRest() ? Math.min(config.restTicks, heartbeatTicksLeft()) : 1;
     }
 
-    private boolean isAtRest() {
+    @Override
+    public boolean isAtRest() {
         return context.mayRest()
                 && !handover.isUnderWay()
                 && !reads.awaitHeartbeats()
                 && followers.areUpToDate(log.lastIndex());
+    }
+
+    /**
+     * All followers count as heard until the leader wakes. Then its first tick sends heartbeats, and a roll call follows at once, since the
+     * hosts' heartbeats may be almost an election timeout old. So a leader that is cut off steps down no later than one that was awake.
+     */
+    @Override
+    public void fallAsleep() {
+        followers.forEachPeer(peer -> peer.isHeard = true);
+        ticksSinceHeartbeat = Math.max(config.heartbeatTicks, config.restTicks) - 1;
+        timer.leave(TICKS_TO_ROLL_CALL_AFTER_SLEEP);
+    }
+
+    /** Returns the next role, which is this one if a quorum is left. */
+    RoleState withoutAnswersOf(List<String> silent) {
+        followers.forEachPeer(peer -> peer.isHeard &= !silent.contains(peer.id));
+        boolean hasQuorum = node.quorum().agrees(id -> !silent.contains(id));
+        return hasQuorum || !config.checkQuorum ? this : new Follower(context);
     }
 
     /** The promises that this leader had to wait for are over. */

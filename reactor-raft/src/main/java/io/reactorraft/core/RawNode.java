@@ -107,6 +107,23 @@ public final class RawNode {
         return core.role().restTicks();
     }
 
+    /** Whether this node knows a leader, has committed its whole log, and keeps no leases. A leader also waits for nothing of a follower. */
+    public boolean isAtRest() {
+        return core.role().isAtRest();
+    }
+
+    /** This node is at rest, and gets no {@link #tick} until it wakes. Meanwhile the caller watches that its peers are there. */
+    public void fallAsleep() {
+        core.role().fallAsleep();
+    }
+
+    /** These members have been silent for an election timeout while this node slept. A leader steps down if it needs them. */
+    public void reportSilent(List<String> peerIds) {
+        if (core.role() instanceof Leader leader) {
+            core.become(leader.withoutAnswersOf(peerIds));
+        }
+    }
+
     /** Stands for election now (§5.2), without waiting for the timeout. */
     public void campaign() {
         core.campaign();

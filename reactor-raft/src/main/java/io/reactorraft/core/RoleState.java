@@ -28,6 +28,16 @@ sealed interface RoleState permits Follower, Candidate, Leader {
     /** See {@link RawNode#restTicks}. */
     int restTicks();
 
+    /** See {@link RawNode#isAtRest}. */
+    default boolean isAtRest() {
+        return false;
+    }
+
+    /** See {@link RawNode#fallAsleep}. */
+    default void fallAsleep() {
+        timer().restart();
+    }
+
     /** Takes a proposal of this node, or one that a peer has forwarded. */
     StepOutcome propose(Message proposal);
 

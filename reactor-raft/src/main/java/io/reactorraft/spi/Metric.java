@@ -112,7 +112,9 @@ public enum Metric {
     /** One while this node raises the alarm that a member cannot be brought up to date, else zero. */
     MEMBER_BEHIND(Kind.GAUGE),
     /** One while this node raises the alarm that its disk could not receive the group's store again, else zero. */
-    NO_ROOM_FOR_COPY(Kind.GAUGE);
+    NO_ROOM_FOR_COPY(Kind.GAUGE),
+    /** On a host: one while this node sleeps because its group is idle, else zero. */
+    ASLEEP(Kind.GAUGE);
 
     private final Kind kind;
 

@@ -63,6 +63,11 @@ public final class EntryApplication<R> {
         return watchdog.isBlocked(nowNanos);
     }
 
+    /** Whether the apply thread has work of this node. Any thread. */
+    public boolean isBusy() {
+        return watchdog.isBusy();
+    }
+
     /** Where the apply thread is now, as a stack trace. Any thread. */
     String whereabouts() {
         return watchdog.stack();

@@ -109,6 +109,14 @@ public final class CatchUps implements RunLoop.Turn {
         return !wanting.isEmpty() && (!room.hasStore() || wanting.stream().anyMatch(copies::awaitsFile));
     }
 
+    /** The time until {@link #tick} has work, unless something else happens. */
+    public long nanosUntilDue() {
+        if (!copies.isEmpty() || held.blocks() || received.isUnderWay()) {
+            return 0;
+        }
+        return room.hasStore() ? GroupRoom.SELDOM.toNanos() : Long.MAX_VALUE;
+    }
+
     private List<CatchUp> status(long now) {
         List<CatchUp> ofCopies = copies.status(points, now);
         Stream<CatchUp> ofLog = held.status(id -> presence.answers(id, now), now).stream()

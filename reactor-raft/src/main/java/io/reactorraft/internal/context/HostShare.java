@@ -1,5 +1,6 @@
 package io.reactorraft.internal.context;
 
+import io.reactorraft.internal.sleep.HostHeartbeat;
 import io.reactorraft.internal.room.HostRoom;
 import java.util.function.LongSupplier;
 
@@ -12,6 +13,7 @@ import java.util.function.LongSupplier;
  * @param applyingBytes how many bytes of entries may wait for the state machine; it changes with the number of groups
  * @param searches of all nodes of the host
  * @param room the host's disk, and its places for snapshots on their way
+ * @param heartbeat stands in for the nodes that sleep
  */
 public record HostShare(
         SharedBudget.Account proposals,
@@ -19,7 +21,8 @@ public record HostShare(
         SharedBudget.Account appends,
         LongSupplier applyingBytes,
         Searches searches,
-        HostRoom room) {
+        HostRoom room,
+        HostHeartbeat heartbeat) {
 
     /** The node has ended, and gives back whatever it still holds. */
     public void close() {

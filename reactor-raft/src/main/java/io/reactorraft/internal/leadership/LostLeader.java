@@ -15,7 +15,8 @@ import java.util.Set;
 /**
  * Has a follower forget a leader that is lost, in two cases that the core cannot see.
  *
- * <p><b>The leader's process is gone</b>, as the transport says. The follower need not wait for an election timeout. It forgets
+ * <p><b>The leader's process is gone</b>, as the transport says, or its host has fallen silent while the group slept.
+ * The follower need not wait for an election timeout. It forgets
  * the leader, so that it gives others its pre-vote, and soon campaigns itself, by an ordinary pre-campaign. That changes
  * no term unless a majority misses the leader, too (thesis §9.6). So a mistake, of a firewall for instance, costs some messages
  * and nothing else. Members take turns ({@link CampaignOrder}), and each waits until all have had theirs before it tries again.
@@ -75,12 +76,25 @@ public final class LostLeader {
         }
     }
 
-    /** The process of this peer is gone. Any thread. */
-    public void gone(String peerId) {
-        node.loop().post(core -> gone(core, peerId));
+    /** The host of this sleeping follower's leader was heard. */
+    public void heardAgain() {
+        heardNanos = node.nanoTime();
     }
 
-    private void gone(RawNode core, String peerId) {
+    /** The process of this peer is gone. Any thread. */
+    public void gone(String peerId, boolean wasAsleep) {
+        node.loop().post(wasAsleep ? core -> lostInSleep(core, peerId) : core -> lost(core, peerId, WAIT_A_RANK));
+    }
+
+    /**
+     * Hundreds of groups may lose their leader together, and their elections then take longer than {@link #WAIT_A_RANK}. All members of a
+     * sleeping group are fit and have the same log, so the first in turn can win, and the others leave it an election timeout for that.
+     */
+    public void lostInSleep(RawNode core, String peerId) {
+        lost(core, peerId, node.config().electionTimeout());
+    }
+
+    private void lost(RawNode core, String peerId, Duration waitARank) {
         Set<String> voters = members.roster().voters();
         boolean followed = core.role() == RaftRole.FOLLOWER && core.leaderId().equals(peerId);
         // The lease of a leader of release 0.1 or 0.2 rests on it that nobody forgets it before an election
@@ -98,7 +112,7 @@ public final class LostLeader {
         Duration round = WAIT_A_RANK.multipliedBy(candidates.size());
         long mine = ++episode;
         node.loop()
-                .postLater(FIRST_WAIT.plus(WAIT_A_RANK.multipliedBy(rank)), later -> campaign(later, mine, 1, round));
+                .postLater(FIRST_WAIT.plus(waitARank.multipliedBy(rank)), later -> campaign(later, mine, 1, round));
     }
 
     private void campaign(RawNode core, long which, int attempt, Duration round) {

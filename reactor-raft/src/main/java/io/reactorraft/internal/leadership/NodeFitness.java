@@ -84,6 +84,14 @@ public final class NodeFitness {
         raise(applier.application().checks().alarms(applier.view()));
     }
 
+    /** Whether the next {@link #tick} may find something wrong with a node that has been fit. Any thread. */
+    public boolean hasNews(Applier<?, ?> applier) {
+        return isAboutToStop
+                || node.services().log().isFull()
+                || node.signals().backlog() > 0
+                || applier.application().isBusy();
+    }
+
     private void raise(List<Alarm> further) {
         if (!further.isEmpty()) {
             alarms = Stream.concat(alarms.stream(), further.stream()).toList();

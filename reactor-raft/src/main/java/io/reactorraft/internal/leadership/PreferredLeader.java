@@ -80,6 +80,10 @@ final class PreferredLeader {
         }
     }
 
+    boolean isUnderWay() {
+        return attempt != null;
+    }
+
     private void follow(RawNode core, PriorityHandover running) {
         String successor = running.successor();
         boolean isLost = core.term() != running.term();

@@ -44,6 +44,10 @@ final class SuccessorReport {
         wasFit = obstacle(caughtUpIndex) == null;
     }
 
+    synchronized void answeredAgain(long nowNanos) {
+        answeredNanos = nowNanos;
+    }
+
     /** A restart may fit between two heartbeats. */
     synchronized void told(Standing standing, long nowNanos) {
         priority = standing.getLeaderPriority();

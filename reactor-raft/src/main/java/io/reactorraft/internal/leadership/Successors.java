@@ -65,6 +65,14 @@ public final class Successors {
         }
     }
 
+    /** The host of this sleeping member was heard, so the member's latest answer still holds. */
+    public void heardAgain(String id) {
+        SuccessorReport report = reports.get(id);
+        if (report != null) {
+            report.answeredAgain(node.nanoTime());
+        }
+    }
+
     /** The member's process, or its node, has ended. Any thread. */
     public void gone(String id) {
         SuccessorReport report = reports.get(id);

@@ -1,5 +1,6 @@
 package io.reactorraft.internal.leadership;
 
+import io.reactorraft.core.RaftRole;
 import io.reactorraft.Leadership;
 import io.reactorraft.Member;
 import io.reactorraft.RaftException;
@@ -45,6 +46,11 @@ public final class TransferRequests {
     /** Once a tick: a higher priority is a standing request. Loop only. */
     public void tick(RawNode core) {
         preferred.tick(core);
+    }
+
+    /** Whether this leader is to hand over for a priority, now or once the other member has been fit for long enough. Loop only. */
+    public boolean isWanted(RawNode core) {
+        return preferred.isUnderWay() || (core.role() == RaftRole.LEADER && handover.successors().isAnyPreferred());
     }
 
     /** Hands leadership to {@code toId}, whichever member leads now. Completes once {@code toId} is seen to lead. */

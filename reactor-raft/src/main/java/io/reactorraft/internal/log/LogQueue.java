@@ -113,6 +113,11 @@ public final class LogQueue {
         return outstanding == 0 ? 0 : nowNanos - quietSinceNanos;
     }
 
+    /** Whether the log has answered all that the core wants written. */
+    public boolean isIdle() {
+        return outstanding == 0 && refused.isEmpty();
+    }
+
     /** Whether a full disk holds up what the core wants written. */
     public boolean isHeldUp() {
         return !refused.isEmpty();

@@ -171,6 +171,12 @@ public final class GroupMembers {
         return changes.isBusy() || plannedStop.isBusy();
     }
 
+    /** Whether the members are as they should be, and this node is known at its address. Loop only. */
+    public boolean isSettled() {
+        Roster roster = directory.roster();
+        return !isToJoin && !awaitsTick() && !roster.isUnderWay() && !roster.isJoint() && ownAddress.isAgreed();
+    }
+
     /** At every tick. Loop only. */
     public void tick(RawNode core) {
         if (core.role() != RaftRole.LEADER) {

@@ -65,6 +65,11 @@ final class OwnAddress {
                 && HostPort.objectionTo(node.settings().self().address()) != null;
     }
 
+    /** Whether this member asks no more. */
+    boolean isAgreed() {
+        return agreed;
+    }
+
     /** Once a tick. */
     void tick(RawNode core) {
         ticksWithoutLeader = core.leaderId().isEmpty() ? ticksWithoutLeader + 1 : 0;

@@ -1,5 +1,8 @@
 package io.reactorraft.internal.node;
 
+import java.security.SecureRandom;
+import io.reactorraft.spi.RaftSchedulers;
+import io.reactorraft.internal.sleep.HostHeartbeat;
 import io.reactorraft.RaftNode;
 import io.reactorraft.StateMachine;
 import io.reactorraft.internal.context.GroupLease;
@@ -36,12 +39,14 @@ public final class HostedNodes implements NodeFactory.Maker {
     private final Map<String, LocalNode<?, ?>> nodes = new ConcurrentHashMap<>();
     private final Searches searches = new Searches();
     private final HostRoom room = new HostRoom();
+    private final HostHeartbeat heartbeat;
     private final Set<String> deleting = new HashSet<>();
     private boolean isStopped;
 
     public HostedNodes(String id, Transport transport, long maxPendingBytes) {
         this.id = id;
         this.threads = new SharedThreads(id, transport, Runtime.getRuntime().availableProcessors());
+        this.heartbeat = new HostHeartbeat(threads.loops(), RaftSchedulers.timers(), System::nanoTime, new SecureRandom().nextLong());
         this.proposals = new SharedBudget(maxPendingBytes);
         this.appends = new SharedBudget(maxPendingBytes);
     }
@@ -63,7 +68,7 @@ public final class HostedNodes implements NodeFactory.Maker {
         requireFree(groupId, "build another node");
         NodeThreads own = threads.ofNode(id + "-" + groupId, signals, machines.needOneThread());
         HostShare share = new HostShare(
-                proposals.account(), proposals.account(), appends.account(), this::applyingBytes, searches, room);
+                proposals.account(), proposals.account(), appends.account(), this::applyingBytes, searches, room, heartbeat);
         LocalNode<C, R> node = new LocalNode<>(settings, services, machines, own, GroupLease.NONE, share);
         nodes.put(groupId, node);
         node.closed().onErrorComplete().subscribe(ending -> {}, impossible -> {}, () -> {

@@ -1,5 +1,6 @@
 package io.reactorraft.internal.node;
 
+import io.reactorraft.internal.sleep.GroupSleep;
 import io.reactorraft.core.RawNode;
 import io.reactorraft.internal.bootstrap.NodeRecovery;
 import io.reactorraft.internal.context.NodeContext;
@@ -51,7 +52,8 @@ final class LoopStart {
         LostLeader lostLeader = new LostLeader(node, parts.directory(), parts.health());
         TieBreaker tieBreaker = new TieBreaker(node, parts.health(), parts.handover());
         PeerSurvey survey = new PeerSurvey(parts);
-        TickWork ticks = new TickWork(parts, ticker, leases, log, lostLeader, tieBreaker, survey);
+        GroupSleep sleep = Idleness.sleepOf(parts, lostLeader);
+        TickWork ticks = new TickWork(parts, ticker, leases, log, lostLeader, tieBreaker, survey, sleep);
         HostedMemory memory = new HostedMemory(node.share(), node.loop());
         node.loop()
                 .begin(
@@ -65,13 +67,14 @@ final class LoopStart {
                         new Eviction(node),
                         memory,
                         ticks);
-        ReadyPipeline pipeline = new ReadyPipeline(parts, messages, log);
+        ReadyPipeline pipeline = new ReadyPipeline(parts, messages, log, sleep);
         node.loop().readies().subscribe(pipeline);
         leases.begin(core);
         running.add(pipeline);
         running.add(() -> messages.release(core));
         running.add(log::writeNotice);
-        join(filter, lostLeader, tieBreaker, memory);
+        running.add(sleep::end);
+        join(new PeerGate(parts, filter, lostLeader, tieBreaker, memory, sleep, new PeerRequests<>(parts, recovery)));
         if (node.settings().isSelfManaged()) {
             node.loop().post(configurations::leadAlone); // its first snapshot comes with no change of the members
         }
@@ -79,9 +82,7 @@ final class LoopStart {
     }
 
     /** Nobody is dialled before the group has joined the transport: its handshakes tell a cloned disk from the original. */
-    private void join(MessageFilter filter, LostLeader lostLeader, TieBreaker tieBreaker, HostedMemory memory) {
-        PeerGate gate =
-                new PeerGate(parts, filter, lostLeader, tieBreaker, memory, new PeerRequests<>(parts, recovery));
+    private void join(PeerGate gate) {
         running.add(node.services().transport().join(node.groupId(), gate));
         if (parts.applier().view().index() > 0) {
             parts.configurations().dial();

@@ -1,5 +1,6 @@
 package io.reactorraft.internal.node;
 
+import io.reactorraft.internal.sleep.GroupSleep;
 import io.reactorraft.internal.catchup.ReceivedSnapshots;
 import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.directory.PeerVerdict;
@@ -31,6 +32,7 @@ final class PeerGate implements Transport.Receiver {
     private final LostLeader lostLeader;
     private final TieBreaker tieBreaker;
     private final HostedMemory memory;
+    private final GroupSleep sleep;
     private final PeerWatch peers;
     private final Successors successors;
     private final ReceivedSnapshots snapshots;
@@ -43,7 +45,8 @@ final class PeerGate implements Transport.Receiver {
             LostLeader lostLeader,
             TieBreaker tieBreaker,
             HostedMemory memory,
-            PeerRequests<?> requests) {
+ GroupSleep sleep,
+ PeerRequests<?> requests) {
         this.node = parts.node();
         this.peers = parts.peers();
         this.successors = parts.handover().successors();
@@ -53,11 +56,16 @@ final class PeerGate implements Transport.Receiver {
         this.lostLeader = lostLeader;
         this.tieBreaker = tieBreaker;
         this.memory = memory;
+        this.sleep = sleep;
         this.requests = requests;
     }
 
     @Override
     public void receive(Message message) {
+        if (message.getType() == MessageType.MSG_HOST_HEARTBEAT) {
+            sleep.hostHeard(message);
+            return;
+        }
         boolean isAnswer = message.getType() == MessageType.MSG_HEARTBEAT_RESPONSE;
         if (isAnswer || message.getType() == MessageType.MSG_HEARTBEAT) {
             peers.heard(message.getFrom(), isAnswer);
@@ -97,6 +105,7 @@ final class PeerGate implements Transport.Receiver {
         if (!memory.receive(message)) {
             node.services().metrics().record(Metric.INBOX_DROPPED, node.groupId(), message.getFrom(), 1);
         }
+        sleep.received(message);
     }
 
     @Override
@@ -106,9 +115,11 @@ final class PeerGate implements Transport.Receiver {
 
     @Override
     public void gone(String peerId) {
+        boolean wasAsleep = sleep.isAsleep();
+        sleep.gone(peerId);
         peers.gone(peerId);
         successors.gone(peerId);
-        lostLeader.gone(peerId);
+        lostLeader.gone(peerId, wasAsleep);
         tieBreaker.gone(peerId);
     }
 
@@ -122,6 +133,9 @@ final class PeerGate implements Transport.Receiver {
     @Override
     public @Nullable Refusal judge(Member shown) {
         Member peer = inGroup(shown);
+        if (sleep.hears(peer.getId())) {
+            peers.heard(peer.getId(), false); // A second process with the same disk is kept out while the first one is heard.
+        }
         Refusal refusal = peers.judge(peer);
         if (refusal == null || refusal.isNotYet()) {
             proposals.guard().meets(peer);

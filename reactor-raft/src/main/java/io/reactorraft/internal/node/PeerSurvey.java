@@ -20,6 +20,9 @@ import org.jspecify.annotations.Nullable;
  * before a new leader appends its first command. At every tick it was a quarter of what an idle cluster cost. Loop only.
  */
 final class PeerSurvey implements RunLoop.Turn {
+    /** A member that has news of itself wakes its group. What is left for a sleeping node to find is the drift of clocks. */
+    static final Duration PAUSE_IN_SLEEP = Duration.ofMinutes(1);
+
     private static final int IDLE_PAUSES = 3;
 
     private final NodeContext node;
@@ -29,6 +32,7 @@ final class PeerSurvey implements RunLoop.Turn {
     private @Nullable Leadership surveyedUnder;
     private long surveyedNanos;
     private long surveyedIndex;
+    private long stirredNanos;
     private String askedUnder = "";
     private boolean led;
 
@@ -68,6 +72,18 @@ final class PeerSurvey implements RunLoop.Turn {
             measure(Alarm.Kind.MEMBER_BEHIND, Metric.MEMBER_BEHIND);
             measure(Alarm.Kind.NO_ROOM_FOR_COPY, Metric.NO_ROOM_FOR_COPY);
         }
+    }
+
+    /** Something has happened to this sleeping node. What its peers say of that comes with the transport's next probe. */
+    void stirred() {
+        stirredNanos = node.nanoTime();
+    }
+
+    /** The time until a sleeping node surveys again. */
+    long nanosUntilDue() {
+        boolean isSettled = surveyedNanos - stirredNanos >= pauseNanos;
+        long pause = isSettled ? Math.max(PAUSE_IN_SLEEP.toNanos(), IDLE_PAUSES * pauseNanos) : IDLE_PAUSES * pauseNanos;
+        return Math.max(0, surveyedNanos + pause - node.nanoTime());
     }
 
     private void measure(Alarm.Kind kind, Metric gauge) {

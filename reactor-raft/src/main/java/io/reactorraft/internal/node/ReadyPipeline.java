@@ -1,5 +1,6 @@
 package io.reactorraft.internal.node;
 
+import io.reactorraft.internal.sleep.GroupSleep;
 import io.reactorraft.core.ApplyBatch;
 import io.reactorraft.core.LogRead;
 import io.reactorraft.core.Ready;
@@ -44,9 +45,11 @@ final class ReadyPipeline extends BaseSubscriber<Ready> {
     private final CommitStreams streams;
     private final NodeFitness health;
     private final MemberDirectory directory;
+    private final GroupSleep sleep;
     private long handedOut;
 
-    ReadyPipeline(NodeComponents<?, ?> parts, HeldMessages messages, LogQueue log) {
+    ReadyPipeline(NodeComponents<?, ?> parts, HeldMessages messages, LogQueue log, GroupSleep sleep) {
+        this.sleep = sleep;
         this.node = parts.node();
         this.applier = parts.applier();
         this.snapshots = parts.snapshots();
@@ -107,9 +110,17 @@ final class ReadyPipeline extends BaseSubscriber<Ready> {
         if (message.getType() == MessageType.MSG_SNAPSHOT) {
             snapshots.catchUps().send(message); // its bytes first, and then this message
         } else if (messages.mayLeave(message)) {
-            boolean isAnswer = message.getType() == MessageType.MSG_HEARTBEAT_RESPONSE;
-            node.services().transport().send(node.groupId(), isAnswer ? health.tell(message) : message);
+            node.services().transport().send(node.groupId(), completed(message));
         }
+    }
+
+    /** Heartbeats and their answers also carry what only the runtime knows. */
+    private Message completed(Message message) {
+        return switch (message.getType()) {
+            case MSG_HEARTBEAT -> sleep.withOffer(message);
+            case MSG_HEARTBEAT_RESPONSE -> health.tell(message);
+            default -> message;
+        };
     }
 
     private void readLog(LogRead request) {

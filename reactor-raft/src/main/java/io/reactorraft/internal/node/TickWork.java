@@ -1,5 +1,6 @@
 package io.reactorraft.internal.node;
 
+import io.reactorraft.internal.sleep.GroupSleep;
 import io.reactorraft.core.RawNode;
 import io.reactorraft.internal.leadership.LostLeader;
 import io.reactorraft.internal.leadership.TieBreaker;
@@ -12,7 +13,7 @@ import io.reactorraft.internal.read.LeaseKeeping;
 
 /**
  * Does a running node's periodic work at each tick, and decides when the next tick is due: one tick after the other
- * while there is work, several at once while the node rests.
+ * while there is work, several at once while the node rests, and only at the deadlines of its components while it sleeps.
  *
  * <p>Ticks that have passed are over before the loop reads the messages that came meanwhile, so none of them counts
  * against a message that only waited to be read. The tick that was awaited comes after the messages. On the loop's
@@ -28,6 +29,9 @@ final class TickWork implements RunLoop.Turn {
     private final PeerSurvey survey;
     private final SettingsAgreement agreement;
     private final CheckWriter checks;
+    private final GroupSleep sleep;
+    private final SleepingTicks sleepingTicks;
+    private boolean hasTicked; // in this turn, and asleep: the end of the turn awaits the next tick
 
     TickWork(
             NodeComponents<?, ?> parts,
@@ -36,7 +40,8 @@ final class TickWork implements RunLoop.Turn {
             LogQueue log,
             LostLeader lostLeader,
             TieBreaker tieBreaker,
-            PeerSurvey survey) {
+            PeerSurvey survey,
+ GroupSleep sleep) {
         this.parts = parts;
         this.ticker = ticker;
         this.leases = leases;
@@ -48,12 +53,22 @@ final class TickWork implements RunLoop.Turn {
                 parts.node(), parts.directory(), parts.applier(), parts.clock(), parts.proposals());
         this.checks = new CheckWriter(
                 parts.node(), parts.applier(), parts.proposals().entryLimit(), parts.leadership()::latest);
+        this.sleep = sleep;
+        this.sleepingTicks = new SleepingTicks(parts, ticker, log, checks, survey);
         parts.handover().beforeEachTransfer(checks::write); // the next leader cannot know what this one has answered
     }
 
     /** Ticks that passed while the node rested: only what counts time happens at these. */
     @Override
     public void beforeEvents(RawNode core) {
+        hasTicked = false;
+        if (sleep.isAsleep()) {
+            sleep.beforeEvents(core);
+            if (!sleep.isAsleep()) {
+                sleepingTicks.awaitNext();
+            }
+            return;
+        }
         for (int ticks = ticker.takePassed(); ticks > 0; ticks--) {
             parts.health().passTime(core);
             parts.members().tick(core);
@@ -67,8 +82,10 @@ final class TickWork implements RunLoop.Turn {
         leases.update(core);
         log.tick();
         parts.health().tick(core, log, parts.applier(), parts.snapshots());
-        tieBreaker.passTime(core);
-        parts.health().passTime(core);
+        if (!sleep.isAsleep()) {
+            tieBreaker.passTime(core);
+            parts.health().passTime(core);
+        }
         parts.handover().tick(core);
         parts.transfer().tick(core);
         lostLeader.tick(core);
@@ -88,7 +105,10 @@ final class TickWork implements RunLoop.Turn {
         survey.tick(core);
         parts.members().tick(core);
         parts.peers().tick(core);
-        ticker.await(isTickAwaited() ? 1 : core.restTicks());
+        hasTicked = sleep.isAsleep();
+        if (!hasTicked) {
+            ticker.await(isTickAwaited() ? 1 : core.restTicks());
+        }
     }
 
     /** Whether somebody waits for the next tick, so that the node may not rest. */
@@ -101,7 +121,13 @@ final class TickWork implements RunLoop.Turn {
     public boolean take(RawNode core) {
         leases.wakeAfterPromises(core);
         tieBreaker.follow(core);
-        if (ticker.awaitsSeveral() && (core.restTicks() == 1 || isTickAwaited())) {
+        boolean wasAsleep = sleep.isAsleep();
+        sleep.afterEvents(core);
+        if (sleep.isAsleep()) {
+            sleepingTicks.afterTurn(hasTicked, isTickAwaited());
+        } else if (wasAsleep) {
+            sleepingTicks.awaitNext();
+        } else if (ticker.awaitsSeveral() && (core.restTicks() == 1 || isTickAwaited())) {
             ticker.awaitNext();
         }
         return false;

@@ -163,6 +163,14 @@ public final class PeerWatch {
 
     /** Why this node does not talk to a peer; null: it does. Any thread. */
     public @Nullable Refusal judge(Member peer) {
+        Refusal refusal = refusalOf(peer);
+        if (refusal != null) {
+            node.loop().wake(); // It may call for an alarm, and a sleeping node takes no tick by itself.
+        }
+        return refusal;
+    }
+
+    private @Nullable Refusal refusalOf(Member peer) {
         if (status.isBehind()) {
             // A peer whose disk the log has not named so far waits while the log is read back, for a bounded time.
             boolean isWelcomeByNow = !status.isReplaying() && PeerVerdict.judge(members.roster(), peer) == null;
@@ -269,6 +277,7 @@ public final class PeerWatch {
         String leader = shownBy(peer).getLeaderId(); // for a while it may be this node
         if (isLeftBehind && !leader.isEmpty() && !leader.equals(settings.id())) {
             otherGroups.goesOnWithout(peer.getId());
+            node.loop().wake();
         }
         return known;
     }
@@ -287,6 +296,7 @@ public final class PeerWatch {
     /** A leader of release 0.1, of another group, takes this node for one of its members. Any thread. */
     public void claimedBy(String leaderId) {
         otherGroups.claimedBy(leaderId);
+        node.loop().wake();
     }
 
     /** Whether this node must end. */

@@ -66,6 +66,11 @@ public final class CheckWriter {
         }
     }
 
+    /** Whether no command waits for its check. */
+    public boolean isIdle() {
+        return waitingNanos == null || !shown.get().leading();
+    }
+
     /** Appends a check now if there is something to say. */
     public void write(RawNode core) {
         Leadership now = shown.get(); // a leader is shown once it has applied the checks of earlier leaders

@@ -166,6 +166,11 @@ public final class CommandGuard<R> {
         readNext();
     }
 
+    /** Whether no proposal waits here, and no silent member is to be asked again. */
+    boolean isIdle() {
+        return !isReading && !hasNext() && programs.unsettled().stream().noneMatch(PeerPrograms.Contact::isSilent);
+    }
+
     /** Once a tick: tells those whose time is over. */
     void tick(long nowNanos) {
         trials.tick(nowNanos);

@@ -62,6 +62,7 @@ public final class PendingProposals<R> implements RunLoop.Turn {
     private final KnownRules rules;
     private final SkipCheck skips;
     private boolean letsCommandsStand;
+    private boolean wasPending;
     private String followedId = "";
     private final FirstCommands firstCommands;
     private final EarlyCommands earlyCommands;
@@ -415,6 +416,11 @@ public final class PendingProposals<R> implements RunLoop.Turn {
         return !parked.isEmpty() || outgoing.awaitsTick();
     }
 
+    /** Whether no proposal has a time limit to be watched, as of the latest tick. */
+    public boolean isIdle() {
+        return !wasPending && parked.isEmpty() && drained() && guard.isIdle();
+    }
+
     /** Once a tick: parked proposals are tried again, late ones told. */
     public void tick() {
         firstCommands.listen();
@@ -423,7 +429,9 @@ public final class PendingProposals<R> implements RunLoop.Turn {
         outgoing.tick(now);
         guard.tick(now);
         unpark();
-        node.record(Metric.PROPOSALS_PENDING, budget.count());
+        long pending = budget.count();
+        wasPending = pending > 0;
+        node.record(Metric.PROPOSALS_PENDING, pending);
     }
 
     /** The same while the node still starts. */

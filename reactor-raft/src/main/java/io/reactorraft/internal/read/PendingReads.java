@@ -57,6 +57,7 @@ public final class PendingReads implements RunLoop.Turn {
     private volatile @Nullable Round round;
     private @Nullable ApplierHalt halt;
     private long rounds;
+    private boolean hadReads;
 
     /** Reads that are confirmed together. */
     private record Round(ByteString context, List<PendingRead> reads, String leaderId, long term, long askedNanos) {
@@ -255,6 +256,16 @@ public final class PendingReads implements RunLoop.Turn {
         applier.answer(confirmed);
     }
 
+    /** Whether local reads have come since the latest tick. They do not wake the loop. Any thread. */
+    public boolean hasNews() {
+        return !stale.isEmpty();
+    }
+
+    /** Whether no read has a time limit to be watched, as of the latest tick. */
+    public boolean isIdle() {
+        return !hadReads && round == null && waiting.isEmpty() && handedOver.isEmpty();
+    }
+
     /** While the node still starts: fails reads whose time is over. */
     public void tickBeforeStart() {
         PendingRead read;
@@ -281,13 +292,15 @@ public final class PendingReads implements RunLoop.Turn {
             }
         }
         giveUpLate(waiting.iterator(), nowNanos, leader);
+        int pending = count.get();
+        hadReads = pending > 0 || hasNews();
         ReadBatch ofStale;
         while ((ofStale = stale.poll()) != null) {
             handedOver.add(ofStale);
         }
         handedOver.removeIf(ReadBatch::isOver);
         handedOver.forEach(batch -> batch.reads().forEach(read -> giveUpIfLate(read, nowNanos)));
-        node.record(Metric.READS_PENDING, count.get());
+        node.record(Metric.READS_PENDING, pending);
     }
 
     private void giveUpLate(Iterator<PendingRead> reads, long nowNanos, Supplier<@Nullable Member> leader) {

@@ -218,6 +218,17 @@ public final class SnapshotTaker {
         }
     }
 
+    /** Whether the other groups of a shared log need a snapshot of this one. Any thread. */
+    public boolean hasNews() {
+        return shared.wantsSnapshot(applier.view().index()) || compaction.keepsOthersFiles();
+    }
+
+    /** The time until {@link #tick} has work, unless something else happens. Loop only. */
+    public long nanosUntilDue() {
+        boolean isDue = isTaking() || hasNews() || applier.view().skippedIndex() > last.snapshot.getIndex();
+        return isDue ? 0 : catchUps.nanosUntilDue();
+    }
+
     private void followCatchUps() {
         if (catchUps.needsFile() && kinds.attempts(true).hasFailed()) {
             catchUps.fileFailed();

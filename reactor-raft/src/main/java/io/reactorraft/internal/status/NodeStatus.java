@@ -1,5 +1,6 @@
 package io.reactorraft.internal.status;
 
+import java.util.function.LongSupplier;
 import io.reactorraft.Alarm;
 import io.reactorraft.Peer;
 import io.reactorraft.RaftStatus;
@@ -51,6 +52,7 @@ public final class NodeStatus implements RunLoop.Turn {
     private volatile Supplier<List<Alarm>> search = List::of;
     private volatile @Nullable LoopBeginning begun;
     private volatile @Nullable RaftStatus status;
+    private volatile @Nullable LongSupplier holdsAsOf;
     private volatile Standing standing = Standing.getDefaultInstance();
     private volatile List<Alarm> peerAlarms = List.of();
     private List<Alarm> followerAlarms = List.of();
@@ -107,12 +109,23 @@ public final class NodeStatus implements RunLoop.Turn {
         if (now != null) {
             boolean hasEnded = node.lifecycle().state() == Lifecycle.State.CLOSED;
             return hasEnded && now.leadership().leaderId() != null
-                    ? Statuses.withoutLeader(now)
-                    : Statuses.with(now, leadership.latest());
+                    ? Statuses.withoutLeader(now) : Statuses.with(renewed(now), leadership.latest());
         }
         List<Alarm> whileItStarts =
                 applier.restoration().takesLong(node.nanoTime()) ? List.of(health.slowAlarm()) : search.get();
         return Statuses.withoutLog(leadership.latest(), whileItStarts, node.nanoTime());
+    }
+
+    /** Applications take an old status for a loop that hangs. The status of a sleeping node holds for as long as its loop's thread runs. */
+    private RaftStatus renewed(RaftStatus known) {
+        LongSupplier clock = holdsAsOf;
+        long nanos = clock == null ? known.takenNanos() : clock.getAsLong();
+        return nanos - known.takenNanos() > 0 ? Statuses.takenAt(known, nanos) : known;
+    }
+
+    /** The latest status still holds at the time that this tells, although the loop has taken no turn. Loop only. */
+    public void holdsAsOf(LongSupplier nanos) {
+        holdsAsOf = nanos;
     }
 
     /**

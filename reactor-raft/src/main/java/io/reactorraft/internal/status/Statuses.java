@@ -28,7 +28,7 @@ final class Statuses {
 
     /** The same status with a leadership that may be newer. */
     static RaftStatus with(RaftStatus status, Leadership latest) {
-        return latest.equals(status.leadership()) ? status : with(status, latest, status.alarms());
+        return latest.equals(status.leadership()) ? status : with(status, latest, status.alarms(), status.takenNanos());
     }
 
     /** The last status of a node that has ended. An alarm of work that hangs lasts as long as that work, and not for ever. */
@@ -37,10 +37,15 @@ final class Statuses {
                         last.alarms().stream().filter(alarm -> !OF_HANGING_WORK.contains(alarm.kind())),
                         leftBehind.stream())
                 .toList();
-        return with(last, last.leadership(), alarms);
+        return with(last, last.leadership(), alarms, last.takenNanos());
     }
 
-    private static RaftStatus with(RaftStatus status, Leadership leadership, List<Alarm> alarms) {
+    /** The same status, which was still true at this time. */
+    static RaftStatus takenAt(RaftStatus status, long nanos) {
+        return with(status, status.leadership(), status.alarms(), nanos);
+    }
+
+    private static RaftStatus with(RaftStatus status, Leadership leadership, List<Alarm> alarms, long takenNanos) {
         return new RaftStatus(
                 leadership,
                 status.firstIndex(),
@@ -53,6 +58,6 @@ final class Statuses {
                 status.parts(),
                 status.rules(),
                 status.catchUps(),
-                status.takenNanos());
+                takenNanos);
     }
 }

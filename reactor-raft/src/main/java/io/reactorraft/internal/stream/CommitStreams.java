@@ -46,8 +46,9 @@ public final class CommitStreams {
     private final AtomicBoolean wakeWaits = new AtomicBoolean();
     private final AtomicBoolean tickWaits = new AtomicBoolean();
     private volatile int count;
+    private volatile int measuredOpen;
     private volatile boolean isReady;
-    private volatile boolean needsTick = true; // to say once that no stream is open, or to let go of pieces
+    private volatile boolean needsTick = true; // to measure a lag, or to let go of pieces
 
     public CommitStreams(NodeContext node, Applier<?, ?> applier, Reader reader) {
         this.node = node;
@@ -139,20 +140,29 @@ public final class CommitStreams {
     /** Once a tick: measures, and notices what wakes nobody, such as a quarantine. */
     public void tick() {
         watches.wake();
-        if ((count > 0 || watches.count() > 0 || needsTick) && tickWaits.compareAndSet(false, true)) {
+        if ((count > 0 || watches.count() > 0 || hasNews()) && tickWaits.compareAndSet(false, true)) {
             node.signals().post(() -> {
                 tickWaits.set(false);
                 wakeCursors();
-                measure();
-                needsTick =
-                        pieces.dropUnused() || count > 0 || watches.count() > 0 || abandoned.lag(node.nanoTime()) > 0;
+                long lag = measure();
+                needsTick = pieces.dropUnused() || lag > 0;
             });
         }
     }
 
-    private void measure() {
-        node.record(Metric.STREAMS_OPEN, (long) count + watches.count());
-        node.record(Metric.STREAMS_LAG, Math.max(abandoned.lag(node.nanoTime()), lagFrom(oldestNeeded(0))));
+    /** Whether a tick has more to do than to measure the same again. Streams that have all commands need none. */
+    public boolean hasNews() {
+        return needsTick || measuredOpen != count + watches.count() || watches.hasResting();
+    }
+
+    /** Returns the lag. */
+    private long measure() {
+        int now = count + watches.count();
+        long lag = Math.max(abandoned.lag(node.nanoTime()), lagFrom(oldestNeeded(0)));
+        measuredOpen = now;
+        node.record(Metric.STREAMS_OPEN, now);
+        node.record(Metric.STREAMS_LAG, lag);
+        return lag;
     }
 
     private long lagFrom(long nextCommand) {

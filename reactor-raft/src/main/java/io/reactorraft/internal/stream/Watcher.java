@@ -34,7 +34,12 @@ final class Watcher<T> {
 
     /** Whether the subscriber asks for a value, and may not know the state at this index. */
     boolean isDue(long appliedIndex, long nowNanos) {
-        return index < appliedIndex && hasDemand() && (restNanos == 0 || nowNanos - toldAtNanos >= restNanos);
+        return isBehind(appliedIndex) && (restNanos == 0 || nowNanos - toldAtNanos >= restNanos);
+    }
+
+    /** Whether its subscriber asks for a value, and has not seen this state. */
+    boolean isBehind(long appliedIndex) {
+        return index < appliedIndex && hasDemand();
     }
 
     /**

@@ -60,6 +60,7 @@ final class Watches {
     private final Set<Watcher<?>> begun = new LinkedHashSet<>();
     private volatile int count;
     private volatile boolean isRoundOrPause;
+    private volatile boolean hasResting;
     private long searchedAt;
 
     /** When the pauses for all work so far are over. */
@@ -84,6 +85,11 @@ final class Watches {
 
     int count() {
         return count;
+    }
+
+    /** Whether a watcher waits for a tick to end its rest. */
+    boolean hasResting() {
+        return hasResting && count > 0;
     }
 
     <T> Flux<T> watch(Supplier<? extends @Nullable T> query) {
@@ -160,6 +166,7 @@ final class Watches {
         long now = node.nanoTime();
         List<Watcher<?>> due =
                 begun.stream().filter(watcher -> watcher.isDue(applied, now)).toList();
+        hasResting = begun.stream().anyMatch(watcher -> watcher.isBehind(applied) && !watcher.isDue(applied, now));
         if (!due.isEmpty() || applied != searchedAt) { // the search is work, too, if a crowd has no demand
             isRoundOrPause = true;
             searchedAt = applied;

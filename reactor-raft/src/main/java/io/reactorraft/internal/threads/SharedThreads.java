@@ -62,6 +62,13 @@ public final class SharedThreads implements Disposable {
                 seeds.nextLong());
     }
 
+    /** One scheduler for each thread of the loops. Its tasks wait where those of a node's loop wait. */
+    public List<Scheduler> loops() {
+        return loops.stream()
+                .<Scheduler>map(loop -> new LoopThread(loop.thread, transport::loopThread))
+                .toList();
+    }
+
     /** Ends the threads. Those of the crew end once the last node has given up its duties. */
     @Override
     public void dispose() {

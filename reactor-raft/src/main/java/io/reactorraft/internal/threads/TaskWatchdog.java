@@ -36,9 +36,10 @@ public final class TaskWatchdog {
     public boolean isBlocked(long nowNanos) {
         long done = queue.done();
         Long since = sinceNanos;
-        if (queue.backlog() == 0 || done != seen || since == null) {
+        boolean isBusy = isBusy();
+        if (!isBusy || done != seen || since == null) {
             seen = done;
-            sinceNanos = nowNanos;
+            sinceNanos = isBusy ? (Long) nowNanos : null; // The next tick of a sleeping node may come long after this one.
             warned = false;
             return false;
         }
@@ -48,6 +49,11 @@ public final class TaskWatchdog {
             LOG.warn("{} has not returned for more than {}: {}", what.get(), limit, stack());
         }
         return hangs;
+    }
+
+    /** Whether the queue has a task, which may turn out to block it. Any thread. */
+    public boolean isBusy() {
+        return queue.backlog() > 0;
     }
 
     /** The thread of the queue's latest task, and where it is now. Any thread. */

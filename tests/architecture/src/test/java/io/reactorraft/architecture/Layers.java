@@ -28,6 +28,7 @@ final class Layers {
             "threads",
             "loop",
             "room",
+            "sleep",
             "context",
             "directory",
             "state",

@@ -1,5 +1,7 @@
 package io.reactorraft.internal.catchup;
 
+import java.util.List;
+import io.reactorraft.internal.sleep.HostHeartbeat;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -53,7 +55,7 @@ class ReceivedSnapshotsTest {
                 TestContext.services(new MemoryNetwork(time).transport("n1"), log, store),
                 alone.threads(),
                 alone.lease(),
-                new HostShare(budget.account(), budget.account(), budget.account(), () -> GIB, new Searches(), host));
+                new HostShare(budget.account(), budget.account(), budget.account(), () -> GIB, new Searches(), host, new HostHeartbeat(List.of(), Schedulers.immediate(), () -> 0, 0)));
         return new ReceivedSnapshots(node, new GroupRoom(node, true));
     }
 

@@ -1,5 +1,7 @@
 package io.reactorraft.internal.node;
 
+import reactor.core.scheduler.Schedulers;
+import io.reactorraft.internal.sleep.HostHeartbeat;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -50,7 +52,7 @@ class HostedMemoryTest {
                     budget.account(),
                     () -> ENTRY_BYTES,
                     new Searches(),
-                    new HostRoom()),
+                    new HostRoom(), new HostHeartbeat(List.of(), Schedulers.immediate(), () -> 0, 0)),
             loop);
     private final List<Ready> readies = new ArrayList<>();
 

@@ -1,5 +1,8 @@
 package io.reactorraft.internal.node;
 
+import io.reactorraft.internal.sleep.HostHeartbeat;
+import org.jspecify.annotations.Nullable;
+import java.util.List;
 import io.reactorraft.RaftNode;
 import io.reactorraft.StateMachine;
 import io.reactorraft.internal.context.GroupLease;
@@ -22,11 +25,16 @@ public final class VirtualHost {
     private final Searches searches = new Searches();
     private final HostRoom room = new HostRoom();
 
+    private @Nullable HostHeartbeat heartbeat;
+
     /** A node that shares the host's memory, room and places. It is not started yet. */
     public <C, R> RaftNode<C, R> create(
             NodeSettings settings, NodeServices services, StateMachine<C, R> machine, NodeThreads threads) {
+        if (heartbeat == null) {
+            heartbeat = new HostHeartbeat(List.of(threads.loop()), threads.timers(), threads.nanoTime(), threads.seed());
+        }
         HostShare share = new HostShare(
-                proposals.account(), proposals.account(), appends.account(), () -> PENDING_BYTES / 8, searches, room);
+                proposals.account(), proposals.account(), appends.account(), () -> PENDING_BYTES / 8, searches, room, heartbeat);
         RaftNode<C, R> node =
                 new LocalNode<>(settings, services, new Machines<>(machine, Map.of()), threads, GroupLease.NONE, share);
         node.closed().onErrorComplete().subscribe(ending -> {}, impossible -> {}, share::close);
