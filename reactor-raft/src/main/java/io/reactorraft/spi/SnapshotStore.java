@@ -111,7 +111,8 @@ public interface SnapshotStore {
 
     /**
      * Measures the disk that holds this folder, which is the data directory or the store of a {@code DiskStateMachine}. A node gives a
-     * catch-up up before that disk is full. Empty if the store cannot tell: a node then keeps no more than 256 MiB of log for a member.
+     * catch-up up before that disk is full. Empty if the store cannot tell: a node then keeps 256 MiB of log for a member
+     * that gets a snapshot, or twice that snapshot if that is more.
      */
     default Mono<Space> space(Path folder) {
         return Mono.empty();

@@ -230,8 +230,8 @@ public interface Transport {
         Mono<ByteBuffer> request(ByteBuffer body);
 
         /**
-         * Takes in a snapshot; completes once it is durable. A {@link BusyException} comes before the content is subscribed to, and the
-         * sender's transport signals one, too.
+         * Takes in a snapshot; completes once it is durable. A {@link BusyException} comes before the content is subscribed to, or later if
+         * another snapshot needs the room on the disk. The sender's transport signals one, too.
          */
         Mono<Void> snapshot(SnapshotMetadata metadata, Flux<ByteBuffer> content);
     }

@@ -48,6 +48,32 @@ class CheckQuorumTest {
     }
 
     @Test
+    void aLeaderThatWakesCutOffSendsHeartbeatsAtOnceAndStepsDownSoonAfterOneTimeout() {
+        Cluster cluster = cluster(true);
+        TestNode leader = cluster.elect(1);
+        assertThat(leader.raw().isAtRest()).isTrue();
+        leader.raw().fallAsleep();
+        assertThat(leader.raw().heartbeatTicksLeft()).isEqualTo(1);
+        cluster.isolate(leader);
+
+        leader.tick(11);
+        assertThat(leader.raw().role()).isEqualTo(RaftRole.LEADER);
+        leader.tick(1);
+        assertThat(leader.raw().role()).isEqualTo(RaftRole.FOLLOWER);
+    }
+
+    @Test
+    void aLeaderThatHasSleptStepsDownAtOnceOnlyIfItNeedsTheSilentMembers() {
+        TestNode leader = cluster(true).elect(1);
+        leader.raw().fallAsleep();
+
+        leader.raw().reportSilent(List.of("n2"));
+        assertThat(leader.raw().role()).isEqualTo(RaftRole.LEADER);
+        leader.raw().reportSilent(List.of("n2", "n3"));
+        assertThat(leader.raw().role()).isEqualTo(RaftRole.FOLLOWER);
+    }
+
+    @Test
     void aLeaderOfOneNeedsNobody() {
         TestNode leader = Cluster.of(1).elect(1);
         leader.tick(100);

@@ -86,8 +86,7 @@ public final class NodeFitness {
 
     /** Whether the next {@link #tick} may find something wrong with a node that has been fit. Any thread. */
     public boolean hasNews(Applier<?, ?> applier) {
-        return isAboutToStop
-                || node.services().log().isFull()
+        return node.services().log().isFull()
                 || node.signals().backlog() > 0
                 || applier.application().isBusy();
     }
@@ -174,6 +173,7 @@ public final class NodeFitness {
     /** The application has said that this node stops soon. Any thread. */
     public void preparesToStop() {
         isAboutToStop = true;
+        node.loop().wake(); // A sleeping node has to tell its leader.
     }
 
     boolean isAboutToStop() {

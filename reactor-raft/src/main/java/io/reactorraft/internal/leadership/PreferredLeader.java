@@ -80,8 +80,14 @@ final class PreferredLeader {
         }
     }
 
-    boolean isUnderWay() {
-        return attempt != null;
+    /** Whether a handover is under way, or this node leads and a member that could lead has a higher priority. */
+    boolean isWanted(RawNode core) {
+        return attempt != null
+                || (successors.isAnyPreferred()
+                        && core.progress().keySet().stream()
+                                .anyMatch(id -> successors.priority(id) > node.settings().leaderPriority()
+                                        && !id.equals(node.settings().id())
+                                        && mayKeepLeadership(id)));
     }
 
     private void follow(RawNode core, PriorityHandover running) {

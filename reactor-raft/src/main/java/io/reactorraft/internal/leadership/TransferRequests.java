@@ -1,6 +1,6 @@
 package io.reactorraft.internal.leadership;
 
-import io.reactorraft.core.RaftRole;
+
 import io.reactorraft.Leadership;
 import io.reactorraft.Member;
 import io.reactorraft.RaftException;
@@ -50,7 +50,7 @@ public final class TransferRequests {
 
     /** Whether this leader is to hand over for a priority, now or once the other member has been fit for long enough. Loop only. */
     public boolean isWanted(RawNode core) {
-        return preferred.isUnderWay() || (core.role() == RaftRole.LEADER && handover.successors().isAnyPreferred());
+        return preferred.isWanted(core);
     }
 
     /** Hands leadership to {@code toId}, whichever member leads now. Completes once {@code toId} is seen to lead. */

@@ -125,6 +125,7 @@ public final class HostedNodes implements NodeFactory.Maker {
         return Flux.defer(() -> Flux.fromIterable(refuseNewNodes()))
                 .flatMapDelayError(LocalNode::stop, Integer.MAX_VALUE, 1)
                 .then()
+                .doOnTerminate(heartbeat::close)
                 .doOnTerminate(threads::dispose);
     }
 

@@ -1,5 +1,6 @@
 package io.reactorraft.internal.node;
 
+import io.reactorraft.Alarm;
 import io.reactorraft.internal.sleep.HostHeartbeat;
 import io.reactorraft.internal.context.HostShare;
 import java.util.List;
@@ -49,11 +50,16 @@ final class Idleness implements GroupSleep.Node {
                 && parts.directory().knowsItself()
                 && (parts.leadership().latest().role() == Role.LEADER) == leads
                 && parts.health().fitness() == Fitness.FIT
-                && parts.status().latest().alarms().isEmpty()
+                && parts.status().latest().alarms().stream().allMatch(Idleness::isOfTheHost)
                 && !parts.applier().view().settings().leaseReads()
                 && !parts.peers().isRefused()
                 && parts.members().isSettled()
                 && !parts.transfer().isWanted(core);
+    }
+
+    /** All nodes of a host raise this alarm, and one abandoned group must not keep the others awake. */
+    private static boolean isOfTheHost(Alarm alarm) {
+        return alarm.kind() == Alarm.Kind.LOG_HELD;
     }
 
     @Override

@@ -101,7 +101,9 @@ final class TickWork implements RunLoop.Turn {
         parts.status().showCatchUps(parts.snapshots().catchUps().status());
         parts.proposals().tick();
         parts.reads().tick(core);
-        parts.streams().tick();
+        if (!sleep.isAsleep() || parts.streams().hasNews()) {
+            parts.streams().tick(); // Its task on the signal thread would call for the next tick.
+        }
         survey.tick(core);
         parts.members().tick(core);
         parts.peers().tick(core);

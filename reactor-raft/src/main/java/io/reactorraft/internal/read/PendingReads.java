@@ -1,5 +1,6 @@
 package io.reactorraft.internal.read;
 
+import java.util.concurrent.ConcurrentLinkedQueue;
 import com.google.protobuf.ByteString;
 import io.reactorraft.Member;
 import io.reactorraft.RaftException;
@@ -49,8 +50,7 @@ public final class PendingReads implements RunLoop.Turn {
     private final ArrayDeque<ReadBatch> handedOver = new ArrayDeque<>();
 
     /** Reads of the local state, which wait for no other member. */
-    private final Queue<ReadBatch> stale =
-            Queues.<ReadBatch>unboundedMultiproducer().get();
+    private final Queue<ReadBatch> stale = new ConcurrentLinkedQueue<>();
 
     private volatile @Nullable RaftException refusal;
     private volatile boolean isKeptApart;
@@ -256,8 +256,9 @@ public final class PendingReads implements RunLoop.Turn {
         applier.answer(confirmed);
     }
 
-    /** Whether local reads have come since the latest tick. They do not wake the loop. Any thread. */
+    /** Forgets the local reads that are answered, and returns whether others wait. Local reads do not wake the loop. Any thread. */
     public boolean hasNews() {
+        stale.removeIf(ReadBatch::isOver);
         return !stale.isEmpty();
     }
 
@@ -293,7 +294,7 @@ public final class PendingReads implements RunLoop.Turn {
         }
         giveUpLate(waiting.iterator(), nowNanos, leader);
         int pending = count.get();
-        hadReads = pending > 0 || hasNews();
+        hadReads = pending > 0;
         ReadBatch ofStale;
         while ((ofStale = stale.poll()) != null) {
             handedOver.add(ofStale);

@@ -48,7 +48,8 @@ public final class HostHeartbeat {
     private long lateNanos;
     private long sinceNewsNanos;
     private boolean mustReview;
-    private volatile boolean isStuck;
+    private boolean isClosed;
+    private boolean isStuck;
     private volatile long roundNanos;
 
     /** {@code loops}: one scheduler for each thread on which loops of the host's nodes run. */
@@ -57,6 +58,12 @@ public final class HostHeartbeat {
         this.timers = timers;
         this.nanoTime = nanoTime;
         this.numbers = new SplittableRandom(seed);
+    }
+
+    /** Ends the rounds for good, because the host's threads end. */
+    public synchronized void close() {
+        isClosed = true;
+        isStuck = true;
     }
 
     // ------------------------------------------------------------------------------------------------- for the nodes
@@ -102,11 +109,11 @@ public final class HostHeartbeat {
         return sleeper.isAsleep;
     }
 
-    /** Whether the hosts of all partners list this sleep, and are heard. */
+    /** Whether the hosts of all partners list this sleep, and none of them is lost. */
     synchronized boolean isVouchedFor(Sleeper sleeper) {
         for (String partner : sleeper.partners) {
             HostLink link = link(partner);
-            if (!link.lists(sleeper) || link.isSilent(sleeper.owner.pace())) {
+            if (!link.lists(sleeper) || link.isLost(sleeper.owner.pace())) {
                 return false;
             }
         }
@@ -143,7 +150,7 @@ public final class HostHeartbeat {
         try {
             timers.schedule(this::tick, now.tickNanos(), TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException ended) {
-            isStuck = true; // No round will come any more.
+            close();
         }
     }
 
@@ -152,13 +159,16 @@ public final class HostHeartbeat {
         List<Sleeper> unwatched = List.of();
         synchronized (this) {
             Pace now = Objects.requireNonNull(pace);
+            if (isClosed) {
+                return;
+            }
             if (!isLate && sleepers.isEmpty() && links.isEmpty()) {
                 pace = null;
                 return;
             }
             lateNanos = isLate ? lateNanos + now.tickNanos() : 0;
-            if (lateNanos > now.timeoutNanos() && !isStuck) {
-                isStuck = true; // Without rounds, the nodes on the other threads would not notice a silent host.
+            if (lateNanos > now.timeoutNanos() / 2 && !isStuck) {
+                isStuck = true; // The nodes on the other threads must send their own heartbeats before their peers give up.
                 unwatched = List.copyOf(sleepers);
             }
             awaitTick(now);
@@ -174,10 +184,7 @@ public final class HostHeartbeat {
         try {
             loops.forEach(loop -> loop.schedule(this::passedLoop));
         } catch (RejectedExecutionException stopped) {
-            synchronized (this) { // The host has stopped, so its ticks may end.
-                links.values().removeIf(link -> sleepers.isEmpty());
-            }
-            awaitedLoops.set(0);
+            close();
         }
     }
 
@@ -203,12 +210,12 @@ public final class HostHeartbeat {
 
     private synchronized List<Runnable> dueHeartbeats() {
         Pace now = Objects.requireNonNull(pace);
-        isStuck = false;
+        isStuck = isClosed;
         links.values().removeIf(link -> link.isOver(now));
         List<Runnable> due = new ArrayList<>();
         links.forEach((hostId, link) -> {
             SleepList list = link.pass(now, roundNanos);
-            mustReview |= link.isSilent(now);
+            mustReview |= link.isLost(now);
             if (list != null) {
                 Sleeper carrier = link.nextCarrier();
                 due.add(() -> carrier.owner

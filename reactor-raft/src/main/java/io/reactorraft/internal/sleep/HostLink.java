@@ -79,9 +79,13 @@ final class HostLink {
         return heardTokens.contains(sleeper.token);
     }
 
-    /** A host that lists nothing owes no heartbeats. */
     boolean isSilent(Pace pace) {
-        return silentNanos > pace.timeoutNanos() && !heardTokens.isEmpty();
+        return silentNanos > pace.timeoutNanos();
+    }
+
+    /** A host that lists nothing owes no heartbeats. */
+    boolean isLost(Pace pace) {
+        return silentNanos > pace.lostNanos() && !heardTokens.isEmpty();
     }
 
     /** Whether no node needs this link, and the other host has had the time to learn that. */

@@ -15,6 +15,14 @@ record Pace(long tickNanos, long beatNanos, long timeoutNanos) {
         return new Pace(tick, tick * Ticker.restTicks(config), tick * Ticker.electionTicks(config));
     }
 
+    /**
+     * The silence after which a host counts as lost. Members that are awake give up after one to two election timeouts, and sleeping ones
+     * all give up together, so they take the middle.
+     */
+    long lostNanos() {
+        return timeoutNanos + timeoutNanos / 2;
+    }
+
     /** A pace that is fast enough for both. */
     Pace and(Pace other) {
         return new Pace(

@@ -20,6 +20,7 @@ final class SharedLog {
 
     private final LogStore log;
     private final String groupId;
+    private volatile boolean wasHeld;
 
     SharedLog(LogStore log, String groupId) {
         this.log = log;
@@ -40,9 +41,15 @@ final class SharedLog {
     /** The given alarms, and that of a log which is held. */
     List<Alarm> withAlarm(List<Alarm> others) {
         List<LogStore.Holder> holders = log.holders();
+        wasHeld = !holders.isEmpty();
         return holders.isEmpty()
                 ? others
                 : Stream.concat(others.stream(), Stream.of(alarm(holders))).toList();
+    }
+
+    /** Whether the alarm has begun or ended since {@link #withAlarm}. */
+    boolean hasAlarmChanged() {
+        return log.holders().isEmpty() == wasHeld;
     }
 
     private static Alarm alarm(List<LogStore.Holder> holders) {

@@ -1,5 +1,6 @@
 package io.reactorraft.internal.threads;
 
+import java.util.ArrayList;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.spi.ILoggingEvent;
@@ -46,7 +47,7 @@ class TaskWatchdogTest {
             Thread.onSpinWait(); // it is still on its way
         }
         assertThat(watchdog.isBlocked(2 * LIMIT + 1)).isFalse();
-        assertThat(watchdog.isBlocked(3 * LIMIT)).isFalse();
+        assertThat(watchdog.isBlocked(3 * LIMIT + 1)).isFalse();
         List<ILoggingEvent> said = LogLines.of(TaskWatchdog.class, () -> {
             assertThat(watchdog.isBlocked(3 * LIMIT + 2)).isTrue();
             assertThat(watchdog.isBlocked(4 * LIMIT)).as("it still does").isTrue();
@@ -59,6 +60,17 @@ class TaskWatchdogTest {
         assertThat(released.await(60, TimeUnit.SECONDS)).isTrue();
         assertThat(watchdog.isBlocked(4 * LIMIT + 1)).isFalse();
         scheduler.disposeGracefully().block(Duration.ofSeconds(60));
+    }
+
+    @Test
+    void aTaskThatHasComeLongAfterTheLatestTickHasNotHungSinceThatTick() {
+        SerialQueue queue = new SerialQueue(Schedulers.immediate());
+        TaskWatchdog watchdog = new TaskWatchdog(queue, Duration.ofNanos(100), () -> "default/n1: a subscriber");
+        List<Boolean> verdicts = new ArrayList<>(List.of(watchdog.isBlocked(0)));
+
+        queue.post(() -> verdicts.addAll(List.of(watchdog.isBlocked(1_000), watchdog.isBlocked(1_101))));
+
+        assertThat(verdicts).containsExactly(false, false, true);
     }
 
     @Test
