@@ -1,7 +1,7 @@
 package io.reactorraft.internal.context;
 
-import io.reactorraft.internal.sleep.HostHeartbeat;
 import io.reactorraft.internal.room.HostRoom;
+import io.reactorraft.internal.sleep.HostHeartbeat;
 import java.util.function.LongSupplier;
 
 /**

@@ -111,8 +111,7 @@ public final class LostLeader {
         int rank = candidates.indexOf(node.settings().id());
         Duration round = WAIT_A_RANK.multipliedBy(candidates.size());
         long mine = ++episode;
-        node.loop()
-                .postLater(FIRST_WAIT.plus(waitARank.multipliedBy(rank)), later -> campaign(later, mine, 1, round));
+        node.loop().postLater(FIRST_WAIT.plus(waitARank.multipliedBy(rank)), later -> campaign(later, mine, 1, round));
     }
 
     private void campaign(RawNode core, long which, int attempt, Duration round) {

@@ -85,7 +85,8 @@ final class PreferredLeader {
         return attempt != null
                 || (successors.isAnyPreferred()
                         && core.progress().keySet().stream()
-                                .anyMatch(id -> successors.priority(id) > node.settings().leaderPriority()
+                                .anyMatch(id -> successors.priority(id)
+                                                > node.settings().leaderPriority()
                                         && !id.equals(node.settings().id())
                                         && mayKeepLeadership(id)));
     }

@@ -1,6 +1,5 @@
 package io.reactorraft.internal.leadership;
 
-
 import io.reactorraft.Leadership;
 import io.reactorraft.Member;
 import io.reactorraft.RaftException;

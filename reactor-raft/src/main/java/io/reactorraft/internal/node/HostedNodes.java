@@ -1,8 +1,5 @@
 package io.reactorraft.internal.node;
 
-import java.security.SecureRandom;
-import io.reactorraft.spi.RaftSchedulers;
-import io.reactorraft.internal.sleep.HostHeartbeat;
 import io.reactorraft.RaftNode;
 import io.reactorraft.StateMachine;
 import io.reactorraft.internal.context.GroupLease;
@@ -13,10 +10,13 @@ import io.reactorraft.internal.context.Searches;
 import io.reactorraft.internal.context.SharedBudget;
 import io.reactorraft.internal.directory.Advice;
 import io.reactorraft.internal.room.HostRoom;
+import io.reactorraft.internal.sleep.HostHeartbeat;
 import io.reactorraft.internal.state.Machines;
 import io.reactorraft.internal.threads.NodeThreads;
 import io.reactorraft.internal.threads.SharedThreads;
+import io.reactorraft.spi.RaftSchedulers;
 import io.reactorraft.spi.Transport;
+import java.security.SecureRandom;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -46,7 +46,8 @@ public final class HostedNodes implements NodeFactory.Maker {
     public HostedNodes(String id, Transport transport, long maxPendingBytes) {
         this.id = id;
         this.threads = new SharedThreads(id, transport, Runtime.getRuntime().availableProcessors());
-        this.heartbeat = new HostHeartbeat(threads.loops(), RaftSchedulers.timers(), System::nanoTime, new SecureRandom().nextLong());
+        this.heartbeat = new HostHeartbeat(
+                threads.loops(), RaftSchedulers.timers(), System::nanoTime, new SecureRandom().nextLong());
         this.proposals = new SharedBudget(maxPendingBytes);
         this.appends = new SharedBudget(maxPendingBytes);
     }
@@ -68,7 +69,13 @@ public final class HostedNodes implements NodeFactory.Maker {
         requireFree(groupId, "build another node");
         NodeThreads own = threads.ofNode(id + "-" + groupId, signals, machines.needOneThread());
         HostShare share = new HostShare(
-                proposals.account(), proposals.account(), appends.account(), this::applyingBytes, searches, room, heartbeat);
+                proposals.account(),
+                proposals.account(),
+                appends.account(),
+                this::applyingBytes,
+                searches,
+                room,
+                heartbeat);
         LocalNode<C, R> node = new LocalNode<>(settings, services, machines, own, GroupLease.NONE, share);
         nodes.put(groupId, node);
         node.closed().onErrorComplete().subscribe(ending -> {}, impossible -> {}, () -> {

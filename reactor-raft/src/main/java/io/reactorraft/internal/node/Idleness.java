@@ -1,18 +1,18 @@
 package io.reactorraft.internal.node;
 
 import io.reactorraft.Alarm;
-import io.reactorraft.internal.sleep.HostHeartbeat;
-import io.reactorraft.internal.context.HostShare;
-import java.util.List;
 import io.reactorraft.Role;
 import io.reactorraft.core.RaftRole;
 import io.reactorraft.core.RawNode;
+import io.reactorraft.internal.context.HostShare;
 import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.leadership.LostLeader;
 import io.reactorraft.internal.sleep.GroupSleep;
+import io.reactorraft.internal.sleep.HostHeartbeat;
 import io.reactorraft.proto.Fitness;
 import io.reactorraft.proto.Message;
 import io.reactorraft.spi.Metric;
+import java.util.List;
 
 /** Tells {@link GroupSleep} whether the components of a node are idle, and tells the components what they miss while the node sleeps. */
 final class Idleness implements GroupSleep.Node {
@@ -46,7 +46,7 @@ final class Idleness implements GroupSleep.Node {
     public boolean maySleep(RawNode core) {
         boolean leads = core.role() == RaftRole.LEADER;
         return node.share() != null
- && core.appliedIndex() == core.lastIndex()
+                && core.appliedIndex() == core.lastIndex()
                 && parts.directory().knowsItself()
                 && (parts.leadership().latest().role() == Role.LEADER) == leads
                 && parts.health().fitness() == Fitness.FIT

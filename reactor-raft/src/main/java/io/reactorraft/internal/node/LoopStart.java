@@ -1,6 +1,5 @@
 package io.reactorraft.internal.node;
 
-import io.reactorraft.internal.sleep.GroupSleep;
 import io.reactorraft.core.RawNode;
 import io.reactorraft.internal.bootstrap.NodeRecovery;
 import io.reactorraft.internal.context.NodeContext;
@@ -11,6 +10,7 @@ import io.reactorraft.internal.log.Eviction;
 import io.reactorraft.internal.log.LogQueue;
 import io.reactorraft.internal.loop.Ticker;
 import io.reactorraft.internal.read.LeaseKeeping;
+import io.reactorraft.internal.sleep.GroupSleep;
 import reactor.core.Disposable;
 
 /**

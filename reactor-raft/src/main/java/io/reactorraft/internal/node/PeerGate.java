@@ -1,6 +1,5 @@
 package io.reactorraft.internal.node;
 
-import io.reactorraft.internal.sleep.GroupSleep;
 import io.reactorraft.internal.catchup.ReceivedSnapshots;
 import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.directory.PeerVerdict;
@@ -9,6 +8,7 @@ import io.reactorraft.internal.leadership.Successors;
 import io.reactorraft.internal.leadership.TieBreaker;
 import io.reactorraft.internal.peers.PeerWatch;
 import io.reactorraft.internal.proposal.PendingProposals;
+import io.reactorraft.internal.sleep.GroupSleep;
 import io.reactorraft.proto.Member;
 import io.reactorraft.proto.Message;
 import io.reactorraft.proto.MessageType;
@@ -45,8 +45,8 @@ final class PeerGate implements Transport.Receiver {
             LostLeader lostLeader,
             TieBreaker tieBreaker,
             HostedMemory memory,
- GroupSleep sleep,
- PeerRequests<?> requests) {
+            GroupSleep sleep,
+            PeerRequests<?> requests) {
         this.node = parts.node();
         this.peers = parts.peers();
         this.successors = parts.handover().successors();
@@ -134,7 +134,9 @@ final class PeerGate implements Transport.Receiver {
     public @Nullable Refusal judge(Member shown) {
         Member peer = inGroup(shown);
         if (sleep.hears(peer.getId())) {
-            peers.heard(peer.getId(), false); // A second process with the same disk is kept out while the first one is heard.
+            peers.heard(
+                    peer.getId(),
+                    false); // A second process with the same disk is kept out while the first one is heard.
         }
         Refusal refusal = peers.judge(peer);
         if (refusal == null || refusal.isNotYet()) {

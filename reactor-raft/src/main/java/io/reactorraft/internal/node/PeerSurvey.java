@@ -82,7 +82,8 @@ final class PeerSurvey implements RunLoop.Turn {
     /** The time until a sleeping node surveys again. */
     long nanosUntilDue() {
         boolean isSettled = surveyedNanos - stirredNanos >= pauseNanos;
-        long pause = isSettled ? Math.max(PAUSE_IN_SLEEP.toNanos(), IDLE_PAUSES * pauseNanos) : IDLE_PAUSES * pauseNanos;
+        long pause =
+                isSettled ? Math.max(PAUSE_IN_SLEEP.toNanos(), IDLE_PAUSES * pauseNanos) : IDLE_PAUSES * pauseNanos;
         return Math.max(0, surveyedNanos + pause - node.nanoTime());
     }
 

@@ -1,6 +1,5 @@
 package io.reactorraft.internal.node;
 
-import io.reactorraft.internal.sleep.GroupSleep;
 import io.reactorraft.core.ApplyBatch;
 import io.reactorraft.core.LogRead;
 import io.reactorraft.core.Ready;
@@ -11,6 +10,7 @@ import io.reactorraft.internal.directory.MemberDirectory;
 import io.reactorraft.internal.leadership.NodeFitness;
 import io.reactorraft.internal.log.LogQueue;
 import io.reactorraft.internal.read.PendingReads;
+import io.reactorraft.internal.sleep.GroupSleep;
 import io.reactorraft.internal.snapshot.SnapshotTaker;
 import io.reactorraft.internal.stream.CommitStreams;
 import io.reactorraft.proto.Message;

@@ -1,6 +1,5 @@
 package io.reactorraft.internal.node;
 
-import io.reactorraft.internal.sleep.GroupSleep;
 import io.reactorraft.core.RawNode;
 import io.reactorraft.internal.leadership.LostLeader;
 import io.reactorraft.internal.leadership.TieBreaker;
@@ -10,6 +9,7 @@ import io.reactorraft.internal.loop.Ticker;
 import io.reactorraft.internal.proposal.CheckWriter;
 import io.reactorraft.internal.proposal.SettingsAgreement;
 import io.reactorraft.internal.read.LeaseKeeping;
+import io.reactorraft.internal.sleep.GroupSleep;
 
 /**
  * Does a running node's periodic work at each tick, and decides when the next tick is due: one tick after the other
@@ -41,7 +41,7 @@ final class TickWork implements RunLoop.Turn {
             LostLeader lostLeader,
             TieBreaker tieBreaker,
             PeerSurvey survey,
- GroupSleep sleep) {
+            GroupSleep sleep) {
         this.parts = parts;
         this.ticker = ticker;
         this.leases = leases;

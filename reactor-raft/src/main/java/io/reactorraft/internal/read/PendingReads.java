@@ -1,6 +1,5 @@
 package io.reactorraft.internal.read;
 
-import java.util.concurrent.ConcurrentLinkedQueue;
 import com.google.protobuf.ByteString;
 import io.reactorraft.Member;
 import io.reactorraft.RaftException;
@@ -24,6 +23,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;

@@ -84,8 +84,6 @@ public final class GroupSleep {
         return now != null && now.isAsleep && !isPartnerGone && now.partners.contains(memberId);
     }
 
-    
-
     /** This group has carried a heartbeat of another host. Any thread. */
     public void hostHeard(Message heartbeat) {
         host.heard(heartbeat.getFrom(), heartbeat.getSleepList());

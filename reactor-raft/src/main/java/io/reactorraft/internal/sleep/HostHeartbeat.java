@@ -168,7 +168,8 @@ public final class HostHeartbeat {
             }
             lateNanos = isLate ? lateNanos + now.tickNanos() : 0;
             if (lateNanos > now.timeoutNanos() / 2 && !isStuck) {
-                isStuck = true; // The nodes on the other threads must send their own heartbeats before their peers give up.
+                isStuck = true; // The nodes on the other threads must send their own heartbeats before their peers give
+                // up.
                 unwatched = List.copyOf(sleepers);
             }
             awaitTick(now);

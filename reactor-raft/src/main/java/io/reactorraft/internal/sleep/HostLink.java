@@ -33,7 +33,8 @@ final class HostLink {
     HostLink(Sleeper first, long version) {
         this.carrier = first;
         this.version = version;
-        this.unchangedNanos = first.owner.pace().timeoutNanos(); // the other host may be of a release that knows no sleep
+        this.unchangedNanos =
+                first.owner.pace().timeoutNanos(); // the other host may be of a release that knows no sleep
     }
 
     void add(Sleeper sleeper) {

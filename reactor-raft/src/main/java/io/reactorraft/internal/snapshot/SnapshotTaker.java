@@ -220,7 +220,9 @@ public final class SnapshotTaker {
 
     /** Whether the other groups of a shared log need a snapshot of this one, or the alarm of that log has changed. Any thread. */
     public boolean hasNews() {
-        return shared.wantsSnapshot(applier.view().index()) || compaction.keepsOthersFiles() || shared.hasAlarmChanged();
+        return shared.wantsSnapshot(applier.view().index())
+                || compaction.keepsOthersFiles()
+                || shared.hasAlarmChanged();
     }
 
     /** The time until {@link #tick} has work, unless something else happens. Loop only. */

@@ -1,6 +1,5 @@
 package io.reactorraft.internal.status;
 
-import java.util.function.LongSupplier;
 import io.reactorraft.Alarm;
 import io.reactorraft.Peer;
 import io.reactorraft.RaftStatus;
@@ -23,6 +22,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -109,7 +109,8 @@ public final class NodeStatus implements RunLoop.Turn {
         if (now != null) {
             boolean hasEnded = node.lifecycle().state() == Lifecycle.State.CLOSED;
             return hasEnded && now.leadership().leaderId() != null
-                    ? Statuses.withoutLeader(now) : Statuses.with(renewed(now), leadership.latest());
+                    ? Statuses.withoutLeader(now)
+                    : Statuses.with(renewed(now), leadership.latest());
         }
         List<Alarm> whileItStarts =
                 applier.restoration().takesLong(node.nanoTime()) ? List.of(health.slowAlarm()) : search.get();

@@ -39,7 +39,8 @@ public final class TaskWatchdog {
         boolean isBusy = isBusy();
         if (!isBusy || done != seen || since == null) {
             seen = done;
-            sinceNanos = isBusy ? (Long) nowNanos : null; // The next tick of a sleeping node may come long after this one.
+            sinceNanos =
+                    isBusy ? (Long) nowNanos : null; // The next tick of a sleeping node may come long after this one.
             warned = false;
             return false;
         }

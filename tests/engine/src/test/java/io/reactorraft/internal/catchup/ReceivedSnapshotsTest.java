@@ -1,7 +1,5 @@
 package io.reactorraft.internal.catchup;
 
-import java.util.List;
-import io.reactorraft.internal.sleep.HostHeartbeat;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -16,6 +14,7 @@ import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.context.Searches;
 import io.reactorraft.internal.context.SharedBudget;
 import io.reactorraft.internal.room.HostRoom;
+import io.reactorraft.internal.sleep.HostHeartbeat;
 import io.reactorraft.proto.Entry;
 import io.reactorraft.proto.Message;
 import io.reactorraft.proto.MessageType;
@@ -24,6 +23,7 @@ import io.reactorraft.spi.Transport.BusyException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
@@ -55,7 +55,14 @@ class ReceivedSnapshotsTest {
                 TestContext.services(new MemoryNetwork(time).transport("n1"), log, store),
                 alone.threads(),
                 alone.lease(),
-                new HostShare(budget.account(), budget.account(), budget.account(), () -> GIB, new Searches(), host, new HostHeartbeat(List.of(), Schedulers.immediate(), () -> 0, 0)));
+                new HostShare(
+                        budget.account(),
+                        budget.account(),
+                        budget.account(),
+                        () -> GIB,
+                        new Searches(),
+                        host,
+                        new HostHeartbeat(List.of(), Schedulers.immediate(), () -> 0, 0)));
         return new ReceivedSnapshots(node, new GroupRoom(node, true));
     }
 

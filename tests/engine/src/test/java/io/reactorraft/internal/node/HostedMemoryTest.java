@@ -1,7 +1,5 @@
 package io.reactorraft.internal.node;
 
-import reactor.core.scheduler.Schedulers;
-import io.reactorraft.internal.sleep.HostHeartbeat;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -15,6 +13,7 @@ import io.reactorraft.internal.context.Searches;
 import io.reactorraft.internal.context.SharedBudget;
 import io.reactorraft.internal.loop.RunLoop;
 import io.reactorraft.internal.room.HostRoom;
+import io.reactorraft.internal.sleep.HostHeartbeat;
 import io.reactorraft.proto.ConfState;
 import io.reactorraft.proto.Entry;
 import io.reactorraft.proto.HardState;
@@ -28,6 +27,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Schedulers;
 import reactor.test.StepVerifier;
 import reactor.test.scheduler.VirtualTimeScheduler;
 
@@ -52,7 +52,8 @@ class HostedMemoryTest {
                     budget.account(),
                     () -> ENTRY_BYTES,
                     new Searches(),
-                    new HostRoom(), new HostHeartbeat(List.of(), Schedulers.immediate(), () -> 0, 0)),
+                    new HostRoom(),
+                    new HostHeartbeat(List.of(), Schedulers.immediate(), () -> 0, 0)),
             loop);
     private final List<Ready> readies = new ArrayList<>();
 

@@ -1,12 +1,12 @@
 package io.reactorraft.internal.threads;
 
-import java.util.ArrayList;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import io.reactorraft.LogLines;
 import io.reactorraft.internal.leadership.NodeFitness;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CountDownLatch;

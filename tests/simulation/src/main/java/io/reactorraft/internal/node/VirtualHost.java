@@ -1,8 +1,5 @@
 package io.reactorraft.internal.node;
 
-import io.reactorraft.internal.sleep.HostHeartbeat;
-import org.jspecify.annotations.Nullable;
-import java.util.List;
 import io.reactorraft.RaftNode;
 import io.reactorraft.StateMachine;
 import io.reactorraft.internal.context.GroupLease;
@@ -12,9 +9,12 @@ import io.reactorraft.internal.context.NodeSettings;
 import io.reactorraft.internal.context.Searches;
 import io.reactorraft.internal.context.SharedBudget;
 import io.reactorraft.internal.room.HostRoom;
+import io.reactorraft.internal.sleep.HostHeartbeat;
 import io.reactorraft.internal.state.Machines;
 import io.reactorraft.internal.threads.NodeThreads;
+import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** Does what {@link HostedNodes} does, on threads and clocks that are given. One thread. */
 public final class VirtualHost {
@@ -31,10 +31,17 @@ public final class VirtualHost {
     public <C, R> RaftNode<C, R> create(
             NodeSettings settings, NodeServices services, StateMachine<C, R> machine, NodeThreads threads) {
         if (heartbeat == null) {
-            heartbeat = new HostHeartbeat(List.of(threads.loop()), threads.timers(), threads.nanoTime(), threads.seed());
+            heartbeat =
+                    new HostHeartbeat(List.of(threads.loop()), threads.timers(), threads.nanoTime(), threads.seed());
         }
         HostShare share = new HostShare(
-                proposals.account(), proposals.account(), appends.account(), () -> PENDING_BYTES / 8, searches, room, heartbeat);
+                proposals.account(),
+                proposals.account(),
+                appends.account(),
+                () -> PENDING_BYTES / 8,
+                searches,
+                room,
+                heartbeat);
         RaftNode<C, R> node =
                 new LocalNode<>(settings, services, new Machines<>(machine, Map.of()), threads, GroupLease.NONE, share);
         node.closed().onErrorComplete().subscribe(ending -> {}, impossible -> {}, share::close);
