@@ -84,6 +84,13 @@ public final class NodeFitness {
         raise(applier.application().checks().alarms(applier.view()));
     }
 
+    /** Whether the next {@link #tick} may find something wrong with a node that has been fit. Any thread. */
+    public boolean hasNews(Applier<?, ?> applier) {
+        return node.services().log().isFull()
+                || node.signals().backlog() > 0
+                || applier.application().isBusy();
+    }
+
     private void raise(List<Alarm> further) {
         if (!further.isEmpty()) {
             alarms = Stream.concat(alarms.stream(), further.stream()).toList();
@@ -166,6 +173,7 @@ public final class NodeFitness {
     /** The application has said that this node stops soon. Any thread. */
     public void preparesToStop() {
         isAboutToStop = true;
+        node.loop().wake(); // A sleeping node has to tell its leader.
     }
 
     boolean isAboutToStop() {
