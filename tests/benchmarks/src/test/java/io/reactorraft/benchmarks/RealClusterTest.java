@@ -129,6 +129,7 @@ class RealClusterTest {
             assertThat(line.number("firstToNext")).isPositive();
         });
         assertThat(lines.subList(7, 9)).allSatisfy(line -> {
+            assertThat(line.text("asleepBefore")).isEqualTo("6,6,6");
             assertThat(line.number("allWrittenSeconds")).isPositive();
             assertThat(line.text("led")).isEqualTo("2,2,2");
         });

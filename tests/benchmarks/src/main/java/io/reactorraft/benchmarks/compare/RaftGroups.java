@@ -81,7 +81,7 @@ public final class RaftGroups implements GroupMember {
     }
 
     private void noteSleep(Metric metric, String groupId, long value) {
-        if (metric.name().equals("ASLEEP")) {
+        if (metric == Metric.ASLEEP) {
             if (value == 1) {
                 asleep.add(groupId);
             } else {
