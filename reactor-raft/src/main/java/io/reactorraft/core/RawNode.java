@@ -397,6 +397,11 @@ public final class RawNode {
         return node.vote();
     }
 
+    /** Whether the configuration in force has this node as a member without a vote. */
+    public boolean isLearner() {
+        return node.configuration().has(config.id) && !node.configuration().votes(config.id);
+    }
+
     /** The current role. */
     public RaftRole role() {
         return core.role().name();

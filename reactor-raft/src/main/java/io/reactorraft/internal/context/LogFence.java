@@ -50,7 +50,7 @@ public final class LogFence {
     private @Nullable Object call(LogStore log, Method method, Object @Nullable [] arguments) throws Throwable {
         Object answer;
         try {
-            answer = method.invoke(log, arguments);
+            answer = WatchedService.opened(method).invoke(log, arguments);
         } catch (InvocationTargetException thrown) {
             throw thrown.getTargetException();
         }

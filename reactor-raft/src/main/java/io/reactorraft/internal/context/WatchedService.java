@@ -53,7 +53,7 @@ final class WatchedService implements InvocationHandler {
 
     private @Nullable Object call(Method method, Object @Nullable [] arguments) {
         try {
-            return method.invoke(target, arguments);
+            return opened(method).invoke(target, arguments);
         } catch (InvocationTargetException thrown) {
             if (thrown.getTargetException() instanceof Error error) {
                 throw error;
@@ -62,5 +62,17 @@ final class WatchedService implements InvocationHandler {
         } catch (IllegalAccessException impossible) {
             throw new AssertionError("the interfaces of services are public", impossible);
         }
+    }
+
+    /**
+     * Each call of a method that is not opened walks the stack to find its caller, until the optimizing compiler has removed that. A host
+     * with many groups makes most of its calls before then. The replacement of {@code isAccessible} walks the stack, too.
+     */
+    @SuppressWarnings("deprecation")
+    static Method opened(Method method) {
+        if (!method.isAccessible()) {
+            method.setAccessible(true);
+        }
+        return method;
     }
 }

@@ -108,7 +108,7 @@ public final class LeadershipHandover {
         if (leads && health.fitness() == Fitness.HALTED && hasFitVoter(core) && mayTryAgain(node.nanoTime())) {
             toAnyVoter(core);
         }
-        if (leads && isLearner(core) && mayTryAgain(node.nanoTime())) {
+        if (leads && core.isLearner() && mayTryAgain(node.nanoTime())) {
             toAnyVoter(core);
         }
         if (leads && successors.isThisLeaderBehind() && health.isFitToLead()) {
@@ -158,10 +158,7 @@ public final class LeadershipHandover {
         return core.isTransferring() || nominee(core) != null || health.fitness() != Fitness.FIT;
     }
 
-    private boolean isLearner(RawNode core) {
-        Status.PeerProgress self = core.progress().get(node.settings().id());
-        return self != null && self.learner();
-    }
+    
 
     /** A transfer stops writes for up to an election timeout. At least another one passes before the next transfer. */
     private boolean mayTryAgain(long nowNanos) {

@@ -376,7 +376,7 @@ final class MembershipChanges implements MemberChanges {
     private void takeStep(RawNode core, Roster roster, long nowNanos) {
         // A transfer keeps everybody from writing, so there is a pause.
         boolean isHandingOver = !triedSuccessors.isEmpty() && nowNanos - handedOverNanos < pauseNanos();
-        if (isProposing(core) || isHandingOver || isChanging(core)) {
+        if (roster.target() == null || isProposing(core) || isHandingOver || isChanging(core)) {
             return;
         }
         MembershipPlan.Step step = MembershipPlan.next(roster, view(core));

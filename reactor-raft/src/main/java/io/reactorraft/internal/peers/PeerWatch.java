@@ -353,11 +353,12 @@ public final class PeerWatch {
         if (another != null) {
             now.add(another);
         }
-        outweighed.values().stream()
-                .filter(refusal -> refusal.verdict() == Verdict.WRONG_GENERATION)
-                .findFirst()
-                .ifPresent(refusal -> now.add(
-                        new Alarm(Alarm.Kind.TWO_GROUPS, "two groups run under one name: " + refusal.reason())));
+        for (Refusal refusal : outweighed.values()) {
+            if (refusal.verdict() == Verdict.WRONG_GENERATION) {
+                now.add(new Alarm(Alarm.Kind.TWO_GROUPS, "two groups run under one name: " + refusal.reason()));
+                break;
+            }
+        }
         if (!now.isEmpty() && !now.equals(alarms)) {
             now.stream()
                     .filter(alarm ->

@@ -95,6 +95,9 @@ final class OutgoingProposals<R> {
 
     /** Once a tick: tells those whose time is over, and those whose leader will not answer. */
     void tick(long nowNanos) {
+        if (calls.isEmpty() && isEmpty) {
+            return;
+        }
         calls.forEach(call -> call.tick(nowNanos));
         calls.removeIf(call -> {
             boolean isOver = call.isOver();

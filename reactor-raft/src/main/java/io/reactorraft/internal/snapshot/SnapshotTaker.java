@@ -1,5 +1,6 @@
 package io.reactorraft.internal.snapshot;
 
+import java.util.ArrayList;
 import io.reactorraft.Alarm;
 import io.reactorraft.Consistency;
 import io.reactorraft.RaftConfig;
@@ -25,7 +26,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -104,22 +104,20 @@ public final class SnapshotTaker {
     /** Why the log grows, members cannot be brought up to date, or no entry can be skipped. Any thread. */
     public List<Alarm> alarms() {
         List<Alarm> ofRoom = catchUps.roomAlarms(last.snapshot.getSizeBytes());
-        return Stream.of(shared.withAlarm(ownAlarms()), applier.haltedState().alarms(), ofRoom)
-                .flatMap(List::stream)
-                .toList();
+        List<Alarm> all = new ArrayList<>(shared.withAlarm(ownAlarms()));
+        all.addAll(applier.haltedState().alarms());
+        all.addAll(ofRoom);
+        return all;
     }
 
     private List<Alarm> ownAlarms() {
         SnapshotRun now = underWay.get();
-        List<Alarm> ofOwn = Stream.of(false, true)
-                .flatMap(isFull -> kinds
-                        .attempts(isFull)
-                        .alarms(now != null && now.isFull == isFull ? now.progressNanos() : null, node.nanoTime())
-                        .stream())
-                .limit(1)
-                .toList();
-        if (!ofOwn.isEmpty()) {
-            return ofOwn;
+        for (boolean isFull : new boolean[] {false, true}) {
+            Long progressNanos = now != null && now.isFull == isFull ? now.progressNanos() : null;
+            List<Alarm> ofOwn = kinds.attempts(isFull).alarms(progressNanos, node.nanoTime());
+            if (!ofOwn.isEmpty()) {
+                return ofOwn;
+            }
         }
         List<Alarm> ofTransfers = catchUps.received().alarms(applier.view().index());
         return ofTransfers.isEmpty() ? applier.alarms() : ofTransfers;
