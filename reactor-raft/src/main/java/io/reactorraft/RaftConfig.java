@@ -113,7 +113,10 @@ public final class RaftConfig {
         return values.maxPendingReads;
     }
 
-    /** Commands of one {@link RaftNode#proposeAll} that may be on their way. 256. */
+    /**
+     * Commands of one {@link RaftNode#proposeAll} that may be on their way. A stream applies at most so many in a round trip. It begins
+     * with 256, and uses more while they are applied quickly and the node has room. 4,096.
+     */
     public int proposeAllWindow() {
         return values.proposeAllWindow;
     }
@@ -304,7 +307,7 @@ public final class RaftConfig {
         Duration sessionTimeout = Duration.ofMinutes(10);
         Duration slowSync = Duration.ofSeconds(1);
         boolean leaseReads;
-        int proposeAllWindow = 256;
+        int proposeAllWindow = 4_096;
         int maxSessions = 10_000;
         long snapshotLogBytes = 64L << 20;
         long snapshotEntries;

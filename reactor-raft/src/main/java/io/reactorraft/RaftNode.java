@@ -234,6 +234,9 @@ public interface RaftNode<C, R> {
      * commands, 16 MiB of them, and no more than were requested are in flight. If a queue is full the stream waits, up
      * to {@link RaftConfig#requestTimeout}. Results come in the order of the commands.
      *
+     * <p>The commands travel in pieces, one piece at a time. So over a long link the subscriber should request many
+     * results: {@code publishOn}, for instance, requests only 256 by default.
+     *
      * <p>The applied commands are always a prefix of the stream: nothing is applied after a command that was not
      * appended, or that the state machine rejected. Results that came before an error are certain. Of the later
      * commands, none was applied if the error is {@link RaftException.Rejected} or says "not appended". After {@link

@@ -75,7 +75,7 @@ class RaftConfigTest {
         RaftConfig defaults = RaftConfig.defaults();
         assertThat(SharedSettings.of(defaults)).isEqualTo(SharedSettings.AT_FIRST);
         assertThat(defaults.withLeaseReads(true).leaseReads()).isTrue();
-        assertThat(defaults.proposeAllWindow()).isEqualTo(256);
+        assertThat(defaults.proposeAllWindow()).isEqualTo(4_096);
         assertThat(defaults.slowSync()).isEqualTo(Duration.ofSeconds(1));
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> defaults.withSessionTimeout(Duration.ZERO))

@@ -370,6 +370,7 @@ public final class VirtualCluster {
         public final List<Instant> setBackTo = new ArrayList<>();
         public final List<Integer> begunAnew = new ArrayList<>();
         public long awaitedIndex;
+        public int resultPadding;
         private int version = 1;
         private Supplier<Integer> wanted = this::version;
         private boolean first;
@@ -426,9 +427,9 @@ public final class VirtualCluster {
                         if (result == UNWRITABLE_RESULT) {
                             throw new IllegalArgumentException("cannot be written");
                         }
-                        return Codec.int64().encode(result);
+                        return ByteBuffer.allocate(8 + resultPadding).putLong(0, result);
                     },
-                    Codec.int64()::decode);
+                    ByteBuffer::getLong);
         }
 
         @Override

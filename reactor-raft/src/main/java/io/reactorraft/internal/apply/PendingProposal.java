@@ -82,6 +82,7 @@ public final class PendingProposal<R> {
     private final long deadlineNanos;
     private volatile boolean subscriberLeft;
     private volatile String leaderStopped = "";
+    private volatile int answerBytes;
     private long leaderlessSinceNanos;
     private boolean leaderless;
     private int left;
@@ -150,6 +151,16 @@ public final class PendingProposal<R> {
     /** Why the leader that was asked last takes nothing from anybody; empty: none said so. */
     public String leaderStopped() {
         return leaderStopped;
+    }
+
+    /** The leader, which is another member, has sent an answer of this size. */
+    public void answeredWith(int bytes) {
+        answerBytes = bytes;
+    }
+
+    /** The size of another member's answer; 0: there was none. */
+    public int answerBytes() {
+        return answerBytes;
     }
 
     /** The subscriber has left. A proposal that waits is withdrawn; one that was appended goes on unheard. */

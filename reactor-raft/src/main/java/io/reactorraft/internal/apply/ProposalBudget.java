@@ -67,6 +67,25 @@ public final class ProposalBudget {
         return count.get();
     }
 
+    /**
+     * Entries that streams may add and still leave half of the budget to other proposals. It may be negative.
+     *
+     * @param wanted so many entries count as spare in an empty budget, even if they are more than its half
+     */
+    public long spareCount(long wanted) {
+        long spare = Math.max(config.maxPendingProposals() / 2, wanted) - count.get();
+        return Math.min(spare, spareOnHost() / BYTES_BESIDE_A_COMMAND);
+    }
+
+    /** The same in bytes. */
+    public long spareBytes() {
+        return Math.min(config.maxPendingBytes() / 2 - bytes.get(), spareOnHost());
+    }
+
+    private long spareOnHost() {
+        return ofHost == null ? Long.MAX_VALUE : ofHost.room() / 2;
+    }
+
     /** An error that says that trying again shortly may succeed. */
     public RaftException.Overloaded overloaded(String why) {
         return new RaftException.Overloaded(why + "; try again shortly", config.heartbeatInterval());

@@ -46,6 +46,11 @@ public final class SharedBudget {
             return true;
         }
 
+        /** Bytes that the group could still take, in any number of steps. It may be negative. */
+        public synchronized long room() {
+            return (limit - used.get() - held) / 2;
+        }
+
         public synchronized void release(long bytes) {
             if (!closed) {
                 held -= bytes;

@@ -12,32 +12,41 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
 import org.reactivestreams.Subscription;
 import reactor.core.CoreSubscriber;
+import reactor.core.Disposable;
 import reactor.core.publisher.BaseSubscriber;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Operators;
 import reactor.util.context.Context;
 
 /**
- * Carries out {@link RaftNode#proposeAll}. Commands are proposed in pieces: while one piece is under way, later
- * commands gather for the next. A piece is appended as a whole or not at all, and the next one follows once all of it
- * was applied. If a command is rejected, the rest of its piece is not applied ({@link RuntimeState#followsRejected}).
- * So the applied commands are always a prefix of the stream.
+ * Carries out {@link RaftNode#proposeAll}. Commands are proposed in pieces. A piece is appended as a whole or not at all,
+ * and the next one follows once all of it was applied. If a command is rejected, the rest of its piece is not applied
+ * ({@link RuntimeState#followsRejected}). So the applied commands are always a prefix of the stream.
+ *
+ * <p>Each piece costs a round trip, so it is filled before it leaves, up to its {@link PieceSize}. It waits for commands
+ * that the source has emitted already. It waits for further commands only if this stream has held the source back, and
+ * then only for a fraction of a round trip.
  *
  * <p>At most {@code proposeAllWindow} commands, and {@link #MAX_BYTES} of them, are taken from the source and not
  * answered yet, and never more than downstream has asked for.
  *
- * <p><b>Threads.</b> All events are posted to the signal thread, which alone uses the fields. Commands are encoded on
- * the thread that emits them.
+ * <p><b>Threads.</b> All events are posted to the signal thread, which alone uses the plain fields. Commands are
+ * encoded on the thread that emits them.
  */
 public final class CommandStream<C, R> extends Flux<Applied<R>> {
 
     /** Bytes of commands taken from one source and not yet answered. */
     static final long MAX_BYTES = 16L << 20;
+
+    /** A source that was held back gets this part of the last piece's time to fill the next piece. */
+    private static final int FILL_TIME_DIVISOR = 8;
 
     private final NodeContext node;
     private final RaftConfig config;
@@ -63,13 +72,20 @@ public final class CommandStream<C, R> extends Flux<Applied<R>> {
         private final CoreSubscriber<? super Applied<R>> actual;
         private final Source source = new Source();
         private final ArrayDeque<Payload> waiting = new ArrayDeque<>();
-        private long bytes;
+        private final PieceSize size = proposer.pieceSize();
+        private final AtomicInteger arriving = new AtomicInteger(); // emitted by the source, and not waiting yet
+        private long bytes; // of the commands that wait, or are in the piece and not answered
         private int asked;
         private long demand;
         private List<Payload> piece = List.of();
         private @Nullable PendingProposal<R> proposal;
         private int answered;
-        private long pieceSinceNanos;
+        private long pieceBytes;
+        private long readySinceNanos; // since when the next piece could have left
+        private long sentNanos;
+        private boolean wasRefused;
+        private long firstTryNanos;
+        private @Nullable Disposable fillTime;
         private boolean subscribed;
         private boolean sourceDone;
         private @Nullable Throwable sourceFailure;
@@ -99,6 +115,7 @@ public final class CommandStream<C, R> extends Flux<Applied<R>> {
             node.signals().post(() -> {
                 done = true;
                 waiting.clear();
+                endFillTime();
                 PendingProposal<R> under = proposal;
                 if (under != null) {
                     under.withdraw();
@@ -127,11 +144,16 @@ public final class CommandStream<C, R> extends Flux<Applied<R>> {
                     sourceEnded(unwritable);
                     return;
                 }
+                arriving.incrementAndGet();
                 post(() -> {
+                    arriving.decrementAndGet();
                     if (sourceDone) {
                         return; // it was cancelled because of the command before this one
                     }
                     asked--;
+                    if (waiting.isEmpty()) {
+                        readySinceNanos = node.nanoTime();
+                    }
                     waiting.add(draft);
                     bytes += draft.getBody().size();
                     proposeNext();
@@ -173,50 +195,89 @@ public final class CommandStream<C, R> extends Flux<Applied<R>> {
             });
         }
 
+        private Disposable postAfter(long nanos, Runnable event) {
+            return node.threads().timers().schedule(() -> post(event), nanos, TimeUnit.NANOSECONDS);
+        }
+
         private void proposeNext() {
-            if (proposal == null && demand > 0 && !waiting.isEmpty()) {
-                pieceSinceNanos = node.nanoTime();
-                piece = nextPiece();
-                propose();
-            }
-            if (proposal == null && waiting.isEmpty() && sourceDone) {
-                end(sourceFailure);
-            } else if (subscribed && !sourceDone) {
+            if (subscribed && !sourceDone) {
                 askForMore();
             }
-        }
-
-        private List<Payload> nextPiece() {
-            int limit = (int) Math.min(Math.min(demand, config.proposeAllWindow()), config.maxPendingProposals());
-            long maxBytes = Math.min(config.maxAppendBytes(), config.maxPendingBytes());
-            List<Payload> next = new ArrayList<>();
-            long size = 0;
-            Payload head;
-            while (next.size() < limit && (head = waiting.peek()) != null) {
-                size += head.getBody().size();
-                if (!next.isEmpty() && size > maxBytes) {
-                    break;
-                }
-                next.add(waiting.remove());
+            if (proposal != null) {
+                return;
             }
-            return ForwardedProposals.asStream(next);
+            if (waiting.isEmpty()) {
+                if (sourceDone) {
+                    end(sourceFailure);
+                }
+            } else if (demand > 0 && !awaitsCommands()) {
+                propose();
+            }
         }
 
-        private void propose() {
-            answered = 0;
-            proposal = proposer.submit(piece, actual.currentContext(), this);
-        }
-
-        /** Asks for as many commands as fit even if all have the greatest size. */
+        /** Asks for two pieces at most, and for as many commands as fit even if all have the greatest size. */
         private void askForMore() {
             int held = waiting.size() + piece.size() - answered;
-            long room = Math.min(config.proposeAllWindow(), demand) - held - asked;
+            long window = Math.min(config.proposeAllWindow(), 2L * size.commands());
+            long room = Math.min(window, demand) - held - asked;
             long fit = Math.max((MAX_BYTES - bytes) / config.maxProposalBytes(), held == 0 ? 1 : 0) - asked;
             int more = (int) Math.min(room, fit);
             if (more > 0) {
                 asked += more;
                 source.request(more);
             }
+        }
+
+        /** Whether the next piece has room for commands that are about to come. */
+        private boolean awaitsCommands() {
+            if (sourceDone || asked == 0 || waiting.size() >= size.commands() || bytes >= size.bytes()) {
+                return false;
+            }
+            // A source or a codec may be slow and still always have another command.
+            return (fillTime != null || arriving.get() > 0)
+                    && node.nanoTime() - readySinceNanos
+                            < config.heartbeatInterval().toNanos();
+        }
+
+        private void beginFillTime(long nanos) {
+            fillTime = postAfter(nanos, () -> {
+                fillTime = null;
+                proposeNext();
+            });
+        }
+
+        private void endFillTime() {
+            if (fillTime != null) {
+                fillTime.dispose();
+                fillTime = null;
+            }
+        }
+
+        private void propose() {
+            endFillTime();
+            size.renew();
+            piece = nextPiece();
+            sentNanos = node.nanoTime();
+            if (!wasRefused) {
+                firstTryNanos = sentNanos;
+            }
+            proposal = proposer.submit(piece, actual.currentContext(), this);
+        }
+
+        private List<Payload> nextPiece() {
+            long limit = Math.min(demand, size.commands());
+            List<Payload> next = new ArrayList<>();
+            pieceBytes = 0;
+            Payload head;
+            while (next.size() < limit && (head = waiting.peek()) != null) {
+                long grown = pieceBytes + EntryLimit.bytes(head);
+                if (!next.isEmpty() && grown > size.bytes()) {
+                    break;
+                }
+                pieceBytes = grown;
+                next.add(waiting.remove());
+            }
+            return ForwardedProposals.asStream(next);
         }
 
         @Override
@@ -226,15 +287,29 @@ public final class CommandStream<C, R> extends Flux<Applied<R>> {
             }
             bytes -= piece.get(answered++).getBody().size();
             demand = demand == Long.MAX_VALUE ? demand : demand - 1;
+            actual.onNext(PendingProposal.answer(term, index, result));
             if (answered == piece.size()) {
+                pieceApplied();
+            }
+        }
+
+        /** The piece keeps its room in the budget until this signal is over, so the next piece begins in a later signal. */
+        private void pieceApplied() {
+            long tookNanos = node.nanoTime() - sentNanos;
+            int answerBytes = Objects.requireNonNull(proposal).answerBytes();
+            boolean wasSourceHeldBack = asked == 0 && !sourceDone;
+            post(() -> {
+                size.applied(piece.size(), pieceBytes, tookNanos, answerBytes);
                 piece = List.of();
                 answered = 0;
                 proposal = null;
-            }
-            actual.onNext(PendingProposal.answer(term, index, result));
-            if (proposal == null) {
-                post(this::proposeNext);
-            }
+                wasRefused = false;
+                readySinceNanos = node.nanoTime();
+                if (wasSourceHeldBack) {
+                    beginFillTime(tookNanos / FILL_TIME_DIVISOR);
+                }
+                proposeNext();
+            });
         }
 
         @Override
@@ -242,21 +317,32 @@ public final class CommandStream<C, R> extends Flux<Applied<R>> {
             if (done || left) {
                 return;
             }
-            long waited = node.nanoTime() - pieceSinceNanos;
+            long waited = node.nanoTime() - firstTryNanos;
             if (failure instanceof RaftException.Overloaded full
                     && answered == 0
                     && waited < config.requestTimeout().toNanos()) {
                 Duration pause = full.retryAfter().isZero() ? config.heartbeatInterval() : full.retryAfter();
-                node.threads().timers().schedule(() -> post(this::propose), pause.toNanos(), TimeUnit.NANOSECONDS);
+                postAfter(pause.toNanos(), this::proposeAgain);
             } else {
                 source.cancel();
                 end(failure);
             }
         }
 
+        /** None of the piece was appended, so its commands are the first that wait, and a smaller piece is cut from them. */
+        private void proposeAgain() {
+            size.refused(piece.size(), pieceBytes);
+            for (int i = piece.size() - 1; i >= 0; i--) {
+                waiting.addFirst(piece.get(i));
+            }
+            wasRefused = true;
+            propose();
+        }
+
         private void end(@Nullable Throwable failure) {
             done = true;
             waiting.clear();
+            endFillTime();
             if (failure == null) {
                 actual.onComplete();
             } else {

@@ -55,6 +55,7 @@ public final class Forwarding<R> {
 
     /** Gives the proposal the outcome in the leader's answer, or runs {@code notTaken} if it was certainly not appended. */
     void settle(PendingProposal<R> proposal, ByteBuffer bytes, Runnable notTaken) {
+        proposal.answeredWith(bytes.remaining());
         try {
             ForwardReply reply = ForwardReply.parseFrom(bytes);
             if (proposal.drafts().size() > 1) {

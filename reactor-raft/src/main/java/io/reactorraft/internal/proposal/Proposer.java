@@ -129,6 +129,16 @@ public final class Proposer<C, R> {
         }));
     }
 
+    /** For one more stream. */
+    PieceSize pieceSize() {
+        return new PieceSize(
+                node.config(),
+                proposals.budget(),
+                node::nanoTime,
+                node.services().transport().maxMessageBytes(),
+                node.services().log().isTemporary());
+    }
+
     CommandTrial<C> trial() {
         return trial;
     }

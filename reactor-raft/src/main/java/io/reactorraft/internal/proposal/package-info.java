@@ -11,9 +11,9 @@
  * request certainly was not carried out. Otherwise the outcome is unknown. A proposal waits while the connection is
  * full. See {@code OutgoingProposals} and {@code Forwarding}, and {@code ForwardedProposals} on the leader.
  *
- * <p><b>A stream is appended in pieces</b> of up to 256 commands, each as a whole or not at all. The next piece follows
- * when the last piece is applied. Otherwise a later command could be applied although an earlier command was refused.
- * The price is about two round trips for each piece. See {@code CommandStream}.
+ * <p><b>A stream is appended in pieces,</b> each as a whole or not at all. The next piece follows when the last piece is
+ * applied. Otherwise a later command could be applied although an earlier command was refused. The price is a round trip
+ * for each piece, and two on a follower, so pieces are filled, and grow. See {@code CommandStream} and {@code PieceSize}.
  *
  * <p><b>The first command waits for all members.</b> A member without a state machine would skip the command, and later
  * take a snapshot without the command's effect. The group's first entry says whether all first members have a state

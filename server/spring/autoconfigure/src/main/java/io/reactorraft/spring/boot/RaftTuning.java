@@ -50,7 +50,7 @@ public record RaftTuning(
         @DefaultValue("16384") int maxPendingProposals,
         @DefaultValue("64MB") DataSize maxPendingSize,
         @DefaultValue("100000") int maxPendingReads,
-        @DefaultValue("256") int proposeAllWindow,
+        @DefaultValue("4096") int proposeAllWindow,
         @DefaultValue("10000") int maxSessions,
         @DefaultValue("64MB") DataSize snapshotLogSize,
         @DefaultValue("0") long snapshotEntries,
