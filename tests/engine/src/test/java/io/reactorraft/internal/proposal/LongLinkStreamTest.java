@@ -34,7 +34,8 @@ class LongLinkStreamTest {
         VirtualCluster cluster = distant(1, DEFAULTS.withProposeAllWindow(256));
         AtomicInteger underWay = new AtomicInteger();
         AtomicInteger most = new AtomicInteger();
-        Flux<String> counted = commands(1_024).doOnNext(each -> most.accumulateAndGet(underWay.incrementAndGet(), Math::max));
+        Flux<String> counted =
+                commands(1_024).doOnNext(each -> most.accumulateAndGet(underWay.incrementAndGet(), Math::max));
         Flux<Applied<Long>> stream = at(cluster, atTheLeader, counted).doOnNext(each -> underWay.decrementAndGet());
 
         assertThat(pieces(cluster, stream)).containsExactly(256, 256, 256, 256);
@@ -162,8 +163,8 @@ class LongLinkStreamTest {
         cluster.slowness().appliesAfter("n1", TRIP); // a slow log would take the streams' pieces one after the other
         cluster.started().pass(Duration.ofSeconds(1));
         Told<Long> streams = Told.of(Flux.range(0, 4)
-                .flatMap(stream -> at(cluster, true, commands(2_500)))
-                .count());
+                .flatMap(stream -> at(cluster, true, commands(2_500)).count())
+                .reduce(0L, Long::sum));
         Told<Long> others = Told.of(Flux.interval(TRIP.dividedBy(2), cluster.time)
                 .take(20)
                 .flatMap(tick -> cluster.node(cluster.leader()).propose("other"))
