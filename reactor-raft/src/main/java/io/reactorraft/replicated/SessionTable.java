@@ -54,6 +54,9 @@ public final class SessionTable {
 
     /** Ends sessions that nobody has used for longer than the timeout. */
     public void expire(long nowMillis, long timeoutMillis) {
+        if (sessions.isEmpty()) {
+            return; // called for each entry
+        }
         for (Iterator<Open> each = sessions.values().iterator(); each.hasNext(); ) {
             Open session = each.next();
             if (nowMillis - session.lastUsedMillis <= timeoutMillis) {

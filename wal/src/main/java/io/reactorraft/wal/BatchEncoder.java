@@ -92,8 +92,8 @@ final class BatchEncoder {
         }
         document[last + RecordLayout.FLAGS] |= flag;
         checksum.begin(document[last + RecordLayout.TYPE]);
-        checksum.update(view.clear(), last + RecordLayout.LENGTH, size - last - RecordLayout.LENGTH);
-        view.putInt(last + RecordLayout.CRC, checksum.value());
+        checksum.update(document, last + RecordLayout.LENGTH, size - last - RecordLayout.LENGTH);
+        view.clear().putInt(last + RecordLayout.CRC, checksum.value());
     }
 
     private void reserve(int end) {

@@ -44,6 +44,10 @@ final class RecordChecksum {
         return this;
     }
 
+    void update(byte[] bytes, int from, int length) {
+        crc.update(bytes, from, length);
+    }
+
     int value() {
         return (int) crc.getValue();
     }

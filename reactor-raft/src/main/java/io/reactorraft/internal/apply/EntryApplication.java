@@ -33,6 +33,7 @@ public final class EntryApplication<R> {
     private final AppendedProposals<R> proposals;
     private final Checks checks;
     private final TaskWatchdog watchdog;
+    private final PayloadReader payloads = new PayloadReader();
     private volatile String part = ""; // that the latest command was for
 
     EntryApplication(
@@ -95,7 +96,7 @@ public final class EntryApplication<R> {
 
     private boolean applyData(Entry entry) throws InvalidProtocolBufferException {
         try {
-            return applyPayload(entry, read(entry));
+            return applyPayload(entry, payloads.read(entry));
         } catch (Throwable failure) {
             proposals.fail(
                     entry,
@@ -132,7 +133,7 @@ public final class EntryApplication<R> {
         return entry.getType() == EntryType.ENTRY_NORMAL && !entry.getData().isEmpty() && isCommand(payloadOf(entry));
     }
 
-    private static boolean isCommand(Payload payload) {
+    static boolean isCommand(Payload payload) {
         return payload.getKind() == Payload.Kind.COMMAND || payload.getKind() == Payload.Kind.PART_COMMAND;
     }
 
@@ -240,7 +241,7 @@ public final class EntryApplication<R> {
     }
 
     private <T> R apply(Machine<T, R> machine, Entry entry, Payload payload, int version) {
-        T command = machine.commands().decode(payload.getBody().asReadOnlyByteBuffer());
+        T command = machine.commands().decode(payloads.command(entry, payload));
         machines.calls().check(); // the codec may have hung until after the stop
         Instant time = Instant.ofEpochMilli(shared.timeMillis());
         return machine.state().apply(new Committed<>(entry.getTerm(), entry.getIndex(), time, version, command));

@@ -124,7 +124,7 @@ final class Rewind {
 
     /** Whether this entry is to have no effect. */
     boolean isWithout(long index) {
-        return without.contains(index);
+        return !without.isEmpty() && without.contains(index); // asked for each entry, so it avoids the boxing
     }
 
     /** The entry at this index is to have no effect. */

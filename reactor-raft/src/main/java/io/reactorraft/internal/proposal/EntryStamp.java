@@ -5,35 +5,49 @@ import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.UnsafeByteOperations;
 import io.reactorraft.proto.Payload;
 import java.io.IOException;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Turns a draft into the data of an entry: adds the leader's time, and the version of the rules in force. So state
- * machines need neither of their own.
+ * machines need neither of their own. The commands of one batch get the same time, so the clock is read once, and the
+ * members parse the stamp once.
  *
  * <p><b>Threads.</b> Loop only.
  */
 final class EntryStamp {
 
-    private EntryStamp() {}
+    private final int rulesVersion;
+    private final GroupClock clock;
+    private byte @Nullable [] stamp; // of the latest commands
 
-    static ByteString on(Payload draft, int rulesVersion, GroupClock clock) {
-        boolean isPlain = Proposer.isCommand(draft) && draft.getTimeMillis() == 0 && draft.getRulesVersion() == 0;
-        return isPlain ? ahead(draft, rulesVersion, clock.stamp()) : rebuilt(draft, rulesVersion, clock);
+    /** For one batch. */
+    EntryStamp(int rulesVersion, GroupClock clock) {
+        this.rulesVersion = rulesVersion;
+        this.clock = clock;
+    }
+
+    ByteString on(Payload draft) {
+        if (!Proposer.isCommand(draft) || draft.getTimeMillis() != 0 || draft.getRulesVersion() != 0) {
+            stamp = null; // this entry has a time of its own, and may set the time back
+            return rebuilt(draft);
+        }
+        if (stamp == null) {
+            stamp = Payload.newBuilder()
+                    .setTimeMillis(clock.stamp())
+                    .setRulesVersion(rulesVersion)
+                    .build()
+                    .toByteArray();
+        }
+        return ahead(draft, stamp);
     }
 
     /** Writes the stamp, and then the draft as it is, which has neither of its fields. */
-    private static ByteString ahead(Payload command, int rulesVersion, long timeMillis) {
-        int stamp = CodedOutputStream.computeUInt64Size(Payload.TIME_MILLIS_FIELD_NUMBER, timeMillis)
-                + (rulesVersion == 0
-                        ? 0
-                        : CodedOutputStream.computeUInt32Size(Payload.RULES_VERSION_FIELD_NUMBER, rulesVersion));
-        byte[] data = new byte[stamp + command.getSerializedSize()];
+    private static ByteString ahead(Payload command, byte[] stamp) {
+        int size = command.getSerializedSize();
+        byte[] data = Arrays.copyOf(stamp, stamp.length + size);
         try {
-            CodedOutputStream out = CodedOutputStream.newInstance(data);
-            out.writeUInt64(Payload.TIME_MILLIS_FIELD_NUMBER, timeMillis);
-            if (rulesVersion != 0) {
-                out.writeUInt32(Payload.RULES_VERSION_FIELD_NUMBER, rulesVersion);
-            }
+            CodedOutputStream out = CodedOutputStream.newInstance(data, stamp.length, size);
             command.writeTo(out);
             out.checkNoSpaceLeft();
         } catch (IOException impossible) {
@@ -43,7 +57,7 @@ final class EntryStamp {
     }
 
     /** Only a {@code SETTING} may raise the version of the rules. */
-    private static ByteString rebuilt(Payload draft, int rulesVersion, GroupClock clock) {
+    private ByteString rebuilt(Payload draft) {
         int raisedTo = draft.getKind() == Payload.Kind.SETTING ? draft.getRulesVersion() : 0;
         return draft.toBuilder()
                 .setTimeMillis(draft.getKind() == Payload.Kind.TIME ? clock.corrected() : clock.stamp())

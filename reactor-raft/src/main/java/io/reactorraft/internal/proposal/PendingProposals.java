@@ -237,6 +237,7 @@ public final class PendingProposals<R> implements RunLoop.Turn {
     private void append(RawNode core, long room) {
         List<PendingProposal<R>> batch = new ArrayList<>();
         List<ByteString> entries = new ArrayList<>();
+        EntryStamp stamp = new EntryStamp(applier.view().rulesVersion(), clock);
         boolean isFull = node.services().log().isFull();
         long bytes = 0;
         PendingProposal<R> proposal;
@@ -255,7 +256,7 @@ public final class PendingProposals<R> implements RunLoop.Turn {
             } else if (!guard.holds(proposal) && proposal.markAppended()) {
                 batch.add(proposal);
                 for (Payload draft : proposal.drafts()) {
-                    entries.add(stamped(draft));
+                    entries.add(stamp.on(completed(draft)));
                     bytes += draft.getBody().size();
                 }
             }
@@ -270,7 +271,7 @@ public final class PendingProposals<R> implements RunLoop.Turn {
         letsCommandsStand = rules.letsCommandsStand();
     }
 
-    private ByteString stamped(Payload proposed) {
+    private Payload completed(Payload proposed) {
         Payload draft = proposed;
         if (proposed.getKind() == Payload.Kind.SKIP && rules.undoes(proposed.getAbsentList())) {
             draft = proposed.toBuilder()
@@ -281,7 +282,7 @@ public final class PendingProposals<R> implements RunLoop.Turn {
         } else if (proposed.getSessionId() > 0 && letsCommandsStand) {
             draft = proposed.toBuilder().setStands(true).build();
         }
-        return EntryStamp.on(draft, applier.view().rulesVersion(), clock);
+        return draft;
     }
 
     private void append(RawNode core, List<PendingProposal<R>> batch, List<ByteString> entries) {

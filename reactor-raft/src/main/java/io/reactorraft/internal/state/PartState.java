@@ -181,7 +181,9 @@ public final class PartState {
 
     /** A command is about to be applied. */
     void commandComes() {
-        isUsed = true;
+        if (!isUsed) { // a volatile write for each command would cost a fence
+            isUsed = true;
+        }
         hasCommands = true;
         commands++;
     }

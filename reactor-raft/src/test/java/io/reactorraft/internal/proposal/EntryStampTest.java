@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import io.reactorraft.proto.Payload;
 import java.time.Instant;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 class EntryStampTest {
@@ -29,14 +30,14 @@ class EntryStampTest {
             int rules = random.nextInt(3) * 100;
             Payload whole =
                     draft.toBuilder().setTimeMillis(NOW).setRulesVersion(rules).build();
-            assertThat(EntryStamp.on(draft, rules, clock)).isEqualTo(whole.toByteString());
+            assertThat(new EntryStamp(rules, clock).on(draft)).isEqualTo(whole.toByteString());
         }
     }
 
     @Test
     void aMemberCannotSetTheTimeOrTheRulesOfItsCommand() throws Exception {
         Payload draft = Payload.newBuilder().setTimeMillis(5).setRulesVersion(9).build();
-        Payload stamped = Payload.parseFrom(EntryStamp.on(draft, 2, clock));
+        Payload stamped = Payload.parseFrom(new EntryStamp(2, clock).on(draft));
         assertThat(stamped.getTimeMillis()).isEqualTo(NOW);
         assertThat(stamped.getRulesVersion()).isEqualTo(2);
     }
@@ -50,7 +51,21 @@ class EntryStampTest {
                 .isEqualTo(2);
     }
 
+    @Test
+    void commandsOfABatchShareATimeUntilAnotherEntryComesBetweenThem() throws Exception {
+        AtomicLong millis = new AtomicLong(NOW);
+        EntryStamp stamp =
+                new EntryStamp(1, new GroupClock(() -> Instant.ofEpochMilli(millis.get()), () -> 0, () -> 0));
+        Payload command = Payload.getDefaultInstance();
+        ByteString first = stamp.on(command);
+        millis.set(NOW - 100_000);
+        assertThat(stamp.on(command)).isEqualTo(first);
+
+        stamp.on(Payload.newBuilder().setKind(Payload.Kind.TIME).build());
+        assertThat(Payload.parseFrom(stamp.on(command)).getTimeMillis()).isEqualTo(NOW - 100_000);
+    }
+
     private int rules(Payload.Builder draft) throws Exception {
-        return Payload.parseFrom(EntryStamp.on(draft.build(), 2, clock)).getRulesVersion();
+        return Payload.parseFrom(new EntryStamp(2, clock).on(draft.build())).getRulesVersion();
     }
 }
