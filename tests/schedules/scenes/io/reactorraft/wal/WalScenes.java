@@ -1,5 +1,6 @@
 package io.reactorraft.wal;
 
+import io.reactorraft.spi.Rounds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
@@ -23,7 +24,7 @@ public final class WalScenes {
             }
         };
         Thread a = new Thread(submit);
-        Thread b = new Thread(submit);
+        Thread b = new Thread(() -> new Rounds(() -> 0, failed -> {}).run(1, submit)); // as the loops do
         a.start();
         b.start();
         if (closes) { // while the threads submit

@@ -22,13 +22,13 @@ import reactor.core.scheduler.Scheduler;
 /** Each public method is a scene that Fray runs under many schedules. A lost task or wake-up shows as a deadlock. */
 public final class ThreadScenes {
 
-    private static void check(boolean holds, String what) {
+    static void check(boolean holds, String what) {
         if (!holds) {
             throw new AssertionError(what);
         }
     }
 
-    private static Thread start(Runnable work) {
+    static Thread start(Runnable work) {
         Thread thread = new Thread(work);
         thread.start();
         return thread;
@@ -168,7 +168,7 @@ public final class ThreadScenes {
         check(alone.count.get() == 3, "ran " + alone.count);
     }
 
-    private static RawNode core() {
+    static RawNode core() {
         LogView empty = new LogView() {
             @Override
             public long firstIndex() {

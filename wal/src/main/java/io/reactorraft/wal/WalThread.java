@@ -1,9 +1,11 @@
 package io.reactorraft.wal;
 
 import io.reactorraft.spi.DiskFullException;
+import io.reactorraft.spi.Rounds;
 import io.reactorraft.wal.internal.files.SystemErrors;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -17,7 +19,8 @@ import reactor.core.publisher.Sinks;
 
 /**
  * The log's own thread. It takes all waiting work, writes it, fsyncs once, and notifies the callers. Work that arrives
- * during the fsync forms the next batch (group commit).
+ * during the fsync forms the next batch (group commit). A loop's thread wakes it once for the appends of a whole {@linkplain Rounds round},
+ * and it notifies the callers in rounds, too.
  *
  * <p>The first failure of a write or a sync is the last: what reached the disk is unknown from there on, so all that waits
  * and all that comes fails with the same error, and no sync is tried again.
@@ -40,6 +43,8 @@ final class WalThread {
     private final List<Work> batch = new ArrayList<>();
     private final Sinks.One<WalWriter> opened = Sinks.unsafe().one();
     private final Sinks.One<Void> finished = Sinks.unsafe().one();
+    private final Runnable wakeUp = this::unpark;
+    private final Rounds rounds = new Rounds(System::nanoTime, failed -> log.error("a wake-up failed", failed));
     private volatile @Nullable WalWriter writer;
     private boolean drained;
 
@@ -95,11 +100,15 @@ final class WalThread {
     private void enqueue(Work work) {
         queue.add(work);
         if (parks) {
-            LockSupport.unpark(thread);
+            Rounds.wake(wakeUp);
         }
         if (ended) {
             failQueued(); // no other thread reads the queue any more
         }
+    }
+
+    private void unpark() {
+        LockSupport.unpark(thread);
     }
 
     private void run() {
@@ -183,12 +192,19 @@ final class WalThread {
     private void finish(WalWriter writer) throws IOException {
         if (!batch.isEmpty()) { // after refusals alone, the disk may have no room for a page that is touched
             writer.commit();
-            batch.forEach(work -> work.end(null));
+            keepPromises();
             batch.clear();
             writer.touchNext();
         }
         if (Thread.interrupted()) {
             log.warn("{} was interrupted by a subscriber, and goes on", name); // an interrupt would close its files
+        }
+    }
+
+    private void keepPromises() {
+        Iterator<Work> untold = batch.iterator();
+        for (int left = batch.size(); left > 0; ) {
+            left -= rounds.run(left, () -> untold.next().end(null));
         }
     }
 

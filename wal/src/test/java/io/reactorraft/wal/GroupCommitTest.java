@@ -7,6 +7,7 @@ import io.reactorraft.core.LogView;
 import io.reactorraft.proto.Entry;
 import io.reactorraft.proto.EntryType;
 import io.reactorraft.spi.Metric;
+import io.reactorraft.spi.Rounds;
 import io.reactorraft.wal.fixtures.GatedDisk;
 import io.reactorraft.wal.fixtures.Warnings;
 import java.io.IOException;
@@ -15,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -58,6 +60,49 @@ class GroupCommitTest {
 
         assertThat(disk.syncs() - before).isEqualTo(2);
         assertThat(Logs.read(store, 1, 61)).isEqualTo(Logs.entries(1, 60, 10));
+    }
+
+    @Test
+    void theAppendsOfARoundShareOneSync() {
+        Thread logThread = threadThatCompletes(1);
+        while (logThread.getState() != Thread.State.WAITING) { // it has settled, and only a wake-up ends its sleep
+            Thread.yield();
+        }
+        int before = disk.syncs();
+        List<Mono<Void>> all = new ArrayList<>();
+
+        new Rounds(() -> 0, failed -> {}).run(60, () -> {
+            all.add(append(all.size() + 2));
+            Thread.yield();
+        });
+        Mono.when(all).block(Logs.SOON);
+
+        assertThat(disk.syncs() - before).isOne();
+    }
+
+    private Thread threadThatCompletes(long index) {
+        disk.hold();
+        CompletableFuture<Thread> thread =
+                append(index).then(Mono.fromCallable(Thread::currentThread)).toFuture();
+        disk.awaitSync();
+        disk.release();
+        return thread.join();
+    }
+
+    @Test
+    void whatASubscriberWakesIsWokenAtTheEndOfTheLogsRound() {
+        List<String> happened = new CopyOnWriteArrayList<>();
+        CompletableFuture<Boolean> woken = new CompletableFuture<>();
+        disk.hold();
+        append(1).subscribe(none -> {}, woken::completeExceptionally, () -> {
+            Rounds.wake(() -> woken.complete(happened.add("woken")));
+            happened.add("told");
+        });
+        disk.awaitSync();
+        disk.release();
+
+        assertThat(woken).succeedsWithin(Logs.SOON);
+        assertThat(happened).containsExactly("told", "woken");
     }
 
     @Test

@@ -66,6 +66,11 @@ public final class Inbox {
         return events.poll();
     }
 
+    /** Any thread. */
+    boolean isEmpty() {
+        return events.isEmpty();
+    }
+
     private void release(int size) {
         messages.decrementAndGet();
         bytes.addAndGet(-size);

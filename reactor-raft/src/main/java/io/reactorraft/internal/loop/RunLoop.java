@@ -3,12 +3,13 @@ package io.reactorraft.internal.loop;
 import io.reactorraft.RaftException;
 import io.reactorraft.core.RawNode;
 import io.reactorraft.core.Ready;
+import io.reactorraft.internal.threads.NodeCrew;
 import io.reactorraft.proto.Message;
 import io.reactorraft.proto.MessageType;
 import java.time.Duration;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
@@ -38,25 +39,31 @@ import reactor.core.scheduler.Scheduler;
  * says only "handed on, give me the next": the core learns from the responses of the log and of the applier what is durable
  * and what is applied.
  *
+ * <p>Each turn is a task of its own, so that other loops and timers run between two turns. A turn is taken only for an event, for a
+ * {@link #wake}, or for demand that comes after a Ready was handed on.
+ *
  * <p><b>Threads.</b> Any thread may post, receive and wake. Everything else runs on one worker. An exception from the core is
  * a broken invariant: it ends the Flux with that error, and with it the node.
  */
 public final class RunLoop {
-
-    /** Turns in a row. Then the other tasks of this thread have their turn, the tick first of all. */
-    private static final int MAX_TURNS = 64;
-
     private final Inbox inbox = new Inbox();
-    private final AtomicInteger wakeups = new AtomicInteger();
+
+    /** Whether a turn runs, or has been handed to the worker. */
+    private final AtomicBoolean hasTurn = new AtomicBoolean();
+
     private final AtomicLong requested = new AtomicLong();
     private final Scheduler.Worker worker;
     private final LongSupplier nanoTime;
     private final Flux<Ready> readies = new Readies();
+    private final Runnable turn = this::takeTurn;
+    private final Runnable wakeForEvents = this::turnIfNeeded;
     private Turn[] turns = {};
     private long toldNanos;
     private volatile @Nullable RawNode core;
     private @Nullable CoreSubscriber<? super Ready> subscriber;
     private volatile boolean ended;
+    private volatile boolean isWoken;
+    private volatile boolean isEmitting;
     private volatile @Nullable Calm calm;
     private volatile boolean heartbeatWaits;
 
@@ -93,9 +100,20 @@ public final class RunLoop {
         }
         if (!ended) {
             inbox.offer(event);
-            wake();
+            turnSoon();
         }
         return true;
+    }
+
+    /**
+     * Like {@link #post}, for an event that is not urgent. A thread of the crew wakes the loop only at the end of its round, and not at all
+     * if another turn has taken the event by then.
+     */
+    public void postAfterRound(Inbox.Event event) {
+        if (core != null && !ended) {
+            inbox.offer(event);
+            NodeCrew.afterRound(wakeForEvents);
+        }
     }
 
     /** Puts a question to the core, on the loop's thread, and emits its answer. An error if the loop does not run yet. */
@@ -126,7 +144,7 @@ public final class RunLoop {
                     afterwards.happenTo(own);
                 });
         if (taken && !canWait(message)) {
-            wake();
+            turnSoon();
         }
         return taken;
     }
@@ -161,16 +179,24 @@ public final class RunLoop {
 
     /** Takes a turn soon, even if no event came. Does nothing before the loop runs. */
     public void wake() {
-        if (core != null && wakeups.getAndIncrement() == 0 && !ended) {
-            drainSoon();
+        isWoken = true;
+        turnSoon();
+    }
+
+    private void turnIfNeeded() {
+        if (isWoken || !inbox.isEmpty()) {
+            turnSoon();
         }
     }
 
-    private void drainSoon() {
-        try {
-            worker.schedule(this::drain);
-        } catch (RejectedExecutionException disposed) {
-            ended = true;
+    /** The reason for the turn is noted first, so that a turn which ends at this moment finds it. */
+    private void turnSoon() {
+        if (core != null && !ended && !hasTurn.get() && hasTurn.compareAndSet(false, true)) {
+            try {
+                worker.schedule(turn);
+            } catch (RejectedExecutionException disposed) {
+                ended = true;
+            }
         }
     }
 
@@ -199,7 +225,9 @@ public final class RunLoop {
         public void request(long n) {
             if (Operators.validate(n)) {
                 requested.updateAndGet(before -> Operators.addCap(before, n));
-                wake();
+                if (!isEmitting) { // else the turn looks at the demand again
+                    wake();
+                }
             }
         }
 
@@ -209,22 +237,20 @@ public final class RunLoop {
         }
     }
 
-    private void drain() {
+    private void takeTurn() {
         RawNode own = core;
         CoreSubscriber<? super Ready> actual = subscriber;
         if (own == null || actual == null) {
             throw new IllegalStateException("the run loop was woken before it was subscribed");
         }
-        int seen = wakeups.get();
+        if (ended) {
+            return;
+        }
         try {
-            for (int count = 0; seen != 0 && !ended; count++) {
-                if (count == MAX_TURNS) {
-                    drainSoon();
-                    return;
-                }
-                turnOnce(own, actual);
-                seen = wakeups.addAndGet(-seen);
-            }
+            isWoken = false;
+            turnOnce(own, actual);
+            hasTurn.set(false);
+            turnIfNeeded();
         } catch (RuntimeException | Error broken) {
             ended = true;
             actual.onError(broken);
@@ -253,7 +279,9 @@ public final class RunLoop {
         }
         while (!ended && requested.get() > 0 && own.hasReady()) {
             requested.decrementAndGet();
+            isEmitting = true;
             actual.onNext(own.ready());
+            isEmitting = false;
         }
         calm = calmOf(own, calm);
     }

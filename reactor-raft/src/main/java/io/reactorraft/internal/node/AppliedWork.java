@@ -32,7 +32,7 @@ final class AppliedWork implements ApplyListener {
         long awaitedBefore = awaitedIndex;
         awaitedIndex = parts.applier().machines().awaitedIndex();
         boolean isAwaited = awaitedIndex != awaitedBefore;
-        follow(changes, roster, core -> {
+        Inbox.Event report = following(changes, roster, core -> {
             if (isAwaited) {
                 messages.releaseCommits(core);
             }
@@ -41,6 +41,11 @@ final class AppliedWork implements ApplyListener {
                         "the applier reports entries up to " + lastIndex + ", which the core has not handed out");
             }
         });
+        if (isAwaited || !changes.isEmpty() || parts.node().share() == null) {
+            parts.node().loop().post(report);
+        } else {
+            parts.node().loop().postAfterRound(report); // the groups of a host share the wake-up
+        }
         parts.streams().wake();
         parts.snapshots().consider();
     }
@@ -48,13 +53,13 @@ final class AppliedWork implements ApplyListener {
     /** The changes take effect, so that the node can be elected. */
     @Override
     public void halted(List<Entry> changes, Roster roster, long index) {
-        follow(changes, roster, core -> core.configuredUpTo(index));
+        parts.node().loop().post(following(changes, roster, core -> core.configuredUpTo(index)));
         parts.streams().wake();
     }
 
-    private void follow(List<Entry> changes, Roster roster, Inbox.Event then) {
+    private Inbox.Event following(List<Entry> changes, Roster roster, Inbox.Event then) {
         Configurations configurations = parts.configurations();
-        parts.node().loop().post(core -> {
+        return core -> {
             configurations.apply(core, changes, roster);
             then.happenTo(core);
             boolean hadNoLeases = leases.update(core);
@@ -63,7 +68,7 @@ final class AppliedWork implements ApplyListener {
                 configurations.leadAlone(core); // not before the change counts as applied: the core would refuse
             }
             parts.members().membersChanged(roster);
-        });
+        };
     }
 
     @Override

@@ -68,6 +68,7 @@ final class ReadyPipeline extends BaseSubscriber<Ready> {
         if (!ready.readStates().isEmpty()) {
             messages.answered();
             ready.readStates().forEach(reads::confirmed);
+            node.loop().wake(); // for the reads that have gathered meanwhile
         }
         ready.messages().forEach(this::send);
         Write write = ready.write();

@@ -4,7 +4,6 @@ import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
-import reactor.core.scheduler.Scheduler;
 import reactor.util.concurrent.Queues;
 
 /**
@@ -21,9 +20,9 @@ final class DueTasks implements Executor {
     private final Queue<Runnable> due =
             Queues.<Runnable>unboundedMultiproducer().get();
     private final AtomicInteger waiting = new AtomicInteger();
-    private final Scheduler thread;
+    private final Executor thread;
 
-    DueTasks(Scheduler thread) {
+    DueTasks(Executor thread) {
         this.thread = thread;
     }
 
@@ -31,7 +30,7 @@ final class DueTasks implements Executor {
     public void execute(Runnable task) {
         due.add(task);
         if (waiting.getAndIncrement() == 0) {
-            thread.schedule(this::runSome);
+            thread.execute(this::runSome);
         }
     }
 
@@ -45,7 +44,7 @@ final class DueTasks implements Executor {
             }
         }
         if (waiting.addAndGet(-count) > 0) {
-            thread.schedule(this::runSome);
+            thread.execute(this::runSome);
         }
     }
 }

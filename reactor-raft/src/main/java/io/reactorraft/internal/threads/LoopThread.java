@@ -1,10 +1,14 @@
 package io.reactorraft.internal.threads;
 
+import io.reactorraft.spi.Rounds;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import reactor.core.Disposable;
@@ -14,57 +18,58 @@ import reactor.core.scheduler.Scheduler;
 import reactor.util.concurrent.Queues;
 
 /**
- * The scheduler of a node's loop. It runs one task after another, on the transport's thread if the transport lends one,
- * and otherwise on the node's own thread. On the transport's thread, a message reaches the core and its answer reaches
+ * The scheduler of a node's loop, or of many loops of a host. It runs one task after another, on the transport's thread if the transport
+ * lends one, and otherwise on its own thread. On the transport's thread, a message reaches the core and its answer reaches
  * the socket without waking a thread.
  *
- * <p>The node's own thread always keeps time. It also takes over if the transport ends before the node.
+ * <p>The tasks that are ready run as one {@linkplain Rounds round}. A task that comes meanwhile waits for the next round, so a busy loop has
+ * one turn in each round. Between two rounds the thread does its other work, such as reading and writing sockets.
+ *
+ * <p>The own thread always keeps time. It also takes over if the transport ends before the node.
  */
 final class LoopThread implements Scheduler {
     private final Scheduler own;
     private final Supplier<@Nullable Executor> lent;
-    private final Executor whenDue;
+    private final Rounds rounds;
+    private final DueTasks dueTasks = new DueTasks(this::add);
     private final Queue<Runnable> tasks =
             Queues.<Runnable>unboundedMultiproducer().get();
     private final AtomicInteger waiting = new AtomicInteger();
+
+    /** Whether a round runs, or has been handed to a thread. */
+    private final AtomicBoolean hasRound = new AtomicBoolean();
+
+    private final Runnable wakeUp = this::beginRound;
+    private final Runnable round = this::runRound;
     private final Runnable next = this::runNext;
 
     /** {@code lent} answers the transport's thread, or null while it lends none. */
     LoopThread(Scheduler own, Supplier<@Nullable Executor> lent) {
-        this(own, lent, Runnable::run);
+        this(own, lent, System::nanoTime);
     }
 
-    /** A delayed task that is due goes through {@code whenDue}. */
-    LoopThread(Scheduler own, Supplier<@Nullable Executor> lent, Executor whenDue) {
+    LoopThread(Scheduler own, Supplier<@Nullable Executor> lent, LongSupplier nanoTime) {
         this.own = own;
         this.lent = lent;
-        this.whenDue = whenDue;
+        this.rounds = new Rounds(nanoTime, NodeThread::report);
     }
 
     /** Another loop on the same own thread. */
     LoopThread borrowing(Supplier<@Nullable Executor> other) {
-        return new LoopThread(own, other, whenDue);
+        return new LoopThread(own, other);
     }
 
     @Override
     public Disposable schedule(Runnable work) {
-        Disposable task = Disposables.single();
-        put(work, task);
+        Task task = newTask(work);
+        add(task);
         return task;
     }
 
     @Override
     public Disposable schedule(Runnable work, long delay, TimeUnit unit) {
-        if (isDisposed()) {
-            throw Exceptions.failWithRejected();
-        }
-        Disposable task = Disposables.single();
-        Runnable due = () -> {
-            if (!task.isDisposed() && !isDisposed()) {
-                add(work, task);
-            }
-        };
-        return Disposables.composite(own.schedule(() -> whenDue.execute(due), delay, unit), task);
+        Task task = newTask(work);
+        return Disposables.composite(own.schedule(() -> dueTasks.execute(task), delay, unit), task);
     }
 
     @Override
@@ -82,22 +87,31 @@ final class LoopThread implements Scheduler {
         return own.isDisposed();
     }
 
-    /** The work is left out if its task is disposed before its turn comes. */
-    private void put(Runnable work, Disposable task) {
+    private Task newTask(Runnable work) {
         if (isDisposed()) {
             throw Exceptions.failWithRejected();
         }
-        add(work, task);
+        return new Task(work);
     }
 
-    private void add(Runnable work, Disposable task) {
-        tasks.add(() -> {
-            if (!task.isDisposed()) {
-                work.run();
+    private void add(Runnable task) {
+        tasks.add(task);
+        waiting.incrementAndGet(); // before the check, so that a round which ends after the check finds the task
+        if (!hasRound.get()) {
+            Rounds.wake(wakeUp);
+        }
+    }
+
+    private void beginRound() {
+        if (waiting.get() > 0 && !isDisposed() && hasRound.compareAndSet(false, true)) {
+            try {
+                runSoon();
+            } catch (RuntimeException | Error noThread) {
+                hasRound.set(false); // the next task tries again
+                if (!isDisposed()) {
+                    throw noThread;
+                }
             }
-        });
-        if (waiting.getAndIncrement() == 0) {
-            runSoon();
         }
     }
 
@@ -105,26 +119,57 @@ final class LoopThread implements Scheduler {
         Executor thread = lent.get();
         if (thread != null) {
             try {
-                thread.execute(next);
+                thread.execute(round);
                 return;
             } catch (RejectedExecutionException ended) {
                 // The transport has ended, so its thread runs none of the tasks any more.
             }
         }
-        own.schedule(next);
+        own.schedule(round);
     }
 
-    /** One task only: the thread has other work, too. */
-    private void runNext() {
+    private void runRound() {
         try {
-            Runnable task = tasks.poll();
-            if (task != null && !isDisposed()) {
-                task.run();
-            }
+            rounds.run(waiting.get(), next);
         } finally {
-            if (waiting.decrementAndGet() > 0 && !isDisposed()) {
-                runSoon();
+            hasRound.set(false);
+            beginRound();
+        }
+    }
+
+    private void runNext() {
+        waiting.decrementAndGet();
+        try {
+            Objects.requireNonNull(tasks.poll()).run();
+        } catch (Throwable failed) { // the tasks after it run all the same
+            NodeThread.report(failed);
+        }
+    }
+
+    /** The work is left out if the task or this scheduler is disposed before its turn comes. */
+    private final class Task implements Runnable, Disposable {
+        private final Runnable work;
+        private volatile boolean cancelled;
+
+        Task(Runnable work) {
+            this.work = work;
+        }
+
+        @Override
+        public void run() {
+            if (!cancelled && !LoopThread.this.isDisposed()) {
+                work.run();
             }
+        }
+
+        @Override
+        public void dispose() {
+            cancelled = true;
+        }
+
+        @Override
+        public boolean isDisposed() {
+            return cancelled;
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.reactorraft.internal.threads;
 
+import io.reactorraft.spi.Rounds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,6 +29,9 @@ import reactor.core.scheduler.Schedulers;
  * <p>A crew keeps two threads. It starts further threads while tasks wait and its threads hang, up to one for each duty. Such a spare
  * thread ends after {@value #SPARE_IDLE_SECONDS} s without work.
  *
+ * <p>A thread's round lasts until no task waits, or for {@link Rounds#MAX_NANOS}. Only then do the loops hear what the thread has applied
+ * ({@link #afterRound}). If a task hangs, the check for hanging threads ends the round.
+ *
  * <p>Reactor refuses to block in a task that must not, whichever thread runs it.
  */
 public final class NodeCrew {
@@ -52,6 +56,7 @@ public final class NodeCrew {
     private final int cores;
     private final long spareIdleNanos;
     private final List<CrewThread> threads = new CopyOnWriteArrayList<>();
+    private final Runnable wakeUp = this::call;
     private int made; // guarded by this crew
     private volatile boolean started;
 
@@ -102,9 +107,24 @@ public final class NodeCrew {
 
     /** Called by a task that does many things, between two of them. What else waits does not wait for all. */
     public static void callHelp() {
-        if (Thread.currentThread() instanceof CrewThread worker
-                && !worker.crew().tasks.isEmpty()) {
-            worker.crew().call();
+        if (Thread.currentThread() instanceof CrewThread worker) {
+            worker.held.releaseIfDue();
+            if (!worker.crew().tasks.isEmpty()) {
+                worker.crew().call();
+            }
+        }
+    }
+
+    /**
+     * Runs the wake-up when the calling thread of a crew ends its round, and at once on any other thread. What the application's own code
+     * wakes is never held, because that code may wait for the result.
+     */
+    public static void afterRound(Runnable wakeUp) {
+        if (Thread.currentThread() instanceof CrewThread worker) {
+            worker.held.add(wakeUp);
+            worker.crew().watch(MAX_TIMEOUT_MILLIS);
+        } else {
+            wakeUp.run();
         }
     }
 
@@ -121,7 +141,7 @@ public final class NodeCrew {
                 start();
             }
         } finally {
-            call(); // where the process had threads for one only, that one does both duties
+            Rounds.wake(wakeUp); // where the process had threads for one only, that one does both duties
         }
     }
 
@@ -176,6 +196,7 @@ public final class NodeCrew {
 
     private void checkForHang() {
         isWatched.set(false);
+        threads.forEach(worker -> worker.held.release());
         if (!tasks.isEmpty()) {
             try {
                 reinforce();
@@ -275,6 +296,7 @@ public final class NodeCrew {
     /** One of the crew's threads. */
     public final class CrewThread extends Thread {
         private final boolean isSpare;
+        private final HeldWakeUps held = new HeldWakeUps(System::nanoTime);
         private volatile boolean sleeps = true; // until it has begun
         private volatile long begunNanos;
         private volatile @Nullable Duty duty;
@@ -309,13 +331,17 @@ public final class NodeCrew {
                         watch(MAX_TIMEOUT_MILLIS); // two tasks may have woken one thread
                     }
                     perform(task);
-                } else if (isSpare && System.nanoTime() - begunNanos > spareIdleNanos) {
+                    held.releaseIfDue();
+                    continue;
+                }
+                held.release();
+                if (isSpare && System.nanoTime() - begunNanos > spareIdleNanos) {
                     leave();
                     return;
-                } else {
-                    sleep();
                 }
+                sleep();
             }
+            held.release();
             tasks.clear();
         }
 

@@ -1,5 +1,6 @@
 package io.reactorraft.internal.threads;
 
+import io.reactorraft.spi.Rounds;
 import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
@@ -29,7 +30,12 @@ public final class NodeThread implements Scheduler {
     private final PriorityQueue<Task> delayed = new PriorityQueue<>(); // only this thread uses it
     private final AtomicBoolean started = new AtomicBoolean();
     private final Thread thread;
+    private final Runnable wakeUp = this::unpark;
     private volatile boolean sleeps;
+
+    /** When the thread wakes by itself from its latest sleep; 0: never. */
+    private volatile long wakesNanos;
+
     private volatile boolean disposed;
 
     /** {@code mayBlock}: whether its tasks may. Reactor refuses to block on a thread whose tasks may not. */
@@ -76,11 +82,23 @@ public final class NodeThread implements Scheduler {
         }
         tasks.add(task);
         if (sleeps) {
-            LockSupport.unpark(thread);
+            if (!wakesInTimeFor(task)) {
+                Rounds.wake(wakeUp);
+            }
         } else if (!started.get() && started.compareAndSet(false, true)) {
             begin();
         }
         return task;
+    }
+
+    /** Busy loops set a timer for almost every write, and most are due after the one for which the thread waits. */
+    private boolean wakesInTimeFor(Task task) {
+        long wakes = wakesNanos;
+        return task.dueNanos != 0 && wakes != 0 && task.dueNanos - wakes >= 0;
+    }
+
+    private void unpark() {
+        LockSupport.unpark(thread);
     }
 
     private void begin() {
@@ -133,9 +151,10 @@ public final class NodeThread implements Scheduler {
     }
 
     private void sleep() {
+        Task next = delayed.peek();
+        wakesNanos = next == null ? 0 : next.dueNanos;
         sleeps = true; // before the last check, so that a task which is added after it wakes this thread
         if (tasks.isEmpty() && !disposed) {
-            Task next = delayed.peek();
             if (next == null) {
                 LockSupport.park(this);
             } else {

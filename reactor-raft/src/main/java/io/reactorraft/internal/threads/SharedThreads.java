@@ -23,21 +23,16 @@ public final class SharedThreads implements Disposable {
     /** The loops have half of the cores, up to this number. The other half is for state machines, sockets and the log. */
     private static final int MAX_LOOP_THREADS = 8;
 
-    private final Transport transport;
-    private final List<Loop> loops;
+    private final List<LoopThread> loops;
     private final AtomicInteger placed = new AtomicInteger();
     private final NodeCrew crew;
     private final Disposable keepsTheCrew;
     private final SecureRandom seeds = new SecureRandom();
 
-    /** A thread for loops, and the way of their timers onto it. */
-    private record Loop(NodeThread thread, DueTasks timers) {}
-
     public SharedThreads(String id, Transport transport, int cores) {
-        this.transport = transport;
         loops = IntStream.rangeClosed(1, Math.max(1, Math.min(cores / 2, MAX_LOOP_THREADS)))
                 .mapToObj(number -> new NodeThread("raft-loop-" + id + "-" + number, false))
-                .map(thread -> new Loop(thread, new DueTasks(new LoopThread(thread, transport::loopThread))))
+                .map(thread -> new LoopThread(thread, transport::loopThread))
                 .toList();
         crew = new NodeCrew(
                 "raft-work-" + id, RaftSchedulers.timers(), cores, Duration.ofSeconds(NodeCrew.SPARE_IDLE_SECONDS));
@@ -46,9 +41,8 @@ public final class SharedThreads implements Disposable {
 
     /** The threads of one more node. {@code needsOneThread}: see {@link StateMachine#needsOneThread}. */
     public NodeThreads ofNode(String name, @Nullable Scheduler signals, boolean needsOneThread) {
-        Loop shared = loops.get(Math.floorMod(placed.getAndIncrement(), loops.size()));
         // The loop does not end with the node: if it is late, it must still take the node off the shared transport.
-        Scheduler loop = new LoopThread(shared.thread, transport::loopThread, shared.timers);
+        Scheduler loop = loops.get(Math.floorMod(placed.getAndIncrement(), loops.size()));
         Scheduler apply = needsOneThread ? new NodeThread("raft-apply-" + name, true) : crew.duty(true);
         Scheduler tell = signals == null ? crew.duty(false) : signals;
         return new NodeThreads(
@@ -65,7 +59,7 @@ public final class SharedThreads implements Disposable {
     /** Ends the threads. Those of the crew end once the last node has given up its duties. */
     @Override
     public void dispose() {
-        loops.forEach(loop -> loop.thread.dispose());
+        loops.forEach(LoopThread::dispose);
         keepsTheCrew.dispose();
     }
 }

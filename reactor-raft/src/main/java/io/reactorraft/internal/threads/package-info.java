@@ -20,6 +20,10 @@
  * that messages do not wait behind them ({@code DueTasks}). The crew starts further threads while its threads hang, up
  * to one for each duty. A spare thread ends after 5 s without work.
  *
+ * <p><b>Rounds.</b> {@code LoopThread} runs the loops that are ready as one round, and wakes other threads at its end
+ * ({@link io.reactorraft.spi.Rounds}). A thread of the crew keeps its wake-ups in {@code HeldWakeUps}, where a timer
+ * reaches them if a state machine blocks.
+ *
  * <p><b>Discovery.</b> With discovery, the threads {@code raft-loop}, {@code raft-apply}, {@code raft-signal} and
  * {@code raft-work} have the group's id in their names, since they serve all memberships.
  */

@@ -7,14 +7,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import org.junit.jupiter.api.Test;
-import reactor.core.scheduler.Schedulers;
 
 class DueTasksTest {
 
     @Test
     void aMessageWaitsBehindAFewOfAThousandTicks() {
         Queue<Runnable> thread = new ArrayDeque<>();
-        DueTasks timers = new DueTasks(Schedulers.fromExecutor(thread::add));
+        DueTasks timers = new DueTasks(thread::add);
         List<String> order = new ArrayList<>();
         for (int i = 0; i < 1_000; i++) {
             timers.execute(() -> order.add("tick"));

@@ -3,6 +3,7 @@ package io.reactorraft.internal.threads;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.reactorraft.spi.Rounds;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -11,6 +12,7 @@ import java.util.Queue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import reactor.core.Disposable;
@@ -23,7 +25,9 @@ class LoopThreadTest {
     private final Queue<Runnable> transport = new ArrayDeque<>();
     private final List<String> ran = new ArrayList<>();
     private @Nullable Executor lent;
-    private final LoopThread loop = new LoopThread(own, () -> lent);
+    private final AtomicLong nanos = new AtomicLong();
+    private final LoopThread loop = new LoopThread(own, () -> lent, nanos::get);
+    private final Runnable wakeLog = () -> ran.add("log");
 
     private void runTransport() {
         Runnable task;
@@ -89,9 +93,94 @@ class LoopThreadTest {
             throw new IllegalStateException("broken");
         });
         loop.schedule(() -> ran.add("next"));
-        assertThatThrownBy(this::runTransport).hasMessage("broken");
         runTransport();
         assertThat(ran).containsExactly("next");
+    }
+
+    @Test
+    void allTasksThatAreReadyRunBeforeTheLogIsWoken() {
+        lent = transport::add;
+        List.of("a", "b", "c").forEach(group -> loop.schedule(() -> append(group)));
+        assertThat(transport).hasSize(1);
+        runTransport();
+        assertThat(ran).containsExactly("a", "b", "c", "log");
+    }
+
+    @Test
+    void aTaskThatComesDuringARoundWaitsForTheNextRound() {
+        lent = transport::add;
+        loop.schedule(() -> {
+            append("busy");
+            loop.schedule(() -> append("busy again"));
+        });
+        loop.schedule(() -> append("other"));
+        transport.add(() -> ran.add("socket"));
+        runTransport();
+        assertThat(ran).containsExactly("busy", "other", "log", "socket", "busy again", "log");
+    }
+
+    @Test
+    void aLongRoundIsCutSoThatTheLogAndTheSocketsHaveTheirTurn() {
+        lent = transport::add;
+        for (String group : List.of("a", "b", "c")) {
+            loop.schedule(() -> {
+                append(group);
+                nanos.addAndGet(Rounds.MAX_NANOS / 2);
+            });
+        }
+        transport.add(() -> ran.add("socket"));
+        runTransport();
+        assertThat(ran).containsExactly("a", "b", "log", "socket", "c", "log");
+    }
+
+    @Test
+    void theRoundOfAnotherThreadWakesTheLoopsAtItsEnd() {
+        lent = transport::add;
+        new Rounds(nanos::get, failed -> {}).run(2, () -> {
+            loop.schedule(() -> ran.add("written"));
+            assertThat(transport).isEmpty();
+        });
+        runTransport();
+        assertThat(ran).containsExactly("written", "written");
+    }
+
+    @Test
+    void aMessageWaitsBehindAFewOfAThousandTimers() {
+        lent = transport::add;
+        for (int i = 0; i < 1_000; i++) {
+            loop.schedule(() -> ran.add("tick"), 5, TimeUnit.MILLISECONDS);
+        }
+        own.advanceTimeBy(Duration.ofMillis(5));
+        loop.schedule(() -> ran.add("message"));
+        runTransport();
+        assertThat(ran).hasSize(1_001).element(DueTasks.AT_A_TIME).isEqualTo("message");
+    }
+
+    @Test
+    void aStopDuringARoundLeavesTheRestOutAndStillWakesTheLog() {
+        lent = transport::add;
+        loop.schedule(() -> append("a"));
+        loop.schedule(loop::dispose);
+        loop.schedule(() -> append("too late"));
+        runTransport();
+        assertThat(ran).containsExactly("a", "log");
+    }
+
+    @Test
+    void theNextTaskTriesAgainIfNoThreadCouldBeStarted() {
+        lent = task -> {
+            throw new IllegalStateException("no thread");
+        };
+        assertThatThrownBy(() -> loop.schedule(() -> ran.add("one"))).hasMessage("no thread");
+        lent = transport::add;
+        loop.schedule(() -> ran.add("two"));
+        runTransport();
+        assertThat(ran).containsExactly("one", "two");
+    }
+
+    private void append(String group) {
+        Rounds.wake(wakeLog);
+        ran.add(group);
     }
 
     @Test

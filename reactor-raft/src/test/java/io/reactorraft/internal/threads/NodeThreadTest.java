@@ -48,6 +48,19 @@ class NodeThreadTest {
     }
 
     @Test
+    void aThreadThatSleepsUntilALateTimerIsWokenForAnEarlierOne() {
+        thread.schedule(task("never"), 1, TimeUnit.HOURS);
+        Thread runner = Objects.requireNonNull(
+                Mono.fromCallable(Thread::currentThread).subscribeOn(thread).block(LIMIT));
+        while (runner.getState() != Thread.State.TIMED_WAITING) {
+            Thread.yield();
+        }
+        thread.schedule(task("later still"), 2, TimeUnit.HOURS);
+        thread.schedule(task("earlier"), 1, TimeUnit.MILLISECONDS);
+        assertThat(first(1)).containsExactly("earlier");
+    }
+
+    @Test
     void everyTaskOfManyThreadsRunsOnceOnThisOne() {
         int tasks = 5_000;
         Scheduler.Worker worker = thread.createWorker();

@@ -2,6 +2,7 @@ package io.reactorraft.rsocket.internal.frames;
 
 import io.netty.buffer.ByteBuf;
 import io.reactorraft.proto.Message;
+import io.reactorraft.spi.Rounds;
 import io.rsocket.Payload;
 import io.rsocket.util.ByteBufPayload;
 import java.util.ArrayList;
@@ -22,7 +23,8 @@ import reactor.util.concurrent.Queues;
  * when the connection is lost is lost with it, and Raft sends it again in its own way.
  *
  * <p><b>Threads.</b> {@link #offer} may be called from any thread and never waits. The subscriber is called on the
- * connection's event loop alone, which is woken once for all that was offered since it last looked.
+ * connection's event loop alone, which is woken once for all that was offered since it last looked, at the end of the
+ * offering thread's {@linkplain Rounds round}.
  *
  * <p><b>Bounds.</b> Messages stay here, as objects, while the receiver has requested nothing or the connection is
  * congested. So the limits on their number and bytes are the limits on all that waits in this lane.
@@ -43,6 +45,7 @@ public final class LaneQueue extends Flux<Payload> implements Subscription {
     private final AtomicLong requested = new AtomicLong();
     private final AtomicBoolean subscribed = new AtomicBoolean();
     private final AtomicBoolean overflowed = new AtomicBoolean();
+    private final Runnable wakeUp = this::drainSoon;
     private volatile boolean finishing;
     private volatile boolean cancelled;
 
@@ -75,7 +78,7 @@ public final class LaneQueue extends Flux<Payload> implements Subscription {
             return false;
         }
         queue.add(message);
-        drainSoon();
+        Rounds.wake(wakeUp);
         return true;
     }
 

@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.reactorraft.proto.Message;
 import io.reactorraft.rsocket.fixtures.SocketPair;
+import io.reactorraft.spi.Rounds;
 import io.rsocket.Payload;
 import io.rsocket.frame.FrameHeaderCodec;
 import java.nio.ByteBuffer;
@@ -19,6 +20,7 @@ import org.reactivestreams.Subscription;
 import reactor.core.CoreSubscriber;
 import reactor.core.Exceptions;
 import reactor.core.publisher.BaseSubscriber;
+import reactor.core.publisher.Mono;
 import reactor.test.StepVerifier;
 
 class LaneQueueTest {
@@ -48,6 +50,27 @@ class LaneQueueTest {
                         batch -> assertThat(batch).extracting(Message::getIndex).containsExactly(101L))
                 .thenCancel()
                 .verify(SOON);
+    }
+
+    @Test
+    void putsTheMessagesOfARoundIntoOneBatch() {
+        LaneQueue outbox = outbox(1_000, 64 << 20);
+        Rounds rounds = new Rounds(() -> 0, failed -> {});
+
+        StepVerifier.create(outbox.map(LaneQueueTest::read))
+                .then(this::awaitEventLoop)
+                .then(this::awaitEventLoop) // the subscription's request has added a task
+                .then(() -> rounds.run(3, () -> {
+                    outbox.offer(message(1, 0));
+                    awaitEventLoop();
+                }))
+                .assertNext(batch -> assertThat(batch).hasSize(3))
+                .thenCancel()
+                .verify(SOON);
+    }
+
+    private void awaitEventLoop() {
+        Mono.create(sink -> pair.near().execute(sink::success)).block(SOON);
     }
 
     @Test
