@@ -80,6 +80,17 @@ final class PreferredLeader {
         }
     }
 
+    /** Whether a handover is under way, or this node leads and a member that could lead has a higher priority. */
+    boolean isWanted(RawNode core) {
+        return attempt != null
+                || (successors.isAnyPreferred()
+                        && core.progress().keySet().stream()
+                                .anyMatch(id -> successors.priority(id)
+                                                > node.settings().leaderPriority()
+                                        && !id.equals(node.settings().id())
+                                        && mayKeepLeadership(id)));
+    }
+
     private void follow(RawNode core, PriorityHandover running) {
         String successor = running.successor();
         boolean isLost = core.term() != running.term();

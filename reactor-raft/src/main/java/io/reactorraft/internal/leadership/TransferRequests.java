@@ -47,6 +47,11 @@ public final class TransferRequests {
         preferred.tick(core);
     }
 
+    /** Whether this leader is to hand over for a priority, now or once the other member has been fit for long enough. Loop only. */
+    public boolean isWanted(RawNode core) {
+        return preferred.isWanted(core);
+    }
+
     /** Hands leadership to {@code toId}, whichever member leads now. Completes once {@code toId} is seen to lead. */
     public Mono<Leadership> transfer(String toId) {
         Mono<Void> begun = Mono.defer(() -> {

@@ -218,6 +218,19 @@ public final class SnapshotTaker {
         }
     }
 
+    /** Whether the other groups of a shared log need a snapshot of this one, or the alarm of that log has changed. Any thread. */
+    public boolean hasNews() {
+        return shared.wantsSnapshot(applier.view().index())
+                || compaction.keepsOthersFiles()
+                || shared.hasAlarmChanged();
+    }
+
+    /** The time until {@link #tick} has work, unless something else happens. Loop only. */
+    public long nanosUntilDue() {
+        boolean isDue = isTaking() || hasNews() || applier.view().skippedIndex() > last.snapshot.getIndex();
+        return isDue ? 0 : catchUps.nanosUntilDue();
+    }
+
     private void followCatchUps() {
         if (catchUps.needsFile() && kinds.attempts(true).hasFailed()) {
             catchUps.fileFailed();
