@@ -14,6 +14,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -105,9 +106,15 @@ final class HeldMessages {
         held.put(message.getTo(), message);
         if (!isReleaseAwaited) {
             isReleaseAwaited = true;
-            node.loop().postLater(patience, this::releaseLate);
+            node.loop().postLater(untilRelease(), this::releaseLate);
         }
         return false;
+    }
+
+    /** The groups of a host release at whole milliseconds, so that their timers fall due together and share a round. */
+    private Duration untilRelease() {
+        long early = Math.floorMod(node.nanoTime() + patience.toNanos(), TimeUnit.MILLISECONDS.toNanos(1));
+        return node.share() == null || early >= patience.toNanos() ? patience : patience.minusNanos(early);
     }
 
     private boolean isAsked(String member) {

@@ -58,9 +58,7 @@ public final class SharedThreads implements Disposable {
 
     /** One scheduler for each thread of the loops. Its tasks wait where those of a node's loop wait. */
     public List<Scheduler> loops() {
-        return loops.stream()
-                .<Scheduler>map(loop -> new LoopThread(loop.thread, transport::loopThread))
-                .toList();
+        return List.copyOf(loops);
     }
 
     /** Ends the threads. Those of the crew end once the last node has given up its duties. */
