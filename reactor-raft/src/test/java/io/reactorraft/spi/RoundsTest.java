@@ -13,8 +13,12 @@ class RoundsTest {
     private final List<String> happened = new ArrayList<>();
     private final AtomicLong nanos = new AtomicLong();
     private final Rounds rounds = new Rounds(nanos::get, failed -> happened.add("told: " + failed.getMessage()));
-    private final Runnable log = () -> happened.add("log");
-    private final Runnable socket = () -> happened.add("socket");
+    private final Runnable log = noting("log");
+    private final Runnable socket = noting("socket");
+
+    private Runnable noting(String what) {
+        return () -> happened.add(what);
+    }
 
     @Test
     void eachThreadIsWokenOnceAfterAllTasks() {

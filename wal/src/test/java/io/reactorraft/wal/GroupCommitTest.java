@@ -66,15 +66,12 @@ class GroupCommitTest {
     void theAppendsOfARoundShareOneSync() {
         Thread logThread = threadThatCompletes(1);
         while (logThread.getState() != Thread.State.WAITING) { // it has settled, and only a wake-up ends its sleep
-            Thread.yield();
+            Thread.onSpinWait();
         }
         int before = disk.syncs();
         List<Mono<Void>> all = new ArrayList<>();
 
-        new Rounds(() -> 0, failed -> {}).run(60, () -> {
-            all.add(append(all.size() + 2));
-            Thread.yield();
-        });
+        new Rounds(() -> 0, failed -> {}).run(60, () -> all.add(append(all.size() + 2L)));
         Mono.when(all).block(Logs.SOON);
 
         assertThat(disk.syncs() - before).isOne();

@@ -27,7 +27,7 @@ class LoopThreadTest {
     private @Nullable Executor lent;
     private final AtomicLong nanos = new AtomicLong();
     private final LoopThread loop = new LoopThread(own, () -> lent, nanos::get);
-    private final Runnable wakeLog = () -> ran.add("log");
+    private final Runnable wakeLog = this::noteLog;
 
     private void runTransport() {
         Runnable task;
@@ -176,6 +176,10 @@ class LoopThreadTest {
         loop.schedule(() -> ran.add("two"));
         runTransport();
         assertThat(ran).containsExactly("one", "two");
+    }
+
+    private void noteLog() {
+        ran.add("log");
     }
 
     private void append(String group) {

@@ -53,7 +53,7 @@ class NodeThreadTest {
         Thread runner = Objects.requireNonNull(
                 Mono.fromCallable(Thread::currentThread).subscribeOn(thread).block(LIMIT));
         while (runner.getState() != Thread.State.TIMED_WAITING) {
-            Thread.yield();
+            Thread.onSpinWait();
         }
         thread.schedule(task("later still"), 2, TimeUnit.HOURS);
         thread.schedule(task("earlier"), 1, TimeUnit.MILLISECONDS);
