@@ -3,6 +3,7 @@ package io.reactorraft.internal.threads;
 import static io.reactorraft.internal.threads.ThreadScenes.check;
 import static io.reactorraft.internal.threads.ThreadScenes.start;
 
+import io.reactorraft.core.RawNode;
 import io.reactorraft.internal.loop.RunLoop;
 import io.reactorraft.spi.RaftSchedulers;
 import io.reactorraft.spi.Rounds;
@@ -12,11 +13,15 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
 import reactor.core.scheduler.Scheduler;
 
 /** Scenes in which threads wake each other only at the ends of their rounds. No timer helps, so a lost wake-up shows as a deadlock. */
 public final class RoundScenes {
+
+    /** A schedule seldom meets the last steps of a round or a turn, so a scene offers them several times. */
+    private static final int ENDS = 10;
 
     /** The time of a round is over after two tasks. */
     private static LongSupplier fastClock() {
@@ -54,6 +59,38 @@ public final class RoundScenes {
         loop.dispose();
         apply.dispose();
         check(ran.size() == 4 && ran.indexOf("a1") < ran.indexOf("a2") && ran.indexOf("b1") < ran.indexOf("b2"), "ran " + ran);
+    }
+
+    /** A task comes while a round ends. No later task makes up for a lost wake-up. */
+    public static void endOfRound() throws Exception {
+        LoopThread loop = loopThread();
+        for (int i = 0; i < ENDS; i++) {
+            CountDownLatch ran = new CountDownLatch(1);
+            loop.schedule(ran::countDown);
+            ran.await();
+        }
+        loop.dispose();
+    }
+
+    /** The same for an event that comes while a turn ends. */
+    public static void endOfTurn() throws Exception {
+        NodeThread thread = new NodeThread("loop", false);
+        RunLoop loop = new RunLoop(thread.createWorker(), () -> 0);
+        AtomicReference<CountDownLatch> happened = new AtomicReference<>(new CountDownLatch(0));
+        loop.begin(ThreadScenes.core(), new RunLoop.Turn() {
+            @Override
+            public boolean take(RawNode core) {
+                happened.get().countDown();
+                return false;
+            }
+        });
+        loop.readies().subscribe();
+        for (int i = 0; i < 2 * ENDS; i++) {
+            CountDownLatch turnEnds = new CountDownLatch(1);
+            loop.post(core -> happened.set(turnEnds));
+            turnEnds.await();
+        }
+        thread.dispose();
     }
 
     /** A round that hangs before its end holds back no task of another thread. */
