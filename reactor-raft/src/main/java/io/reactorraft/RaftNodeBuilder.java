@@ -276,8 +276,8 @@ public final class RaftNodeBuilder<C, R> {
     }
 
     /**
-     * A leader hands over to a fit voter with a higher priority, once its running jobs have ended. Elections ignore priorities, so every
-     * voter may lead. 0 unless set; may be negative.
+     * A leader hands over to a fit voter with a higher priority, once its running jobs have ended. The highest priority campaigns
+     * first in a new group, but every voter may lead. 0 unless set; may be negative.
      */
     public RaftNodeBuilder<C, R> leaderPriority(int priority) {
         this.leaderPriority = priority;

@@ -29,6 +29,7 @@ public record HostPort(String host, int port) {
     private static final Pattern NOT_OF_A_NAME = Pattern.compile("[^" + OF_A_NAME + "]");
     private static final Pattern NOT_OF_AN_ADDRESS = Pattern.compile("[^" + OF_A_NAME + ":%*\\[\\]]");
     private static final Pattern IPV6 = Pattern.compile("([0-9a-fA-F:.]+)(?:%[" + OF_A_NAME + "]+)?");
+    private static final Pattern DIGITS = Pattern.compile("[0-9]+");
     private static final Pattern PORT = Pattern.compile("[0-9]{1,5}");
     private static final Pattern OCTET = Pattern.compile("0*(25[0-5]|2[0-4][0-9]|1?[0-9]?[0-9])");
 
@@ -104,7 +105,7 @@ public record HostPort(String host, int port) {
         }
         // Fewer numbers are a short form, such as 127.1.
         List<String> parts = List.of(host.split("\\.", -1));
-        boolean isNumeric = parts.size() >= 4 && parts.stream().allMatch(part -> part.matches("[0-9]+"));
+        boolean isNumeric = parts.size() >= 4 && parts.stream().allMatch(part -> DIGITS.matcher(part).matches());
         return isNumeric && (parts.size() > 4 || !parts.stream().allMatch(OCTET.asMatchPredicate()))
                 ? "an IPv4 address has four numbers of 0 to 255"
                 : null;

@@ -53,7 +53,7 @@ public interface Transport {
      * joined, but the group's next receiver may have another. A transport that supports this promises three things:
      *
      * <ul>
-     *   <li>The members that it gives to a receiver have their standings.
+     *   <li>The members that it gives to a receiver have their standings in the receiver's group.
      *   <li>A message arrives only if each side has accepted the other under the data id that the other has now.
      *   <li>Such a group exchanges nothing with a peer that would ignore its data id.
      * </ul>
@@ -218,12 +218,12 @@ public interface Transport {
          */
         default void refused(String peerId, Refusal refusal) {}
 
-        /** Where the group stands; what peers are told when they ask. */
+        /** Where the group stands; what peers are told when they ask. A receiver that returns the same object while nothing changes saves work. */
         default Standing standing() {
             return Standing.getDefaultInstance();
         }
 
-        /** A handshake with the peer succeeded; what it said of itself. */
+        /** A handshake with the peer succeeded; what it said of itself. The standings of other groups may be left out. */
         void met(Member peer);
 
         /** Answers a {@link Transport#request}. An error is reported to the caller as one whose fate is unknown. */

@@ -1,5 +1,6 @@
 package io.reactorraft.rsocket;
 
+import io.reactorraft.rsocket.internal.standings.Introduction;
 import com.google.protobuf.ByteString;
 import io.reactorraft.proto.Hello;
 import io.reactorraft.proto.Message;
@@ -28,10 +29,10 @@ record DataIds(Map<String, ByteString> byGroup) {
     }
 
     /** Those of the answerer that our groups have judged, with no objection from either side. */
-    static DataIds accepted(Hello sent, Hello answerer, Set<String> refused) {
-        DataIds ids = of(answerer);
+    static DataIds accepted(Introduction sent, Introduction answerer, Set<String> refused) {
+        DataIds ids = of(answerer.hello());
         if (!ids.byGroup.isEmpty()) {
-            ids.byGroup.keySet().retainAll(Handshake.groupsOf(sent));
+            ids.byGroup.keySet().retainAll(sent.groups());
             ids.byGroup.keySet().removeAll(refused);
         }
         return ids;

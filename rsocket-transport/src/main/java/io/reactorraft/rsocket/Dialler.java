@@ -170,7 +170,7 @@ final class Dialler {
     Mono<Handshake.Welcome> greet(
             WelcomedConnection session, String addressee, @Nullable String groupId, boolean stands) {
         return Mono.defer(() -> {
-            Hello hello = handshake.hello(addressee, groupId, session.remote());
+            Hello hello = handshake.hello(addressee, groupId, session.answerer());
             return askForVerdict(session.socket(), hello)
                     .map(reply -> handshake.accept(reply, hello, session.address(), stands))
                     .timeout(config.handshakeTimeout(), loops.scheduler());

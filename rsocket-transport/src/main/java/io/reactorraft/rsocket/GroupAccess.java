@@ -1,8 +1,8 @@
 package io.reactorraft.rsocket;
 
+import io.reactorraft.rsocket.internal.standings.Introduction;
 import com.google.protobuf.ByteString;
 import io.reactorraft.proto.GroupRefusal;
-import io.reactorraft.proto.Hello;
 import io.reactorraft.proto.HelloReply;
 import io.reactorraft.proto.Message;
 import io.reactorraft.proto.MessageType;
@@ -29,27 +29,27 @@ final class GroupAccess {
     private final Wiring wiring;
     private final Purpose purpose;
     private final Map<String, Access> verdicts = new ConcurrentHashMap<>();
-    private volatile Hello caller;
-    private volatile Set<String> named;
+    private volatile Introduction caller;
     private volatile DataIds dataIds;
     private Set<String> toldRefused = Set.of();
+
+    /** The group that last had a use for the connection. It is asked first, since the question comes up whenever any group changes. */
+    private volatile String usefulFor = "";
 
     /** @param closesNanos when nothing of a refused caller is heard any more */
     private record Access(@Nullable Refusal refusal, long closesNanos) {}
 
-    GroupAccess(Wiring wiring, Purpose purpose, Hello caller) {
+    GroupAccess(Wiring wiring, Purpose purpose, Introduction caller) {
         this.wiring = wiring;
         this.purpose = purpose;
         this.caller = caller;
-        this.named = Handshake.groupsOf(caller);
-        this.dataIds = DataIds.of(caller);
+        this.dataIds = DataIds.of(caller.hello());
     }
 
     /** The caller has introduced itself again, and was answered this. */
-    synchronized void told(Hello hello, HelloReply reply) {
-        caller = hello;
-        named = Handshake.groupsOf(hello);
-        dataIds = DataIds.of(hello);
+    synchronized void told(Introduction again, HelloReply reply) {
+        caller = again;
+        dataIds = DataIds.of(again.hello());
         verdicts.clear();
         toldRefused =
                 reply.getRefusalsList().stream().map(GroupRefusal::getGroupId).collect(Collectors.toUnmodifiableSet());
@@ -70,7 +70,7 @@ final class GroupAccess {
     /** Why the group does not answer the caller; null: it does. */
     @Nullable
     Refusal refusalOf(String groupId) {
-        Refusal older = wiring.handshake().refusalOfOlderRelease(groupId, caller);
+        Refusal older = wiring.handshake().refusalOfOlderRelease(groupId, caller.hello());
         if (older != null) {
             return older; // at once, whatever the group's earlier node has said
         }
@@ -87,7 +87,7 @@ final class GroupAccess {
     private boolean isDueAgain(Access known) {
         return known.refusal() != null
                 && known.refusal().isNotYet()
-                && !caller.getByGroup()
+                && !caller.hello().getByGroup()
                 && System.nanoTime() - known.closesNanos()
                         > wiring.config().minRedialDelay().toNanos();
     }
@@ -118,7 +118,7 @@ final class GroupAccess {
             long closes = System.nanoTime() + wiring.config().closeGrace().toNanos();
             verdicts.put(groupId, new Access(refusal, closes));
         }
-        return caller.getByGroup() && named.contains(groupId) && isClosedTo(groupId) != toldRefused.contains(groupId);
+        return caller.hello().getByGroup() && caller.groups().contains(groupId) && isClosedTo(groupId) != toldRefused.contains(groupId);
     }
 
     private boolean isClosedTo(String groupId) {
@@ -128,26 +128,35 @@ final class GroupAccess {
 
     /** Whether no group is left for which the caller is welcome, or may be soon. */
     boolean isOfNoUse() {
-        Set<String> concerned = wiring.handshake().concerned(caller, named, purpose);
-        return !concerned.isEmpty()
-                && concerned.stream().allMatch(groupId -> {
-                    Access access = verdicts.get(groupId);
-                    Refusal refusal = access == null ? null : access.refusal();
-                    return wiring.groups().find(groupId) == null || (refusal != null && !refusal.isNotYet());
-                });
+        Set<String> concerned = wiring.handshake().concerned(caller, purpose);
+        String last = usefulFor;
+        if (concerned.isEmpty() || (concerned.contains(last) && isUsefulFor(last))) {
+            return false;
+        }
+        for (String groupId : concerned) {
+            if (isUsefulFor(groupId)) {
+                usefulFor = groupId;
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private boolean isUsefulFor(String groupId) {
+        Access access = verdicts.get(groupId);
+        Refusal refusal = access == null ? null : access.refusal();
+        return wiring.groups().find(groupId) != null && (refusal == null || refusal.isNotYet());
     }
 
     /** By group, which start of it speaks on the connection. A caller up to release 0.2 speaks for all. */
     Map<String, ByteString> open() {
         Map<String, ByteString> open = new HashMap<>();
-        Hello now = caller;
-        Map<String, ByteString> runs = Handshake.runsOf(now.getSelf());
-        Set<String> named = now.getByGroup() ? runs.keySet() : wiring.groups().joined();
-        for (String groupId : named) {
+        Introduction now = caller;
+        for (String groupId : now.hello().getByGroup() ? now.groups() : wiring.groups().joined()) {
             if (wiring.groups().find(groupId) != null
                     && accessOf(groupId).refusal() == null
-                    && !now.getRefusingList().contains(groupId)) {
-                open.put(groupId, runs.getOrDefault(groupId, ByteString.EMPTY));
+                    && !now.refusing().contains(groupId)) {
+                open.put(groupId, now.runId(groupId));
             }
         }
         return open;

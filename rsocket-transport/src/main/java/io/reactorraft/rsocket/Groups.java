@@ -1,5 +1,9 @@
 package io.reactorraft.rsocket;
 
+import io.reactorraft.proto.ProbeReply;
+import io.reactorraft.proto.Probe;
+import io.reactorraft.rsocket.internal.standings.OwnStandings;
+import io.reactorraft.rsocket.internal.standings.Introduction;
 import com.google.protobuf.ByteString;
 import io.reactorraft.proto.HelloReply.Verdict;
 import io.reactorraft.proto.Member;
@@ -10,7 +14,6 @@ import io.reactorraft.spi.RaftMetrics;
 import io.reactorraft.spi.Transport.Receiver;
 import io.reactorraft.spi.Transport.Refusal;
 import java.util.Collection;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -33,13 +36,16 @@ final class Groups {
     private static final Logger LOG = LoggerFactory.getLogger(Groups.class);
 
     /** So many groups need no {@link #pauseMillis}. */
-    private static final int FEW = 10;
+    static final int FEW = 10;
+
+    private static final int GROUPS_A_MILLISECOND = 2;
 
     private final Map<String, Receiver> receivers = new ConcurrentHashMap<>();
 
     /** Of the groups that have rejoined. An id stays until the group's next receiver, since a node that has left may still send. */
     private final Map<String, ByteString> dataIds = new ConcurrentHashMap<>();
 
+    private final OwnStandings standings = new OwnStandings();
     private volatile RaftMetrics metrics = RaftMetrics.NONE;
 
     synchronized Disposable join(String groupId, Receiver receiver) {
@@ -47,10 +53,18 @@ final class Groups {
             throw new IllegalStateException(
                     "group '" + groupId + "' has a receiver already: dispose of it before another one joins");
         }
-        ByteString dataId = receiver.standing().getDataId();
+        Standing standing = receiver.standing();
+        ByteString dataId = standing.getDataId();
         dataIds.compute(groupId, (id, before) -> dataId.isEmpty() ? null : dataId);
+        standings.joined(groupId, standing);
         receivers.put(groupId, receiver);
-        return Disposables.composite(() -> receivers.remove(groupId, receiver));
+        return Disposables.composite(() -> leave(groupId, receiver));
+    }
+
+    private synchronized void leave(String groupId, Receiver receiver) {
+        if (receivers.remove(groupId, receiver)) {
+            standings.left(groupId);
+        }
     }
 
     /** The group's own data id; empty: it has that of the directory. */
@@ -90,7 +104,8 @@ final class Groups {
                 groupId -> tell(groupId, "told that '" + peerId + "' is gone", receiver -> receiver.gone(peerId)));
     }
 
-    void met(String groupId, Member peer) {
+    void met(String groupId, Introduction introduction) {
+        Member peer = introduction.shownTo(groupId);
         tell(groupId, "it met '" + peer.getId() + "'", receiver -> receiver.met(peer));
     }
 
@@ -111,11 +126,11 @@ final class Groups {
     }
 
     /**
-     * The pause after a greeting or a probe, before the next one that a group has asked for: a millisecond for each group beyond a few. Both
+     * The pause after a greeting or a probe, before the next one that a group has asked for: half a millisecond for each group beyond a few. Both
      * cover all groups, so without the pause a thousand groups that start would keep the connection's thread from all other work.
      */
     long pauseMillis() {
-        return Math.max(0, receivers.size() - FEW);
+        return Math.max(0, receivers.size() - FEW) / GROUPS_A_MILLISECOND;
     }
 
     /** Those that have joined. */
@@ -141,28 +156,30 @@ final class Groups {
     /** Whether the group has it as a member. */
     boolean knows(String groupId, Member member) {
         Receiver receiver = receivers.get(groupId);
-        return receiver != null && ask(groupId, false, () -> receiver.knows(member));
+        return receiver != null && Boolean.TRUE.equals(ask(groupId, () -> receiver.knows(member)));
     }
 
     /** Where the group stands here. */
     Standing standing(String groupId) {
         Receiver receiver = receivers.get(groupId);
-        Standing idAlone = Standing.newBuilder().setDataId(dataId(groupId)).build();
-        Standing standing = receiver == null ? idAlone : ask(groupId, idAlone, receiver::standing);
-        return standing.toBuilder().setGroupId(groupId).build();
+        Standing said = receiver == null ? null : ask(groupId, receiver::standing);
+        return standings.note(groupId, said != null ? said : Standing.newBuilder().setDataId(dataId(groupId)).build());
     }
 
-    /** Where all groups stand here. */
-    List<Standing> standings() {
-        return receivers.keySet().stream().map(this::standing).toList();
+    /** Tells what time it is, and where those groups stand of which the peer does not know it. */
+    ProbeReply answer(Probe probe) {
+        long nowMillis = System.currentTimeMillis();
+        receivers.keySet().forEach(this::standing);
+        return standings.since(probe.getKnownVersion()).setTimeMillis(nowMillis).build();
     }
 
-    private static <T> T ask(String groupId, T otherwise, Supplier<T> question) {
+    /** Null if the group throws. */
+    private static <T> @Nullable T ask(String groupId, Supplier<T> question) {
         try {
             return question.get();
         } catch (RuntimeException e) {
             LOG.error("group '{}' threw when asked about a peer", groupId, e);
-            return otherwise;
+            return null;
         }
     }
 

@@ -1,20 +1,17 @@
 package io.reactorraft.rsocket;
 
+import io.reactorraft.rsocket.internal.standings.Introduction;
 import static io.reactorraft.spi.Transport.Identity.NO_GENERATION;
 
-import com.google.protobuf.ByteString;
 import io.reactorraft.proto.GroupRefusal;
 import io.reactorraft.proto.Hello;
 import io.reactorraft.proto.HelloReply;
 import io.reactorraft.proto.HelloReply.Verdict;
-import io.reactorraft.proto.Member;
-import io.reactorraft.proto.MemberOrBuilder;
 import io.reactorraft.proto.Standing;
 import io.reactorraft.rsocket.internal.frames.Purpose;
 import io.reactorraft.spi.Transport.Identity;
 import io.reactorraft.spi.Transport.Refusal;
 import java.util.Collection;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -53,9 +50,12 @@ final class Handshake {
      * @param groupId the group that speaks; null: all that have joined
      * @param answerer what the other side said of itself, if that is known; groups that refuse it say so
      */
-    Hello hello(String addressee, @Nullable String groupId, @Nullable Hello answerer) {
-        List<Standing> standings = (groupId == null ? groups.joined() : Set.of(groupId))
-                .stream().map(this::standing).toList();
+    Hello hello(String addressee, @Nullable String groupId, @Nullable Introduction answerer) {
+        return helloOf(groupId == null ? groups.joined() : Set.of(groupId), addressee, answerer);
+    }
+
+    private Hello helloOf(Set<String> speaking, String addressee, @Nullable Introduction answerer) {
+        List<Standing> standings = speaking.stream().map(this::standing).toList();
         Hello.Builder hello = Hello.newBuilder()
                 .setProtocolVersion(PROTOCOL_VERSION)
                 .setClusterId(identity.clusterId())
@@ -68,61 +68,50 @@ final class Handshake {
                 .setAddressee(addressee)
                 .setTimeMillis(System.currentTimeMillis())
                 .setByGroup(true)
-                .setKnowsRejoin(true);
+                .setKnowsRejoin(true)
+                .setTellsChanges(true);
         if (answerer != null) {
-            hello.addAllRefusing(refusing(hello.getSelf(), answerer));
+            hello.addAllRefusing(refusing(standings.stream().map(Standing::getGroupId).toList(), answerer));
         }
         return hello.build();
     }
 
     /** Our groups among these that refuse the other side. */
-    private Set<String> refusing(Member self, Hello other) {
-        return runsOf(self).keySet().stream()
+    private Set<String> refusing(Collection<String> speaking, Introduction other) {
+        return speaking.stream()
                 .filter(groupId -> objectionOf(groupId, other) != null)
                 .collect(Collectors.toSet());
     }
 
     /** Whether the other side has yet to hear which of our groups refuse it. Members up to release 0.2 are never told. */
     boolean isToBeGreetedAgain(Welcome last) {
-        Hello sent = last.sent();
-        return last.answerer().getByGroup()
-                && !refusing(sent.getSelf(), last.answerer()).equals(Set.copyOf(sent.getRefusingList()));
+        return last.answerer().hello().getByGroup()
+                && !refusing(last.sent().groups(), last.answerer()).equals(last.sent().refusing());
     }
 
     /** Whether one of our groups has joined or rejoined since this greeting was sent. */
     boolean isOutdated(Welcome last) {
-        Set<String> told = groupsOf(last.sent());
+        Set<String> told = last.sent().groups();
         return groups.joined().stream()
                 .anyMatch(groupId ->
                         !told.contains(groupId) || !last.own().get(groupId).equals(groups.dataId(groupId)));
     }
 
-    /** By group that the member speaks for, the id of its start; release 0.1 names no groups. */
-    static Map<String, ByteString> runsOf(MemberOrBuilder member) {
-        Map<String, ByteString> runs = new LinkedHashMap<>();
-        member.getStandingsList().forEach(standing -> runs.put(standing.getGroupId(), standing.getRunId()));
-        return runs;
-    }
-
-    /** The groups that a member speaks for, as far as it says. */
-    static Set<String> groupsOf(Hello hello) {
-        return runsOf(hello.getSelf()).keySet();
-    }
-
     /** Judges who dialled us. */
-    HelloReply judge(Hello caller, Purpose purpose) {
-        HelloReply.Builder reply =
-                HelloReply.newBuilder().setHello(hello(caller.getSelf().getId(), null, null));
+    HelloReply judge(Introduction introduction, Purpose purpose) {
+        Hello caller = introduction.hello();
+        HelloReply.Builder reply = HelloReply.newBuilder()
+                .setHello(helloOf(answering(introduction, purpose), caller.getSelf().getId(), null));
         String self = identity.self().getId();
         Refusal refusal = refusalOfStranger(caller, caller.getAddressee(), self);
         if (refusal == null && caller.getSelf().getId().equals(self)) {
             refusal = new Refusal(Verdict.NOT_ADDRESSEE, "'" + self + "' is the id of the member that answers, too");
         }
         if (refusal == null) {
-            Set<String> concerned = concerned(caller, groupsOf(caller), purpose);
+            Set<String> concerned = concerned(introduction, purpose);
             Map<String, Refusal> refusals = new TreeMap<>();
             for (String groupId : concerned) {
-                Refusal one = refusalOf(groupId, caller);
+                Refusal one = refusalOf(groupId, introduction);
                 if (one != null) {
                     refusals.put(groupId, one);
                 }
@@ -146,9 +135,20 @@ final class Handshake {
                         .build();
     }
 
-    /** The groups whose verdicts decide whether the caller's connection stays. {@code named}: the {@link #groupsOf} the caller. */
-    Set<String> concerned(Hello caller, Set<String> named, Purpose purpose) {
-        return caller.getByGroup() && !named.isEmpty()
+    /** The groups that introduce themselves to the caller. A connection for one group's request or snapshot needs no other group. */
+    private Set<String> answering(Introduction caller, Purpose purpose) {
+        Set<String> named = caller.groups();
+        boolean needsNoOthers = purpose != Purpose.MESSAGES
+                && caller.hello().getByGroup()
+                && !named.isEmpty()
+                && groups.joined().containsAll(named);
+        return needsNoOthers ? named : groups.joined();
+    }
+
+    /** The groups whose verdicts decide whether the caller's connection stays. */
+    Set<String> concerned(Introduction caller, Purpose purpose) {
+        Set<String> named = caller.groups();
+        return caller.hello().getByGroup() && !named.isEmpty()
                 ? named
                 : OlderPeers.concerned(named, groups.joined(), purpose == Purpose.MESSAGES);
     }
@@ -174,13 +174,13 @@ final class Handshake {
 
     /** What the group has against the other side; null: nothing. */
     @Nullable
-    Refusal refusalOf(String groupId, Hello other) {
+    Refusal refusalOf(String groupId, Introduction other) {
         Refusal earlier = refusalOfEarlier(groupId, other);
-        return earlier != null ? earlier : groups.judge(groupId, other.getSelf());
+        return earlier != null ? earlier : groups.judge(groupId, other.shownTo(groupId));
     }
 
     /** As {@link #refusalOf}, of a group that may only ask something and is not here itself. */
-    private @Nullable Refusal objectionOf(String groupId, Hello answerer) {
+    private @Nullable Refusal objectionOf(String groupId, Introduction answerer) {
         return groups.find(groupId) == null ? null : refusalOf(groupId, answerer);
     }
 
@@ -207,9 +207,9 @@ final class Handshake {
      */
     @Nullable
     Refusal refusalOfAnswerer(String groupId, WelcomedConnection session) {
-        Refusal refusal = refusalOf(groupId, session.remote());
+        Refusal refusal = refusalOf(groupId, session.answerer());
         Objection told = session.objections().get(groupId);
-        if (refusal == null || refusal.verdict() != Verdict.WIPED || tellsDataId(session.remote(), groupId)) {
+        if (refusal == null || refusal.verdict() != Verdict.WIPED || session.answerer().tellsDataId(groupId)) {
             return refusal;
         }
         return told != null && told.byPeer()
@@ -217,38 +217,28 @@ final class Handshake {
                 : new Refusal(Verdict.NOT_YET, "it has yet to say whether group '" + groupId + "' runs there");
     }
 
-    /** Whether the group's data id is known from this greeting. A group that is not named may have rejoined under an id of its own. */
-    static boolean tellsDataId(Hello hello, String groupId) {
-        return !hello.getKnowsRejoin()
-                || hello.getSelf().getStandingsList().stream()
-                        .anyMatch(each -> each.getGroupId().equals(groupId));
-    }
-
     /** Refuses a member of an earlier release or generation. Its own verdict does not count. */
-    private @Nullable Refusal refusalOfEarlier(String groupId, Hello other) {
-        Refusal older = refusalOfOlderRelease(groupId, other);
+    private @Nullable Refusal refusalOfEarlier(String groupId, Introduction other) {
+        Refusal older = refusalOfOlderRelease(groupId, other.hello());
         if (older != null) {
             return older;
         }
         long ours = standing(groupId).getGeneration();
         if (ours <= 0) {
-            return null; // nobody is of an earlier generation, and the search below is slow among a thousand groups
+            return null; // nobody is of an earlier generation
         }
-        long theirs = other.getSelf().getStandingsList().stream()
-                .filter(each -> each.getGroupId().equals(groupId) && each.hasGeneration())
-                .map(Standing::getGeneration)
-                .findFirst()
-                .orElse(other.getGeneration());
+        Standing shown = other.standing(groupId);
+        long theirs = shown != null && shown.hasGeneration() ? shown.getGeneration() : other.hello().getGeneration();
         if (theirs == NO_GENERATION
                 || theirs >= ours
-                || !tellsDataId(other, groupId)
-                || groups.knows(groupId, other.getSelf())) {
+                || !other.tellsDataId(groupId)
+                || groups.knows(groupId, other.shownTo(groupId))) {
             return null;
         }
         return new Refusal(
                 Verdict.WRONG_GENERATION,
                 "'" + identity.self().getId() + "' is of generation " + ours + " of the cluster, '"
-                        + other.getSelf().getId() + "' of " + theirs
+                        + other.member().getId() + "' of " + theirs
                         + ": the group began anew without it; its data directory stays as it is, and it may come"
                         + " back with an empty one and --join, and without itself in --initial-cluster");
     }
@@ -269,13 +259,14 @@ final class Handshake {
      * @param stands whether the connection has served a group: it then waits for groups that have no verdict yet
      * @throws RefusedException if nothing is to pass between us, or it is not whom we meant
      */
-    Welcome accept(HelloReply reply, Hello sent, String address, boolean stands) {
-        Hello answerer = reply.getHello();
+    Welcome accept(HelloReply reply, Hello hello, String address, boolean stands) {
+        Introduction sent = new Introduction(hello);
+        Introduction answerer = new Introduction(reply.getHello());
         boolean isWelcome = reply.getVerdict() == Verdict.WELCOME;
-        Set<String> speaking = groupsOf(sent);
+        Set<String> speaking = sent.groups();
         if (isWelcome || speaksForAGroup(reply.getVerdict())) {
             Refusal stranger = refusalOfStranger(
-                    answerer, sent.getAddressee(), answerer.getSelf().getId());
+                    answerer.hello(), hello.getAddressee(), answerer.member().getId());
             if (stranger != null) {
                 throw new RefusedException(address, new Objection(false, stranger), speaking);
             }
@@ -381,10 +372,10 @@ final class Handshake {
      * @param own the data ids that we have told
      * @param accepted the data ids of the other side that our groups have accepted
      */
-    record Welcome(Hello sent, Hello answerer, Map<String, Objection> objections, DataIds own, DataIds accepted) {
+    record Welcome(Introduction sent, Introduction answerer, Map<String, Objection> objections, DataIds own, DataIds accepted) {
 
-        Welcome(Hello sent, Hello answerer, Map<String, Objection> objections) {
-            this(sent, answerer, objections, DataIds.of(sent), DataIds.accepted(sent, answerer, objections.keySet()));
+        Welcome(Introduction sent, Introduction answerer, Map<String, Objection> objections) {
+            this(sent, answerer, objections, DataIds.of(sent.hello()), DataIds.accepted(sent, answerer, objections.keySet()));
         }
     }
 

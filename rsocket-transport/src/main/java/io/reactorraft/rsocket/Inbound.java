@@ -1,5 +1,7 @@
 package io.reactorraft.rsocket;
 
+import io.reactorraft.proto.Probe;
+import io.reactorraft.rsocket.internal.standings.Introduction;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.reactorraft.proto.Hello;
@@ -138,7 +140,8 @@ final class Inbound implements SocketAcceptor, RSocket {
         if (!certified(hello.getSelf())) {
             return reject(uncertified(id));
         }
-        caller = new Caller(id, purpose, hello, new GroupAccess(wiring, purpose, hello));
+        Introduction introduction = new Introduction(hello);
+        caller = new Caller(id, purpose, introduction, new GroupAccess(wiring, purpose, introduction));
         connection.schedule(this::closeUnlessWelcome, wiring.config().handshakeTimeout());
         return Mono.just(this);
     }
@@ -193,7 +196,7 @@ final class Inbound implements SocketAcceptor, RSocket {
         }
         met(known);
         return switch (route.kind()) {
-            case PROBE -> standing();
+            case PROBE -> standing(payload);
             case SNAPSHOT -> position(known, payload);
             case HELLO, REQUEST -> answer(known, route, payload);
         };
@@ -233,11 +236,13 @@ final class Inbound implements SocketAcceptor, RSocket {
                 : new ApplicationErrorException(String.valueOf(error.getMessage()), error);
     }
 
-    private Mono<Payload> standing() {
-        ProbeReply reply = ProbeReply.newBuilder()
-                .setTimeMillis(System.currentTimeMillis())
-                .addAllStandings(wiring.groups().standings())
-                .build();
+    private Mono<Payload> standing(Payload question) {
+        ProbeReply reply;
+        try {
+            reply = wiring.groups().answer(Probe.parseFrom(question.getData()));
+        } catch (InvalidProtocolBufferException e) {
+            return hostile("an undecodable probe");
+        }
         Payload payload = DefaultPayload.create(reply.toByteArray());
         // Ahead of all bulk, as the question came: who owes it for long is taken for dead.
         return Mono.create(sink -> connection.send(Lane.CONTROL, () -> sink.success(payload)));
@@ -245,16 +250,16 @@ final class Inbound implements SocketAcceptor, RSocket {
 
     /** The same process speaks, perhaps for other groups. */
     private Mono<Payload> greetedAgain(Caller known, Payload payload) {
-        Hello again;
+        Introduction again;
         try {
-            again = Hello.parseFrom(payload.getData());
+            again = new Introduction(Hello.parseFrom(payload.getData()));
         } catch (InvalidProtocolBufferException e) {
             return hostile("an undecodable Hello");
         }
         Hello before = known.hello();
-        boolean isTheSame = again.getBootId().equals(before.getBootId())
-                && again.getClusterId().equals(before.getClusterId())
-                && withoutStandings(again).equals(withoutStandings(before));
+        boolean isTheSame = again.hello().getBootId().equals(before.getBootId())
+                && again.hello().getClusterId().equals(before.getClusterId())
+                && again.member().equals(known.introduction().member());
         if (!isTheSame) {
             return hostile("the greeting of another member");
         }
@@ -263,17 +268,13 @@ final class Inbound implements SocketAcceptor, RSocket {
         return verdict(now);
     }
 
-    private static Member withoutStandings(Hello hello) {
-        return hello.getSelf().toBuilder().clearStandings().build();
-    }
-
     private Mono<Payload> verdict(Caller known) {
         if (!certified(known.hello().getSelf())) { // by now its host may be known here
             return hostile(uncertified(known.id()));
         }
         // Not before it is known here: who is refused from then on is let go of when the groups name their peers.
-        HelloReply judged = wiring.handshake().judge(known.hello(), known.purpose());
-        known.access().told(known.hello(), judged);
+        HelloReply judged = wiring.handshake().judge(known.introduction(), known.purpose());
+        known.access().told(known.introduction(), judged);
         Payload reply = DefaultPayload.create(judged.toByteArray());
         boolean mayServeSoon = welcome && judged.getVerdict() == Verdict.NOT_YET;
         if (judged.getVerdict() != Verdict.WELCOME && !mayServeSoon) {
@@ -303,7 +304,7 @@ final class Inbound implements SocketAcceptor, RSocket {
         if (before.equals(now) || known.purpose() != Purpose.MESSAGES) {
             return;
         }
-        Set<String> named = Handshake.groupsOf(known.hello());
+        Set<String> named = known.introduction().groups();
         List<String> gone = before.entrySet().stream()
                 .filter(each -> !named.contains(each.getKey())
                         || !each.getValue().equals(now.getOrDefault(each.getKey(), each.getValue())))
@@ -315,7 +316,7 @@ final class Inbound implements SocketAcceptor, RSocket {
             if (goesOn) {
                 now.forEach((groupId, run) -> {
                     if (!run.equals(before.get(groupId))) {
-                        wiring.groups().met(groupId, known.hello().getSelf());
+                        wiring.groups().met(groupId, known.introduction());
                     }
                 });
             }
@@ -329,7 +330,7 @@ final class Inbound implements SocketAcceptor, RSocket {
             Set<String> groups = Set.copyOf(open.keySet());
             wiring.loops()
                     .execute(() -> groups.forEach(groupId ->
-                            wiring.groups().met(groupId, known.hello().getSelf())));
+                            wiring.groups().met(groupId, known.introduction())));
         }
     }
 
@@ -474,5 +475,9 @@ final class Inbound implements SocketAcceptor, RSocket {
     }
 
     /** The peer that has opened the connection, and the purpose of the connection. */
-    private record Caller(String id, Purpose purpose, Hello hello, GroupAccess access) {}
+    private record Caller(String id, Purpose purpose, Introduction introduction, GroupAccess access) {
+        Hello hello() {
+            return introduction.hello();
+        }
+    }
 }

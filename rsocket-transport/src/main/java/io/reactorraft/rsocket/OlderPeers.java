@@ -1,5 +1,6 @@
 package io.reactorraft.rsocket;
 
+import io.reactorraft.rsocket.internal.standings.Introduction;
 import io.reactorraft.proto.Hello;
 import io.reactorraft.proto.HelloReply.Verdict;
 import io.reactorraft.spi.Transport.Refusal;
@@ -28,7 +29,7 @@ final class OlderPeers {
 
     /** What such a member has against each group that we speak for. It refuses a disk if one of its groups does, and does not say which. */
     static Map<String, Refusal> refusals(Hello answerer, Refusal told, Set<String> speaking) {
-        Set<String> common = new LinkedHashSet<>(Handshake.groupsOf(answerer));
+        Set<String> common = new LinkedHashSet<>(new Introduction(answerer).groups());
         common.retainAll(speaking);
         Set<String> meant = common.isEmpty() ? speaking : common;
         boolean isOfOneGroup = told.verdict() == Verdict.WIPED && meant.size() > 1;

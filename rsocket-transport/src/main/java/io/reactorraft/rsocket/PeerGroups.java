@@ -1,8 +1,8 @@
 package io.reactorraft.rsocket;
 
+import io.reactorraft.rsocket.internal.standings.Introduction;
 import com.google.protobuf.ByteString;
 import io.reactorraft.proto.HelloReply;
-import io.reactorraft.proto.Member;
 import io.reactorraft.spi.Metric;
 import io.reactorraft.spi.Transport.Refusal;
 import java.util.HashMap;
@@ -28,13 +28,16 @@ final class PeerGroups {
 
     private static final Logger LOG = LoggerFactory.getLogger(PeerGroups.class);
 
+    private static final Refusal NOT_GREETED =
+            new Refusal(HelloReply.Verdict.NOT_YET, "it has yet to be greeted for this group");
+
     private final String peerId;
     private final Wiring wiring;
     private final Set<String> named = ConcurrentHashMap.newKeySet();
     private final Map<String, Long> nextReportNanos = new ConcurrentHashMap<>();
     private final Map<String, Told> told = new HashMap<>();
     private final Map<String, ByteString> met = new HashMap<>();
-    private volatile Map<String, Objection> objections = Map.of();
+    private volatile Map<String, Objection> objections = new ConcurrentHashMap<>();
 
     /** The last refusal for one group, and the timer for its missing verdict. */
     private static final class Told {
@@ -67,9 +70,15 @@ final class PeerGroups {
 
     /** See {@link PeerLink#awaitedStart}. Any thread. */
     @Nullable
-    Refusal awaitedStart(String groupId) {
-        Objection objection = named.size() > 1 && named.contains(groupId) ? objectionTo(groupId) : null;
-        return objection != null && objection.byPeer() && objection.refusal().isNotYet() ? objection.refusal() : null;
+    Refusal awaitedStart(String groupId, boolean isConnected) {
+        if (named.size() <= 1) {
+            return null;
+        }
+        Objection objection = objectionTo(groupId);
+        if (objection == null) { // the link dials again for each group that joins
+            return isConnected || wiring.groups().find(groupId) == null ? null : NOT_GREETED;
+        }
+        return objection.refusal().isNotYet() && (!isConnected || named.contains(groupId)) ? objection.refusal() : null;
     }
 
     /** Whether there is an objection to each of our groups, so that no connection is of use. */
@@ -104,9 +113,7 @@ final class PeerGroups {
 
     /** The group refuses the peer from now on. */
     void refuse(String groupId, Refusal refusal) {
-        Map<String, Objection> now = new TreeMap<>(objections);
-        now.put(groupId, new Objection(false, refusal));
-        objections = now;
+        objections.put(groupId, new Objection(false, refusal));
     }
 
     /** A connection stands, and this is in the way of single groups; {@code isNew}: it was not there before. */
@@ -123,14 +130,12 @@ final class PeerGroups {
                 wiring.groups().unreachable(groupId, peerId); // what was on its way may be lost
             }
         }
-        Member peer = session.remote().getSelf();
+        Introduction peer = session.answerer();
         met.keySet().removeAll(objections.keySet());
         met.keySet().retainAll(wiring.groups().joined());
-        Map<String, ByteString> runs = Handshake.runsOf(peer);
         for (String groupId : wiring.groups().joined()) {
-            ByteString run = runs.getOrDefault(groupId, ByteString.EMPTY);
-            boolean isTold = runs.containsKey(groupId) || !session.remote().getKnowsRejoin();
-            if (isTold && !objections.containsKey(groupId) && !run.equals(met.put(groupId, run))) {
+            ByteString run = peer.runId(groupId);
+            if (peer.tellsDataId(groupId) && !objections.containsKey(groupId) && !run.equals(met.put(groupId, run))) {
                 wiring.groups().met(groupId, peer);
             }
         }
@@ -145,7 +150,7 @@ final class PeerGroups {
                     groupId,
                     before != null && objection.repeats(before) ? before.with(objection.refusal()) : objection);
         });
-        objections = now;
+        objections = new ConcurrentHashMap<>(now);
         tell(now, address);
     }
 

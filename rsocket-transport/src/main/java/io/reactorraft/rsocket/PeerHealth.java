@@ -35,18 +35,26 @@ final class PeerHealth {
         }
     }
 
+    /** The version of the standings that have come over this connection; 0: none have. Another process counts its own versions. */
+    synchronized long knownVersion(Object connection) {
+        return connection.equals(measured.connection()) ? measured.version() : 0;
+    }
+
     /**
      * A probe was answered.
      *
      * @param askedMillis our wall clock at the question
      * @return how far the peer's clock is ahead, beyond what the round trip itself may explain
      */
-    synchronized Duration answered(ProbeReply reply, long askedMillis, long roundTripNanos) {
+    synchronized Duration answered(Object connection, ProbeReply reply, long askedMillis, long roundTripNanos) {
         long tripMillis = Duration.ofNanos(roundTripNanos).toMillis();
         long skew = reply.getTimeMillis() - (askedMillis + tripMillis / 2);
-        Map<String, Standing> standings = new HashMap<>();
-        reply.getStandingsList().forEach(standing -> standings.putIfAbsent(standing.getGroupId(), standing));
-        measured = new Measured(Duration.ofNanos(roundTripNanos), Duration.ofMillis(skew), standings);
+        if (!reply.getIsPartial() || connection.equals(measured.connection())) {
+            Map<String, Standing> standings = reply.getIsPartial() ? measured.standings() : new HashMap<>();
+            reply.getStandingsList().forEach(standing -> standings.put(standing.getGroupId(), standing));
+            measured = new Measured(
+                    Duration.ofNanos(roundTripNanos), Duration.ofMillis(skew), standings, connection, reply.getVersion());
+        }
         long certain = Math.max(0, Math.abs(skew) - tripMillis / 2 - 1);
         return Duration.ofMillis(skew < 0 ? -certain : certain);
     }
@@ -67,8 +75,8 @@ final class PeerHealth {
     }
 
     private record Measured(
-            @Nullable Duration roundTrip, @Nullable Duration clockSkew, Map<String, Standing> standings) {
+            @Nullable Duration roundTrip, @Nullable Duration clockSkew, Map<String, Standing> standings, @Nullable Object connection, long version) {
 
-        static final Measured NOTHING = new Measured(null, null, Map.of());
+        static final Measured NOTHING = new Measured(null, null, Map.of(), null, 0);
     }
 }

@@ -104,14 +104,14 @@ final class PeerLink {
     }
 
     /**
-     * The peer's answer that the group has not started there yet, if several groups share this link and the link will learn of the start
+     * Why one side has no verdict for the group yet, if several groups share this link and the link will learn of the verdict
      * by itself. Otherwise null.
      */
     @Nullable
     Refusal awaitedStart(String groupId) {
         WelcomedConnection standing = session();
         boolean learnsOfIt = standing == null ? refused : standing.remote().getByGroup();
-        return learnsOfIt ? groups.awaitedStart(groupId) : null;
+        return learnsOfIt ? groups.awaitedStart(groupId, standing != null) : null;
     }
 
     boolean isAt(String address) {
@@ -205,8 +205,8 @@ final class PeerLink {
         WelcomedConnection standing = session();
         boolean isOpen = standing != null && groups.objectionTo(groupId) == null;
         wiring.groups().record(Metric.PEER_UP, groupId, peerId, isOpen ? 1 : 0);
-        if (standing != null && isOpen && Handshake.tellsDataId(standing.remote(), groupId)) {
-            wiring.groups().met(groupId, standing.remote().getSelf());
+        if (standing != null && isOpen && standing.answerer().tellsDataId(groupId)) {
+            wiring.groups().met(groupId, standing.answerer());
         }
     }
 

@@ -1,5 +1,8 @@
 package io.reactorraft.rsocket;
 
+import java.util.Collection;
+import io.reactorraft.proto.Standing;
+import io.reactorraft.proto.Probe;
 import io.reactorraft.proto.ProbeReply;
 import io.reactorraft.rsocket.internal.frames.Lane;
 import io.reactorraft.rsocket.internal.frames.LateErrors;
@@ -22,6 +25,12 @@ final class Prober {
     /** Clocks that are further apart are warned of: leases, and whoever reads logs side by side, rely on them. */
     static final Duration MAX_SKEW = Duration.ofSeconds(1);
 
+    /** Idle groups get their metrics with one of so many answers. */
+    static final int ANSWERS_A_MEASUREMENT = 8;
+
+    /** All groups get their metrics at once if the skew has changed by this much. */
+    private static final Duration SKEW_STEP = Duration.ofMillis(50);
+
     private final String peerId;
     private final Wiring wiring;
     private final PeerHealth health;
@@ -30,6 +39,10 @@ final class Prober {
     // These two belong to the control loop.
     private @Nullable WelcomedConnection asked;
     private boolean isWantedAgain;
+
+    // These two are guarded by this.
+    private int unmeasured;
+    private Duration measuredSkew = Duration.ZERO;
 
     Prober(String peerId, Wiring wiring, PeerHealth health, Set<String> groups) {
         this.peerId = peerId;
@@ -71,20 +84,25 @@ final class Prober {
                     long askedMillis = System.currentTimeMillis();
                     long askedNanos = System.nanoTime();
                     return session.socket()
-                            .requestResponse(RequestRoute.PROBE.payload(ByteBuffer.allocate(0)))
+                            .requestResponse(RequestRoute.PROBE.payload(question(session)))
                             .flatMap(payload -> {
                                 long tripNanos = System.nanoTime() - askedNanos;
                                 return Mono.fromCallable(() -> ProbeReply.parseFrom(payload.getData()))
-                                        .doOnNext(reply -> answered(reply, askedMillis, tripNanos));
+                                        .doOnNext(reply -> answered(session, reply, askedMillis, tripNanos));
                             });
                 })
                 .contextWrite(LateErrors::ignored)
                 .then();
     }
 
-    private void answered(ProbeReply reply, long askedMillis, long tripNanos) {
-        Duration skew = health.answered(reply, askedMillis, tripNanos);
-        for (String groupId : groups) {
+    private ByteBuffer question(WelcomedConnection session) {
+        long known = session.remote().getTellsChanges() ? health.knownVersion(session.connection()) : 0;
+        return ByteBuffer.wrap(Probe.newBuilder().setKnownVersion(known).build().toByteArray());
+    }
+
+    private void answered(WelcomedConnection session, ProbeReply reply, long askedMillis, long tripNanos) {
+        Duration skew = health.answered(session.connection(), reply, askedMillis, tripNanos);
+        for (String groupId : toBeMeasured(reply, skew)) {
             wiring.groups().record(Metric.PEER_ROUND_TRIP, groupId, peerId, tripNanos);
             wiring.groups().record(Metric.PEER_CLOCK_SKEW, groupId, peerId, skew.toMillis());
         }
@@ -95,6 +113,23 @@ final class Prober {
                             + (skew.isNegative() ? "behind" : "ahead of") + " that of '" + wiring.selfId()
                             + "': synchronise both");
         }
+    }
+
+    /** All groups get the same values. So among many groups, those without news get them only now and then, or when a clock has moved. */
+    private synchronized Collection<String> toBeMeasured(ProbeReply reply, Duration skew) {
+        boolean areAllDue = !reply.getIsPartial()
+                || groups.size() <= Groups.FEW
+                || ++unmeasured >= ANSWERS_A_MEASUREMENT
+                || skew.minus(measuredSkew).abs().compareTo(SKEW_STEP) >= 0;
+        if (areAllDue) {
+            unmeasured = 0;
+            measuredSkew = skew;
+            return groups;
+        }
+        return reply.getStandingsList().stream()
+                .map(Standing::getGroupId)
+                .filter(groups::contains)
+                .toList();
     }
 
     /** One connection's questions, one at a time. Belongs to its event loop. */

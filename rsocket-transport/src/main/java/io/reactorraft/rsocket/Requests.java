@@ -102,7 +102,8 @@ final class Requests {
                 .onErrorResume(error -> explained(address, error).flatMap(Mono::error))
                 .flatMap(session -> exchange.apply(session)
                         .doFinally(signal -> session.connection().dispose()))
-                .doFinally(signal -> occasional.decrementAndGet());
+                .doFinally(signal -> occasional.decrementAndGet())
+                .contextWrite(LateErrors::ignored); // the dial may fail as its caller gives up
     }
 
     /** A search for a group has to tell "nobody is there" from "somebody is there", and both from "I cannot ask". */
@@ -141,7 +142,7 @@ final class Requests {
     private Mono<ByteBuffer> ask(WelcomedConnection session, Payload request) {
         Duration timeout = wiring.config().requestTimeout();
         return Mono.defer(() -> session.socket().requestResponse(request))
-                .timeout(timeout, wiring.loops().scheduler())
+                .timeout(timeout, Mono.error(TimeoutException::new), wiring.loops().scheduler())
                 .map(payload -> payload.getData())
                 .switchIfEmpty(Mono.error(() -> new IllegalStateException("no answer was given")))
                 .onErrorMap(error -> inOneLine(session, error))

@@ -1,5 +1,6 @@
 package io.reactorraft.rsocket;
 
+import io.reactorraft.rsocket.internal.standings.Introduction;
 import com.google.protobuf.ByteString;
 import io.reactorraft.proto.Hello;
 import io.reactorraft.rsocket.internal.frames.FrameConnection;
@@ -24,11 +25,16 @@ record WelcomedConnection(
 
     /** The same connection, with other objections. */
     WelcomedConnection judged(Map<String, Objection> now) {
-        return greeted(new Handshake.Welcome(welcome.sent(), remote(), now));
+        return greeted(new Handshake.Welcome(welcome.sent(), answerer(), now));
     }
 
     /** What the other side said of itself. */
     Hello remote() {
+        return answerer().hello();
+    }
+
+    /** The same, by group. */
+    Introduction answerer() {
         return welcome.answerer();
     }
 

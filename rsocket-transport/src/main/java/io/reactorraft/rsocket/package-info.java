@@ -42,8 +42,8 @@
  * <li><b>Groups.</b> Groups in one process share its connections. Each group judges peers for itself, and has its own
  *     generation. If one group refuses a peer, or has yet to read its log, the connection goes on for the other groups.
  *     The connection closes once no group is left. When a group changes its verdict, the members greet each other again
- *     on the same connection. Greetings and probes cover all groups, so each is followed by a pause of a millisecond
- *     for each group beyond ten.
+ *     on the same connection. Greetings and probes cover all groups, so each is followed by a pause of half a millisecond
+ *     for each group beyond ten. A group is shown only its own standing.
  * <li><b>Two lanes.</b> Appends have one queue. Heartbeats, votes and answers have another queue, which is sent first.
  *     Order is kept within a lane.
  * <li><b>Requests</b> wait in a {@code RequestQueue} while the socket is full, and take turns with appends. Forwarded
@@ -52,7 +52,8 @@
  *     the last chunk that arrived. {@code Credits} bounds the chunks that a transport asks for ahead, and {@code RecentChunks}
  *     those that it keeps of contents that it can read only once.
  * <li><b>Probes.</b> Every 4 s a member asks its peers whether they live, what time they have, and where they stand. A
- *     peer that does not answer by the next probe is dialled anew.
+ *     peer that does not answer by the next probe is dialled anew. If its {@code Hello} has announced that, a peer tells
+ *     only the standings that have changed since its last answer.
  * <li><b>Checks.</b> Every frame is checked before RSocket sees it. A frame that no member sends closes its connection.
  *     Whatever arrives, the memory outside the heap stays below 256 MiB.
  * </ul>
@@ -65,6 +66,7 @@
  * <ul>
  * <li>{@code internal.frames}: frames and their checks, batches, chunks of snapshots, and the queues of lanes and requests.
  * <li>{@code internal.network}: event loops, addresses, DNS and file handles.
+ * <li>{@code internal.standings}: the index of a greeting, and the changes that a probe tells.
  * <li>{@code internal.tls}: PEM files, and the reasons for a failed TLS handshake.
  * </ul>
  */

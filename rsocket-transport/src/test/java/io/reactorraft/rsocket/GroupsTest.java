@@ -1,5 +1,8 @@
 package io.reactorraft.rsocket;
 
+import java.util.List;
+import java.util.ArrayList;
+import io.reactorraft.rsocket.internal.standings.Introduction;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -80,7 +83,7 @@ class GroupsTest {
         answerer.join("orders").join("billing");
         HelloReply reply = answerer.judge(caller.hello());
         caller.accept(reply);
-        assertThat(caller.handshake.hello("b", null, reply.getHello()).getRefusingList())
+        assertThat(caller.handshake.hello("b", null, new Introduction(reply.getHello())).getRefusingList())
                 .containsExactly("orders");
     }
 
@@ -154,6 +157,37 @@ class GroupsTest {
                 });
     }
 
+    @Test
+    void eachOfManyGroupsIsShownOnlyItsOwnStanding() {
+        List<String> shown = new ArrayList<>();
+        for (int group = 0; group < 100; group++) {
+            String groupId = "g" + group;
+            RecordingReceiver ear = new RecordingReceiver().judging(peer -> {
+                peer.getStandingsList().forEach(standing -> shown.add(groupId + " " + standing.getGroupId()));
+                return null;
+            });
+            caller.join(groupId, ear);
+            answerer.join(groupId, ear);
+        }
+
+        caller.accept(answerer.judge(caller.hello()));
+
+        assertThat(shown).hasSize(200).allMatch(pair -> pair.matches("(g\\d+) \\1"));
+    }
+
+    @Test
+    void aConnectionForOneGroupIsToldOfThatGroupAlone() {
+        caller.join("orders").join("billing");
+        answerer.join("orders").join("billing");
+        Hello ofOne = caller.handshake.hello("b", "orders", null);
+
+        HelloReply reply = answerer.handshake.judge(new Introduction(ofOne), Purpose.REQUESTS);
+        HelloReply toEarlier = answerer.handshake.judge(new Introduction(earlier(ofOne)), Purpose.REQUESTS);
+
+        assertThat(new Introduction(reply.getHello()).groups()).containsExactly("orders");
+        assertThat(new Introduction(toEarlier.getHello()).groups()).containsOnly("orders", "billing");
+    }
+
     private static Map<String, Refusal> objections(Handshake.Welcome welcome) {
         return welcome.objections().entrySet().stream()
                 .collect(Collectors.toMap(
@@ -221,7 +255,7 @@ class GroupsTest {
         }
 
         HelloReply judge(Hello caller) {
-            return handshake.judge(caller, Purpose.MESSAGES);
+            return handshake.judge(new Introduction(caller), Purpose.MESSAGES);
         }
 
         Handshake.Welcome accept(HelloReply reply) {

@@ -1,5 +1,6 @@
 package io.reactorraft.rsocket;
 
+import io.reactorraft.rsocket.internal.standings.Introduction;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -22,11 +23,11 @@ class HandshakeTest {
 
     @Test
     void welcomesAMemberAndIsWelcomed() {
-        HelloReply reply = b.judge(hello(a, "b"), Purpose.MESSAGES);
+        HelloReply reply = b.judge(new Introduction(hello(a, "b")), Purpose.MESSAGES);
 
         assertThat(reply.getVerdict()).isEqualTo(Verdict.WELCOME);
         assertThat(a.accept(reply, hello(a, "b"), "host:1", false)
-                        .answerer()
+                        .answerer().hello()
                         .getSelf()
                         .getId())
                 .isEqualTo("b");
@@ -45,7 +46,7 @@ class HandshakeTest {
 
     @Test
     void letsWhoeverAnswersAnswerWhereNobodyIsMeant() {
-        assertThat(b.judge(hello(a, ""), Purpose.MESSAGES).getVerdict()).isEqualTo(Verdict.WELCOME);
+        assertThat(b.judge(new Introduction(hello(a, "")), Purpose.MESSAGES).getVerdict()).isEqualTo(Verdict.WELCOME);
     }
 
     @Test
@@ -58,7 +59,7 @@ class HandshakeTest {
 
     @Test
     void refusesAnEarlierGeneration() {
-        HelloReply refusal = of("cluster", 1, "b").judge(hello(a, "b"), Purpose.MESSAGES);
+        HelloReply refusal = of("cluster", 1, "b").judge(new Introduction(hello(a, "b")), Purpose.MESSAGES);
         assertThat(refusal.getVerdict()).isEqualTo(Verdict.WRONG_GENERATION);
         assertThat(refusal.getReason()).contains("'b' is of generation 1 of the cluster, 'a' of 0");
     }
@@ -81,22 +82,22 @@ class HandshakeTest {
                 "group",
                 new RecordingReceiver().knowing(member -> member.getId().equals("a")));
         Handshake knowing = new Handshake(later, groups);
-        assertThat(knowing.judge(hello(of("cluster", 0, "a"), "b"), Purpose.MESSAGES)
+        assertThat(knowing.judge(new Introduction(hello(of("cluster", 0, "a"), "b")), Purpose.MESSAGES)
                         .getVerdict())
                 .isEqualTo(Verdict.WELCOME);
-        assertThat(knowing.judge(hello(of("cluster", 1, "c"), "b"), Purpose.MESSAGES)
+        assertThat(knowing.judge(new Introduction(hello(of("cluster", 1, "c"), "b")), Purpose.MESSAGES)
                         .getVerdict())
                 .isEqualTo(Verdict.WRONG_GENERATION);
-        assertThat(knowing.judge(hello(of("cluster", 3, "c"), "b"), Purpose.MESSAGES)
+        assertThat(knowing.judge(new Introduction(hello(of("cluster", 3, "c"), "b")), Purpose.MESSAGES)
                         .getVerdict())
                 .as("who is behind finds out from its log")
                 .isEqualTo(Verdict.WELCOME);
-        assertThat(knowing.judge(hello(of("cluster", Identity.NO_GENERATION, "c"), "b"), Purpose.MESSAGES)
+        assertThat(knowing.judge(new Introduction(hello(of("cluster", Identity.NO_GENERATION, "c"), "b")), Purpose.MESSAGES)
                         .getVerdict())
                 .as("it is about to join")
                 .isEqualTo(Verdict.WELCOME);
         assertThat(of("cluster", Identity.NO_GENERATION, "c")
-                        .judge(hello(knowing, "c"), Purpose.MESSAGES)
+                        .judge(new Introduction(hello(knowing, "c")), Purpose.MESSAGES)
                         .getVerdict())
                 .isEqualTo(Verdict.WELCOME);
     }
@@ -175,7 +176,7 @@ class HandshakeTest {
     }
 
     private void refuses(Hello caller, Verdict verdict, String reason) {
-        HelloReply reply = b.judge(caller, Purpose.MESSAGES);
+        HelloReply reply = b.judge(new Introduction(caller), Purpose.MESSAGES);
         assertThat(reply.getVerdict()).isEqualTo(verdict);
         assertThat(reply.getReason()).contains(reason);
     }

@@ -1,5 +1,13 @@
 package io.reactorraft.rsocket;
 
+import org.jspecify.annotations.Nullable;
+import reactor.core.Disposable;
+import io.reactorraft.testkit.RecordingReceiver;
+import io.reactorraft.spi.Metric;
+import io.reactorraft.proto.Standing;
+import io.reactorraft.proto.ProbeReply;
+import io.reactorraft.proto.Probe;
+import io.reactorraft.rsocket.internal.standings.Introduction;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.proto.Hello;
@@ -14,7 +22,6 @@ import io.rsocket.util.DefaultPayload;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -51,7 +58,7 @@ class ProberTest {
         prober().watch(new WelcomedConnection(
                 pair.near(),
                 new Asker(),
-                new Handshake.Welcome(Hello.getDefaultInstance(), Hello.getDefaultInstance(), Map.of()),
+                new Handshake.Welcome(new Introduction(Hello.getDefaultInstance()), new Introduction(Hello.getDefaultInstance()), Map.of()),
                 "far",
                 new RequestQueue(pair.near(), "far", 1, 1)));
         assertThat(pair.nearIs(() -> true)).as("its loop has had its turn").isTrue();
@@ -85,7 +92,7 @@ class ProberTest {
                 return answer.asMono();
             }
         };
-        Hello nobody = Hello.getDefaultInstance();
+        Introduction nobody = new Introduction(Hello.getDefaultInstance());
         WelcomedConnection session = new WelcomedConnection(
                 pair.near(),
                 peer,
@@ -106,17 +113,108 @@ class ProberTest {
                 .verify(SocketPair.SOON);
     }
 
+    @Test
+    void probesOfIdleGroupsCarryNoStandingsAndRecordFewMetrics() {
+        ManyGroups many = new ManyGroups(true);
+        many.probe(1);
+        assertThat(many.standingsSent).hasValue(ManyGroups.COUNT);
+
+        many.ear.standingAt(Standing.newBuilder().setTerm(2).build());
+        many.probe(Prober.ANSWERS_A_MEASUREMENT - 1);
+
+        assertThat(many.standingsSent).hasValue(ManyGroups.COUNT + 1);
+        assertThat(many.tripsRecorded).hasValue(ManyGroups.COUNT + 1);
+        assertThat(many.standing("g0")).extracting(Standing::getTerm).isEqualTo(2L);
+        assertThat(many.standing("g1")).isNotNull();
+
+        many.probe(1);
+        assertThat(many.tripsRecorded).hasValue(2 * ManyGroups.COUNT + 1);
+
+        many.joined.dispose();
+        many.probe(1);
+        assertThat(many.standing("g0")).isNull();
+    }
+
+    @Test
+    void aPeerThatHasNotAnnouncedChangesIsAskedForAllStandings() {
+        ManyGroups many = new ManyGroups(false);
+
+        many.probe(2);
+
+        assertThat(many.standingsSent).hasValue(2 * ManyGroups.COUNT);
+    }
+
+    @Test
+    void versionsCountOnlyOnTheConnectionThatBroughtThem() {
+        PeerHealth health = new PeerHealth();
+        ProbeReply all = ProbeReply.newBuilder().setVersion(7).build();
+        health.answered("old", all, 0, 0);
+
+        health.answered("new", all.toBuilder().setIsPartial(true).build(), 0, 0);
+
+        assertThat(health.knownVersion("old")).isEqualTo(7);
+        assertThat(health.knownVersion("new")).isZero();
+    }
+
+    /** A prober, and a peer that answers it on the same thread. Both have all groups. */
+    private final class ManyGroups implements RSocket {
+        static final int COUNT = 100;
+
+        final AtomicInteger standingsSent = new AtomicInteger();
+        final AtomicInteger tripsRecorded = new AtomicInteger();
+        final RecordingReceiver ear = new RecordingReceiver();
+        final Disposable joined;
+        private final Groups groups = new Groups();
+        private final PeerHealth health = new PeerHealth();
+        private final Prober prober;
+        private final Introduction peer;
+
+        ManyGroups(boolean tellsChanges) {
+            joined = groups.join("g0", ear);
+            IntStream.range(1, COUNT).forEach(group -> groups.join("g" + group, new RecordingReceiver()));
+            groups.measure((metric, group, id, value) -> tripsRecorded.addAndGet(metric == Metric.PEER_ROUND_TRIP ? 1 : 0));
+            prober = prober(groups, health);
+            peer = new Introduction(Hello.newBuilder().setTellsChanges(tellsChanges).build());
+        }
+
+        void probe(int times) {
+            WelcomedConnection session = new WelcomedConnection(
+                    pair.near(),
+                    this,
+                    new Handshake.Welcome(peer, peer, Map.of()),
+                    "far",
+                    new RequestQueue(pair.near(), "far", 1, 1));
+            prober.ask(session).repeat(times - 1).blockLast(SocketPair.SOON);
+        }
+
+        @Nullable
+        Standing standing(String groupId) {
+            return health.status("far", groupId, null, null).standing();
+        }
+
+        @Override
+        public Mono<Payload> requestResponse(Payload question) {
+            return Mono.fromCallable(() -> groups.answer(Probe.parseFrom(question.getData())))
+                    .doOnNext(reply -> standingsSent.addAndGet(reply.getStandingsCount()))
+                    .map(reply -> DefaultPayload.create(reply.toByteArray()));
+        }
+    }
+
     private void bulk() {
         pair.near().sendFrame(BULK, SocketPair.frame(BULK, new byte[60_000]));
     }
 
     private Prober prober() {
+        return prober(new Groups(), new PeerHealth());
+    }
+
+    private Prober prober(Groups groups, PeerHealth health) {
         Handshake handshake = new Handshake(TransportNode.identity("near", "127.0.0.1:1"), new Groups());
         QuietLog log = new QuietLog(LoggerFactory.getLogger(ProberTest.class), System::nanoTime);
         Dialler dialler = new Dialler(Cluster.PATIENT, loops, handshake, null);
         Wiring wiring = new Wiring(
-                Cluster.PATIENT, "near", loops, handshake, dialler, new Groups(), new SnapshotIntakes(), log, null);
-        return new Prober("far", wiring, new PeerHealth(), Set.of());
+                Cluster.PATIENT, "near", loops, handshake, dialler, groups, new SnapshotIntakes(), log, null);
+        return new Prober("far", wiring, health, groups.joined());
     }
 
     /** Sends a frame for a request, as RSocket does, and never has an answer. */

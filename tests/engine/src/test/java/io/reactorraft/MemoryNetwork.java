@@ -201,6 +201,10 @@ public final class MemoryNetwork {
         Objects.requireNonNull(receivers.get(id)).gone(peerId);
     }
 
+    public void tellMet(String id, Member peer) {
+        Objects.requireNonNull(receivers.get(id)).met(peer);
+    }
+
     /** Every transport knows this of the peer from now on. */
     public void knows(PeerStatus status) {
         known.removeIf(each -> each.peerId().equals(status.peerId()));

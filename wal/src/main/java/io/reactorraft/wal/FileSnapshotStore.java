@@ -33,7 +33,6 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiFunction;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
@@ -157,7 +156,7 @@ public final class FileSnapshotStore implements SnapshotStore {
                                         store,
                                         new Turn(false),
                                         () -> store.shelf.begin(metadata, streams.isEmpty()),
-                                        (writer, turn) -> write(store, writer, turn, buffers, store.shelf::add),
+                                        (writer, turn) -> write(store, writer, turn, buffers, () -> store.shelf.finish(writer)),
                                         writer -> () -> store.shelf.discard(writer)))
                         .singleOrEmpty());
     }
@@ -172,7 +171,8 @@ public final class FileSnapshotStore implements SnapshotStore {
                                         store,
                                         new Turn(false),
                                         () -> store.firsts.begin(groupId, part),
-                                        (writer, turn) -> write(store, writer, turn, buffers, whole -> {}),
+                                        (writer, turn) -> write(store, writer, turn, buffers, () -> store.firsts.finish(writer))
+.then(step(store.thread, store.firsts::syncNames)),
                                         writer -> writer::close))
                         .then());
     }
@@ -248,15 +248,15 @@ public final class FileSnapshotStore implements SnapshotStore {
     }
 
     /**
-     * A content that emits nothing for a while loses its place until it goes on: the state machine may block. {@code written} is told on the
-     * store's thread, before the subscriber.
+     * A content that emits nothing for a while loses its place until it goes on: the state machine may block. {@code finish} runs on the
+     * store's thread.
      */
     private Mono<SnapshotMetadata> write(
             Opened store,
             SnapshotWriter writer,
             Turn turn,
             Flux<ByteBuffer> content,
-            Consumer<SnapshotMetadata> written) {
+            Callable<SnapshotMetadata> finish) {
         Sinks.Empty<Void> stoodStill = Sinks.empty();
         Disposable.Swap patience = Disposables.swap();
         Runnable awaitContent = () -> patience.update(freeWhenIdle(store, turn)
@@ -275,8 +275,7 @@ public final class FileSnapshotStore implements SnapshotStore {
                 .doOnCancel(patience::dispose)
                 .then(run(store.thread, () -> {
                     checkOpen();
-                    SnapshotMetadata whole = writer.finish();
-                    written.accept(whole);
+                    SnapshotMetadata whole = finish.call();
                     streams.remove(writer);
                     places.end(turn);
                     return whole;

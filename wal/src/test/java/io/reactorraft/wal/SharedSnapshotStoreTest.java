@@ -1,5 +1,7 @@
 package io.reactorraft.wal;
 
+import java.util.concurrent.atomic.AtomicInteger;
+import java.io.IOException;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -117,6 +119,24 @@ class SharedSnapshotStoreTest {
         gate.release();
 
         assertThat(all.block(Logs.SOON)).isEqualTo(20);
+    }
+
+    @Test
+    void aFirstStateIsNotSavedUntilItsNameIsDurable() {
+        AtomicInteger syncs = new AtomicInteger();
+        open(SMALL, new Disk() {
+            @Override
+            public void sync(Step flush) throws IOException {
+                if (syncs.incrementAndGet() == 2) {
+                    throw new IOException("the directory");
+                }
+                flush.run();
+            }
+        });
+
+        StepVerifier.create(store.saveFirstState("g", "", content(1)))
+                .expectErrorMessage("the directory")
+                .verify(Logs.SOON);
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.reactorraft.internal.apply;
 
+import java.util.concurrent.TimeoutException;
 import io.reactorraft.Alarm;
 import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.state.BufferLimits;
@@ -129,7 +130,10 @@ final class FirstStates {
             }
         }));
         return captured.flatMapMany(buffers -> buffers)
-                .timeout(node.config().slowApply(), node.threads().timers());
+                .timeout(
+                        node.config().slowApply(),
+                        Mono.error(() -> new TimeoutException("snapshot() stood still for " + node.config().slowApply())),
+                        node.threads().timers());
     }
 
     /** A new directory that cannot be written is refused. Otherwise the node starts, since most state machines need no first state. */

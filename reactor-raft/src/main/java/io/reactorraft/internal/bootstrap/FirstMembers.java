@@ -1,5 +1,9 @@
 package io.reactorraft.internal.bootstrap;
 
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.Set;
+import io.reactorraft.proto.ForwardRequest;
+import reactor.core.publisher.Sinks;
 import io.reactorraft.Alarm;
 import io.reactorraft.internal.context.HostShare;
 import io.reactorraft.internal.context.MemberProtos;
@@ -38,7 +42,6 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import reactor.core.Disposable;
-import reactor.core.Disposables;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
@@ -53,6 +56,9 @@ import reactor.core.scheduler.Scheduler;
  *   <li>One holds the first entry of a group, which names this very disk: this node takes the entry over.
  *   <li>All wait as this node does, for the same members and with the same state: the one with the lowest id writes the first entry.
  * </ul>
+ *
+ * <p>A pause between two rounds of questions ends early when the answers may have changed: the writer has met all others, or a peer
+ * has the first entry.
  *
  * <p>Nobody votes without the first entry. So emptied disks never pass for a new group while a member that has the data can be
  * asked, and a leader needs a majority that holds the entry.
@@ -72,6 +78,9 @@ public final class FirstMembers {
     private final Beginning own;
     private final List<io.reactorraft.Member> others;
     private final long patientRounds;
+    private final Set<String> unmet = ConcurrentHashMap.newKeySet();
+    private volatile Sinks.Empty<Void> news = Sinks.empty(); // since the latest round began
+    private volatile boolean isWriter;
     private volatile boolean isCalledByItsGroup;
     private long rounds;
     private String warned = "";
@@ -85,10 +94,15 @@ public final class FirstMembers {
         HostShare share = node.share();
         this.searches = share == null ? new Searches() : share.searches();
         this.own = start.waiting();
-        this.gate = new WaitingGate(start, own, peer -> {
-            met.accept(PeerVerdict.inGroup(peer, settings.groupId()));
-            noteCaller(peer);
-        });
+        this.gate = new WaitingGate(
+                start,
+                own,
+                settings.leaderPriority(),
+                peer -> {
+                    met.accept(PeerVerdict.inGroup(peer, settings.groupId()));
+                    noteCaller(peer);
+                },
+                this::askSoon);
         this.others = own.getFoundersList().stream()
                 .map(MemberProtos::toApi)
                 .filter(each -> !each.id().equals(settings.id()))
@@ -132,21 +146,47 @@ public final class FirstMembers {
         return others.isEmpty() && settings.seeds().isEmpty();
     }
 
-    /** Emits the first entry of the group, which is to be written, or an empty Optional if there is a group already. */
-    public Mono<Optional<Entry>> find() {
+    /**
+     * Emits the first entry of the group, which is to be written, or an empty Optional if there is a group already.
+     *
+     * @param joined gets the receiver that stands for this node, until the caller disposes of it
+     */
+    public Mono<Optional<Entry>> find(Disposable.Swap joined) {
+        Mono<Optional<Entry>> asking = Mono.defer(this::round).repeatWhenEmpty(again -> again.concatMap(round -> pause()));
         return Mono.using(
-                this::callAll,
-                open -> Mono.defer(this::round)
-                        .repeatWhenEmpty(again -> again.concatMap(round -> Mono.delay(searches.pause(PAUSE), timers))),
+                () -> callAll(joined),
+                search -> searches.areMany() && !others.isEmpty() ? pause().then(asking) : asking,
                 Disposable::dispose);
     }
 
     /** The connections that are made now are those that the group will use. */
-    private Disposable callAll() {
+    private Disposable callAll(Disposable.Swap joined) {
+        awaited().forEach(unmet::add);
         Transport transport = node.services().transport();
-        Disposable open = transport.join(settings.groupId(), gate);
+        joined.update(transport.join(settings.groupId(), gate));
         transport.peers(settings.groupId(), own.getFoundersList());
-        return Disposables.composite(open, searches.begin());
+        return searches.begin();
+    }
+
+    private Stream<String> awaited() {
+        return others.stream().map(io.reactorraft.Member::id).filter(id -> !settings.foundWithout().contains(id));
+    }
+
+    private Mono<Long> pause() {
+        return Mono.firstWithSignal(
+                news.asMono().then(Mono.delay(Duration.ZERO, timers)), Mono.delay(searches.pause(PAUSE), timers));
+    }
+
+    private void askSoon() {
+        news.tryEmitEmpty();
+    }
+
+    /** Once it has read its members, the writer of the first entry has the others ask for it. If that fails, they ask after their pause. */
+    public Mono<Void> tellOthers() {
+        ForwardRequest ping = ForwardRequest.newBuilder().setPing(true).setHasBootstrapped(true).build();
+        return Flux.fromIterable(isWriter ? others : List.of())
+                .flatMap(other -> PeerCalls.ask(node, other.address(), ping.toBuilder()).onErrorComplete())
+                .then();
     }
 
     /** Whom this node waits for, once it has taken long; empty: nobody. Any thread. */
@@ -162,9 +202,15 @@ public final class FirstMembers {
                     && shown.getHeldIndex() > start.firstIndex(); // so there was a leader: enough hold the first entry
             isCalledByItsGroup |= isItsGroup;
         }
+        unmet.remove(peer.getId());
+        boolean hasBegun = !PeerVerdict.shownBy(peer, settings.groupId()).getRole().isEmpty();
+        if (hasBegun || (unmet.isEmpty() && isToWrite(awaited()))) {
+            askSoon();
+        }
     }
 
     private Mono<Optional<Entry>> round() {
+        news = Sinks.empty();
         Flux<Answer> ofSeeds = Flux.fromIterable(settings.seeds()).flatMap(seed -> ask(seedName(seed), "", seed));
         Flux<Answer> ofOthers =
                 Flux.fromIterable(others).flatMap(other -> ask(other.id(), other.id(), other.address()));
@@ -176,7 +222,8 @@ public final class FirstMembers {
     private Mono<Answer> ask(String name, String id, String address) {
         return PeerCalls.ping(node, address)
                 .timeout(
-                        settings.config().electionTimeout(),
+                        // A host that starts many groups answers late.
+                        settings.config().electionTimeout().plus(searches.pause(PAUSE)).minus(PAUSE),
                         Mono.error(() -> new NotSentException("no answer")),
                         timers)
                 .map(reply -> read(name, id, reply))
@@ -235,7 +282,8 @@ public final class FirstMembers {
                 .filter(each -> each.waits() && !rivalry(each, ofOthers).isEmpty())
                 .forEach(each -> reasons.add(each.name() + ", " + rivalry(each, ofOthers)));
         if (reasons.isEmpty()) {
-            return isToWrite(waiting) ? found(first(waiting)) : Mono.empty();
+            isWriter = isToWrite(waiting.stream().map(Answer::name));
+            return isWriter ? found(first(waiting)) : Mono.empty();
         }
         tellWhoIsMissing(reasons);
         return Mono.empty();
@@ -331,6 +379,7 @@ public final class FirstMembers {
 
     private Mono<Optional<Entry>> found(@Nullable Entry first) {
         alarms = List.of();
+        gate.found();
         return Mono.just(Optional.ofNullable(first));
     }
 
@@ -340,9 +389,9 @@ public final class FirstMembers {
     }
 
     /** The lowest id, and nobody whom the others have given up. */
-    private boolean isToWrite(List<Answer> waiting) {
+    private boolean isToWrite(Stream<String> waiting) {
         return !settings.foundWithout().contains(settings.id())
-                && waiting.stream().allMatch(each -> settings.id().compareTo(each.name()) < 0);
+                && waiting.allMatch(id -> settings.id().compareTo(id) < 0);
     }
 
     /** Each member is where it says itself; the lists may differ in that. */

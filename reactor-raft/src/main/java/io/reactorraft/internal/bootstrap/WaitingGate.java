@@ -24,12 +24,18 @@ final class WaitingGate implements Transport.Receiver {
     private final Consumer<Member> met;
     private final String id;
     private final Standing standing;
+    private final Runnable bootstrapped;
+    private volatile boolean hasFound;
+    private volatile boolean hasHeardAMessage;
 
-    WaitingGate(NodeRecovery start, Beginning own, Consumer<Member> met) {
+    /** {@code bootstrapped} runs when another member shows that it has the first entry. */
+    WaitingGate(NodeRecovery start, Beginning own, int priority, Consumer<Member> met, Runnable bootstrapped) {
+        this.bootstrapped = bootstrapped;
         this.standing = Standing.newBuilder()
                 .setRunId(start.bootId())
                 .setBegunAt(start.lastIndex())
                 .setGeneration(start.groupGeneration())
+                .setLeaderPriority(priority)
                 .build();
         this.id = start.self().getId();
         this.met = met;
@@ -40,8 +46,18 @@ final class WaitingGate implements Transport.Receiver {
                 .build();
     }
 
+    /** The search is over. The node no longer says that it waits, or others might bootstrap a second group on its word. */
+    void found() {
+        hasFound = true;
+    }
+
     @Override
-    public void receive(Message message) {}
+    public void receive(Message message) {
+        if (!hasHeardAMessage) { // a writer of release 0.6 or before says nothing else. Once only, or each heartbeat would count
+            hasHeardAMessage = true;
+            bootstrapped.run();
+        }
+    }
 
     @Override
     public void unreachable(String peerId) {}
@@ -59,7 +75,11 @@ final class WaitingGate implements Transport.Receiver {
     @Override
     public Mono<ByteBuffer> request(ByteBuffer body) {
         try {
-            return ForwardRequest.parseFrom(body).getPing()
+            ForwardRequest request = ForwardRequest.parseFrom(body);
+            if (request.getHasBootstrapped()) {
+                bootstrapped.run();
+            }
+            return request.getPing() && !hasFound
                     ? Mono.just(answer.toByteString().asReadOnlyByteBuffer())
                     : notYet();
         } catch (InvalidProtocolBufferException garbled) {

@@ -6,13 +6,14 @@ import reactor.core.Disposable;
 import reactor.core.Disposables;
 
 /**
- * Counts the nodes of a host that search for their groups. Each asks its peers again and again. If a thousand did so at the pace of one,
+ * Counts the nodes of a host that search for their groups. Each asks its peers again when it has news of them, and otherwise
+ * after a pause. If a thousand did so at the pace of one,
  * the answers would come too late to count, and no group would be founded. Any thread.
  */
 public final class Searches {
 
     /** Each time that so many more nodes search, their pause grows by that of a single node. */
-    static final int AT_FULL_PACE = 25;
+    static final int AT_FULL_PACE = 10;
 
     private final AtomicInteger count = new AtomicInteger();
 
@@ -20,6 +21,11 @@ public final class Searches {
     public Disposable begin() {
         count.incrementAndGet();
         return Disposables.composite(count::decrementAndGet);
+    }
+
+    /** Whether many nodes search. Each then asks for the first time when it has news, or after a pause. */
+    public boolean areMany() {
+        return count.get() >= AT_FULL_PACE;
     }
 
     /** The pause between two questions of a node, if {@code alone} is that of a node that searches alone. */

@@ -112,12 +112,13 @@ public final class MemberDirectory {
 
     /** Whether what is applied so far names the peer as a member, by this very disk. Any thread. */
     public boolean notes(Member peer) {
+        return notes(peer.getId(), peer.getDataId());
+    }
+
+    private boolean notes(String id, ByteString dataId) {
         Roster now = roster;
-        Member noted = now.members().get(peer.getId());
-        return noted != null
-                && !noted.getDataId().isEmpty()
-                && noted.getDataId().equals(peer.getDataId())
-                && isOfThisGeneration(now);
+        Member noted = now.members().get(id);
+        return noted != null && !dataId.isEmpty() && noted.getDataId().equals(dataId) && isOfThisGeneration(now);
     }
 
     /** The group has this data id of its own here; empty: it has that of the directory. Before the start. */
@@ -147,7 +148,7 @@ public final class MemberDirectory {
 
     /** Whether its own log has recorded this node with its present data id. Any thread. */
     public boolean notesItself() {
-        return notes(Member.newBuilder().setId(selfId).setDataId(ownDataId()).build());
+        return notes(selfId, ownDataId());
     }
 
     /** Members that the log knows only by id, with the disks that they told us. Any thread. */

@@ -16,9 +16,7 @@ public final class PeerVerdict {
     /** What the peer says of the group in its handshake; nothing, if it is of release 0.1. */
     public static Standing shownBy(Member peer, String groupId) {
         for (int i = 0; i < peer.getStandingsCount(); i++) {
-            String other = peer.getStandings(i).getGroupId();
-            // Each of a thousand groups searches the same list, whose names differ only at their ends.
-            if (other.hashCode() == groupId.hashCode() && other.equals(groupId)) {
+            if (peer.getStandings(i).getGroupId().equals(groupId)) {
                 return peer.getStandings(i);
             }
         }

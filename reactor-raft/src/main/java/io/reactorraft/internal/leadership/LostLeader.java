@@ -4,7 +4,6 @@ import io.reactorraft.core.RaftRole;
 import io.reactorraft.core.RawNode;
 import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.directory.MemberDirectory;
-import io.reactorraft.proto.Fitness;
 import io.reactorraft.proto.Message;
 import io.reactorraft.proto.MessageType;
 import java.time.Duration;
@@ -102,7 +101,7 @@ public final class LostLeader {
     }
 
     private void campaign(RawNode core, long which, int attempt, Duration round) {
-        boolean isOver = which != episode || !core.leaderId().isEmpty() || !mayCampaignEarly();
+        boolean isOver = which != episode || !core.leaderId().isEmpty() || !health.mayCampaignEarly();
         if (isOver) {
             return;
         }
@@ -112,10 +111,5 @@ public final class LostLeader {
         if (attempt < MAX_ATTEMPTS) {
             node.loop().postLater(round, later -> campaign(later, which, attempt + 1, round));
         }
-    }
-
-    /** A node that could not lead well leaves it to the others for an election timeout. */
-    private boolean mayCampaignEarly() {
-        return health.isFitToLead() && health.fitness() != Fitness.RESTORES;
     }
 }

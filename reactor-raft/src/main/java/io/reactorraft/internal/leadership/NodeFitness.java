@@ -50,6 +50,7 @@ public final class NodeFitness {
     private @Nullable Alarm undone;
     private boolean suspected;
     private boolean isCopying;
+    private boolean isTimerHeld;
     private volatile boolean slow;
     private volatile boolean halted;
     private volatile boolean restores;
@@ -268,6 +269,16 @@ public final class NodeFitness {
         return mayCampaign() && !slow && !halted;
     }
 
+    /** A node that could not lead well leaves it to the others for an election timeout. */
+    boolean mayCampaignEarly() {
+        return isFitToLead() && fitness() != Fitness.RESTORES;
+    }
+
+    /** While the timer is held, this node votes, but no time passes towards a campaign of its own. */
+    void holdElectionTimer(boolean isHeld) {
+        isTimerHeld = isHeld;
+    }
+
     /** Whether this leader brings a member up to date by a snapshot, which another leader would begin again. */
     boolean isCopying() {
         return isCopying;
@@ -279,7 +290,7 @@ public final class NodeFitness {
 
     /** Time passes by a tick; not for a node that may not vote, as time brings elections. */
     public void passTime(RawNode core) {
-        if (core.role() == RaftRole.LEADER || mayVote()) {
+        if (core.role() == RaftRole.LEADER || (mayVote() && !isTimerHeld)) {
             core.tick();
         }
     }

@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Decides when this leader hands over to a member with a higher priority ({@code RaftNodeBuilder.leaderPriority}). {@link
- * PriorityHandover} carries that out. Elections ignore priorities: a vote by priority could leave the group without a leader.
+ * PriorityHandover} carries that out. Voters ignore priorities: a vote by priority could leave the group without a leader.
  *
  * <p>The successor must have been fit without a break for ten election timeouts of this leadership. So a member that keeps restarting
  * never gets the leadership, and whoever was handed the leadership for another reason keeps it for that long.

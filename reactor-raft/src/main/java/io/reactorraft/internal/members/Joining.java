@@ -53,14 +53,17 @@ final class Joining {
     private volatile @Nullable StartRefusedException refusal; // of the present round
     private volatile boolean taken; // in the present round
     private volatile int refusedRounds;
+    private final long begunNanos;
     private volatile String lastReason = "no answer";
     private final Map<String, String> reasons = new ConcurrentHashMap<>(); // by seed, the last one
+    private final Map<String, String> warned = new ConcurrentHashMap<>(); // the same, of those that were warned of
 
     Joining(NodeContext node, MemberDirectory directory) {
         this.node = node;
         this.directory = directory;
         this.settings = node.settings();
         this.timers = node.threads().timers();
+        this.begunNanos = node.nanoTime();
         this.request = MemberRequest.newBuilder()
                 .setKind(MemberRequest.Kind.JOIN)
                 .setKnowsExclusive(true)
@@ -155,9 +158,14 @@ final class Joining {
             refusal = Refusals.ending(Refusals.kind(verdict), verdict.reason(), node, directory);
         }
         String reason = seed + ": " + error.getMessage();
+        // In a healthy start, too, a seed may be unconnected for a moment, have no verdict or no leader yet, or lag.
+        boolean isTrouble = refusedRounds > 1
+                || node.nanoTime() - begunNanos >= settings.config().requestTimeout().toNanos();
         // Several seeds may refuse in turn, each for a reason of its own.
-        if (!reason.equals(reasons.put(seed, reason))) {
+        if (isTrouble && !reason.equals(warned.put(seed, reason))) {
             LOG.warn("{} is not let in yet by {}", settings.logPrefix(), reason);
+        } else if (!isTrouble && !reason.equals(reasons.put(seed, reason))) {
+            LOG.info("{} is not let in yet by {}", settings.logPrefix(), reason);
         }
         lastReason = reason;
         return Mono.empty();

@@ -46,6 +46,7 @@ final class LoopStart {
         }
         parts.status().begin(core);
         parts.peers().begin();
+        parts.firstElection().begin(core);
         parts.members().begin(recovery.isToJoin());
 
         LostLeader lostLeader = new LostLeader(node, parts.directory(), parts.health());
@@ -56,6 +57,7 @@ final class LoopStart {
         node.loop()
                 .begin(
                         core,
+                        parts.firstElection(),
                         new LeadershipWatch(parts),
                         parts.snapshots().catchUps(),
                         survey,

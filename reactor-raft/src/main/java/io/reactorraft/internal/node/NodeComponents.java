@@ -1,5 +1,6 @@
 package io.reactorraft.internal.node;
 
+import io.reactorraft.internal.leadership.FirstElection;
 import io.reactorraft.internal.apply.Applier;
 import io.reactorraft.internal.context.LastWork;
 import io.reactorraft.internal.context.NodeContext;
@@ -39,7 +40,7 @@ record NodeComponents<C, R>(
         Reader reader,
         CommitStreams streams,
         NodeFitness health,
-
+        FirstElection firstElection,
         LeadershipHandover handover,
         TransferRequests transfer,
         NodeStatus status,
@@ -80,6 +81,7 @@ record NodeComponents<C, R>(
                 reader,
                 streams,
                 health,
+                new FirstElection(node, directory, health),
                 handover,
                 new TransferRequests(node, directory, leadership, handover, leaderWork),
                 status,

@@ -38,12 +38,16 @@ final class NodeStart<C, R> implements Disposable {
     /** So long a start waits for the shapes of the codecs. */
     private static final Duration SHAPE_WAIT = Duration.ofSeconds(30);
 
+    /** Before its loop runs, a node of a host lets so many ticks pass at once. A thousand nodes may wait for their turn to start. */
+    private static final int HOSTED_TICKS = 10;
+
     private final NodeContext node;
     private final NodeComponents<C, R> parts;
     private final NodeRecovery recovery;
     private final Ticker ticker;
     private final Disposable.Composite running = Disposables.composite();
     private final Disposable.Swap attached = Disposables.swap();
+    private final Disposable.Swap waitingGate = Disposables.swap();
     private volatile boolean searches;
     private @Nullable TickWork ticks; // on the loop's thread
 
@@ -62,6 +66,7 @@ final class NodeStart<C, R> implements Disposable {
         parts.applier().machines().take(group, settings.logPrefix());
         attached.update(node.services().log().attach(node.groupId()));
         running.add(ticker);
+        running.add(waitingGate);
         ticker.begin();
         return findShapes(parts.applier().machines())
                 .then(Mono.defer(
@@ -99,9 +104,13 @@ final class NodeStart<C, R> implements Disposable {
     }
 
     private Mono<Void> findGroup() {
-        FirstMembers others = new FirstMembers(node, recovery, parts.peers()::met);
-        Mono<Void> found = others.find()
-                .flatMap(first -> first.map(recovery::begin).orElse(Mono.empty()))
+        FirstMembers others = new FirstMembers(node, recovery, peer -> {
+            parts.peers().met(peer);
+            parts.firstElection().met(peer);
+        });
+        Mono<Void> found = others.find(waitingGate)
+                .flatMap(first -> first.map(entry -> recovery.begin(entry).doFirst(parts.firstElection()::bootstraps))
+                        .orElse(Mono.empty()))
                 .then(Mono.defer(this::restoreAndBegin));
         if (others.isAlone()) {
             return found;
@@ -111,7 +120,9 @@ final class NodeStart<C, R> implements Disposable {
             parts.applier().answerFrom(0); // it has no state to wait for
         }
         parts.status().searches(others::alarms);
-        running.add(found.subscribe(nothing -> {}, node.lifecycle()::fail));
+        running.add(found.then(parts.firstElection().knowsMembers())
+                .then(Mono.defer(others::tellOthers))
+                .subscribe(nothing -> {}, node.lifecycle()::fail));
         return Mono.empty();
     }
 
@@ -124,6 +135,10 @@ final class NodeStart<C, R> implements Disposable {
     }
 
     private void begin() {
+        waitingGate.dispose(); // only now: if a greeting lacked the group, its messages would be dropped until the next one
+        if (ticker.awaitsSeveral()) {
+            ticker.await(1);
+        }
         ticks = new LoopStart(parts, recovery, running).begin(ticker);
         parts.reads().submit(new FirstCatchUp(node, parts.leadership()));
     }
@@ -141,7 +156,7 @@ final class NodeStart<C, R> implements Disposable {
             parts.proposals().tickBeforeStart();
         }
         parts.reads().tickBeforeStart();
-        ticker.await(1);
+        ticker.await(node.share() == null ? 1 : HOSTED_TICKS);
     }
 
     /** Tells the log that the group has no node any more. The last step of a stop, whatever hangs. */

@@ -1,5 +1,7 @@
 package io.reactorraft.internal.node;
 
+import io.reactorraft.internal.read.PendingReads;
+import io.reactorraft.internal.leadership.FirstElection;
 import io.reactorraft.internal.catchup.ReceivedSnapshots;
 import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.directory.PeerVerdict;
@@ -36,6 +38,8 @@ final class PeerGate implements Transport.Receiver {
     private final ReceivedSnapshots snapshots;
     private final PendingProposals<?> proposals;
     private final PeerRequests<?> requests;
+    private final PendingReads reads;
+    private final FirstElection firstElection;
 
     PeerGate(
             NodeComponents<?, ?> parts,
@@ -49,6 +53,8 @@ final class PeerGate implements Transport.Receiver {
         this.successors = parts.handover().successors();
         this.snapshots = parts.snapshots().catchUps().received();
         this.proposals = parts.proposals();
+        this.reads = parts.reads();
+        this.firstElection = parts.firstElection();
         this.filter = filter;
         this.lostLeader = lostLeader;
         this.tieBreaker = tieBreaker;
@@ -110,6 +116,7 @@ final class PeerGate implements Transport.Receiver {
         successors.gone(peerId);
         lostLeader.gone(peerId);
         tieBreaker.gone(peerId);
+        firstElection.gone(peerId);
     }
 
     @Override
@@ -117,6 +124,8 @@ final class PeerGate implements Transport.Receiver {
         Member peer = inGroup(shown);
         proposals.guard().met(peer);
         peers.met(peer);
+        firstElection.met(peer);
+        reads.met(peer.getId());
     }
 
     @Override

@@ -134,10 +134,7 @@ public final class PeerWatch {
 
     /** Where this node stands, as peers are told. Any thread. */
     public Standing standing() {
-        return status.standing().toBuilder()
-                .setGeneration(members.generation())
-                .setDataId(members.rejoinedAs())
-                .build();
+        return status.standing();
     }
 
     /** Somebody's handshake succeeded. Any thread. */

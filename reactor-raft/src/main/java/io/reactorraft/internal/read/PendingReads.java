@@ -31,7 +31,7 @@ import reactor.util.concurrent.Queues;
 /**
  * Linearizable reads that wait for a quorum (thesis §6.4). One exchange of heartbeats confirms all reads of a round,
  * and later reads gather for the next round. If a round is not confirmed within an election timeout, or its leader's
- * term is over, its reads are asked about again.
+ * term is over, or the connection to the leader comes up, its reads are asked about again.
  *
  * <p><b>Threads.</b> Any thread submits. The loop does the rest, and hands confirmed reads to the {@link Applier}.
  */
@@ -180,8 +180,7 @@ public final class PendingReads implements RunLoop.Turn {
             refuseAll(core.commitIndex());
         }
         if (round != null && round.isForgotten(core)) {
-            round.reads.forEach(waiting::addFirst);
-            round = null;
+            askAgain(round);
         }
         boolean room = applier.readsHeld() < node.config().maxPendingReads();
         if (round == null && room && !isKeptApart && !waiting.isEmpty() && hasServingLeader(core)) {
@@ -230,6 +229,23 @@ public final class PendingReads implements RunLoop.Turn {
         }
     }
 
+    /** A connection to this peer has come up. If the peer leads, the question that is under way may have been dropped. Any thread. */
+    public void met(String peerId) {
+        Round asked = round;
+        if (asked != null && asked.leaderId.equals(peerId)) {
+            node.loop().post(core -> {
+                if (round != null && round.context.equals(asked.context)) {
+                    askAgain(round);
+                }
+            });
+        }
+    }
+
+    private void askAgain(Round unanswered) {
+        unanswered.reads.forEach(waiting::addFirst);
+        round = null;
+    }
+
     /** The core has confirmed a round: its reads may be answered once this index is applied. */
     public void confirmed(ReadState state) {
         Round confirmed = round;
@@ -276,8 +292,7 @@ public final class PendingReads implements RunLoop.Turn {
         if (asked != null) {
             giveUpLate(asked.reads.iterator(), nowNanos, leader);
             if (nowNanos - asked.askedNanos > node.config().electionTimeout().toNanos()) {
-                asked.reads.forEach(waiting::addFirst);
-                round = null;
+                askAgain(asked);
             }
         }
         giveUpLate(waiting.iterator(), nowNanos, leader);

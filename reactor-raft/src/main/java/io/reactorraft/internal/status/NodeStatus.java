@@ -1,5 +1,6 @@
 package io.reactorraft.internal.status;
 
+import io.reactorraft.proto.Fitness;
 import io.reactorraft.Alarm;
 import io.reactorraft.Peer;
 import io.reactorraft.RaftStatus;
@@ -52,6 +53,7 @@ public final class NodeStatus implements RunLoop.Turn {
     private volatile @Nullable LoopBeginning begun;
     private volatile @Nullable RaftStatus status;
     private volatile Standing standing = Standing.getDefaultInstance();
+    private volatile @Nullable Told told;
     private volatile List<Alarm> peerAlarms = List.of();
     private List<Alarm> followerAlarms = List.of();
     private List<Alarm> commandAlarms = List.of();
@@ -64,6 +66,19 @@ public final class NodeStatus implements RunLoop.Turn {
 
     /** The core, and how far its log was when the loop began. */
     private record LoopBeginning(RawNode core, long committed, long lastIndex, long nanos) {}
+
+    /** All in a standing that can change while the loop runs. */
+    private record Facts(
+            Standing ofCore,
+            ApplierHalt.@Nullable WayBack wayBack,
+            Roster roster,
+            String whyFull,
+            Fitness fitness,
+            long appliedIndex,
+            boolean isNoted,
+            boolean isSynced) {}
+
+    private record Told(Facts facts, Standing standing) {}
 
     public NodeStatus(
             NodeContext node,
@@ -251,26 +266,46 @@ public final class NodeStatus implements RunLoop.Turn {
         }
     }
 
-    /** Where this node stands, as its peers are told. Any thread. */
+    /** Where this node stands, as its peers are told. Each probe asks for it, so it is built again only after a change. Any thread. */
     public Standing standing() {
         LoopBeginning then = begun;
         if (then == null) {
-            return Standing.getDefaultInstance();
+            return Standing.newBuilder().setGeneration(members.generation()).setDataId(members.rejoinedAs()).build();
         }
-        ApplierHalt.WayBack wayBack = applier.wayBack();
-        return standing.toBuilder()
+        Facts now = new Facts(
+                standing,
+                applier.wayBack(),
+                members.roster(),
+                health.whyFull(),
+                health.fitness(),
+                latest().appliedIndex(),
+                members.notesItself(),
+                node.services().log().isSynced());
+        Told last = told;
+        if (last == null || !last.facts.equals(now)) {
+            last = new Told(now, describe(now, then));
+            told = last;
+        }
+        return last.standing;
+    }
+
+    private Standing describe(Facts facts, LoopBeginning then) {
+        ApplierHalt.WayBack wayBack = facts.wayBack;
+        return facts.ofCore.toBuilder()
                 .setHaltedIndex(wayBack == null ? 0 : wayBack.from().index())
                 .setCannotUndo(wayBack == null ? "" : wayBack.obstacle())
-                .setFounding(members.roster().founding())
-                .addAllMembers(members.roster().members().keySet())
-                .setLogFull(health.whyFull())
+                .setFounding(facts.roster.founding())
+                .addAllMembers(facts.roster.members().keySet())
+                .setLogFull(facts.whyFull)
                 .setLeaderPriority(node.settings().leaderPriority())
-                .setFitness(health.fitness())
+                .setFitness(facts.fitness)
                 .setRunId(node.bootId())
                 .setBegunAt(then.lastIndex)
-                .setHeldIndex(latest().appliedIndex())
-                .setIsNoted(members.notesItself())
-                .setUnsynced(!node.services().log().isSynced())
+                .setHeldIndex(facts.appliedIndex)
+                .setIsNoted(facts.isNoted)
+                .setUnsynced(!facts.isSynced)
+                .setGeneration(members.generation())
+                .setDataId(members.rejoinedAs())
                 .build();
     }
 

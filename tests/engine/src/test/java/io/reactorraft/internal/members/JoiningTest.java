@@ -2,32 +2,46 @@ package io.reactorraft.internal.members;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
+import io.reactorraft.LogLines;
 import io.reactorraft.VirtualCluster;
+import io.reactorraft.proto.HelloReply.Verdict;
+import io.reactorraft.spi.Transport.Refusal;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.slf4j.LoggerFactory;
 
 class JoiningTest {
+    private final VirtualCluster cluster = new VirtualCluster(1, 3).started();
+
+    private static List<String> warnings(Runnable meanwhile) {
+        return LogLines.of(Joining.class, meanwhile).stream()
+                .filter(line -> line.getLevel().isGreaterOrEqual(Level.WARN))
+                .map(ILoggingEvent::getFormattedMessage)
+                .toList();
+    }
 
     @Test
     void eachSeedThatDoesNotLetANodeInIsToldOnce() {
-        Logger logger = (Logger) LoggerFactory.getLogger(Joining.class);
-        ListAppender<ILoggingEvent> logged = new ListAppender<>();
-        logged.start();
-        logger.addAppender(logged);
-        try {
-            VirtualCluster cluster = new VirtualCluster(1, 3).started();
-            cluster.join("n4", "host8:7000", "host9:7000");
-            cluster.pass(Duration.ofSeconds(20));
-        } finally {
-            logger.detachAppender(logged);
-        }
-        assertThat(logged.list)
-                .extracting(ILoggingEvent::getFormattedMessage)
+        assertThat(warnings(() -> {
+                    cluster.join("n4", "host8:7000", "host9:7000");
+                    cluster.pass(Duration.ofSeconds(20));
+                }))
                 .hasSize(2)
                 .allMatch(warning -> warning.contains("is not let in yet"));
+    }
+
+    @Test
+    void aSeedThatHasNoVerdictForAWhileIsNoReasonToWarn() {
+        assertThat(warnings(() -> {
+                    cluster.network.refuses("host1:7000", new Refusal(Verdict.NOT_YET, "it is still starting"));
+                    cluster.join("n4", "host1:7000");
+                    cluster.pass(Duration.ofSeconds(5));
+                    cluster.network.refuses("host1:7000", null);
+                    cluster.pass(Duration.ofSeconds(3));
+                }))
+                .isEmpty();
+        assertThat(cluster.node("n4").status().leadership().leaderId()).isNotNull();
     }
 }

@@ -1,5 +1,7 @@
 package io.reactorraft.internal.read;
 
+import io.reactorraft.proto.MessageType;
+import io.reactorraft.proto.Member;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.Consistency;
@@ -12,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.publisher.Mono;
 
-/** Reads of the local state that come before the node has it. */
+/** Reads that come before the node has its state, or its connections. */
 class ReadsAtTheStartTest {
     private static final Duration SECOND = Duration.ofSeconds(1);
 
@@ -41,6 +43,24 @@ class ReadsAtTheStartTest {
     void anEmptyDiskIsNothingToWaitFor() {
         VirtualCluster cluster = new VirtualCluster(182, 3);
         assertThat(staleRead(cluster).after(cluster).value()).isZero();
+    }
+
+    @Test
+    void aDroppedReadIsSentAgainWhenTheConnectionToTheLeaderComesUp() {
+        VirtualCluster cluster = new VirtualCluster(183, 3).priority("n1", 1).started();
+        cluster.pass(SECOND);
+        cluster.kill("n2");
+        cluster.network.lose(message -> message.getType() == MessageType.MSG_READ_INDEX);
+        Told<?> ready = Told.of(cluster.start("n2").ready());
+        cluster.pass(SECOND.dividedBy(2));
+        assertThat(cluster.node("n2").status().leadership().leaderId()).isEqualTo("n1");
+        cluster.network.lose(message -> false);
+
+        cluster.network.tellMet("n2", Member.newBuilder().setId("n3").build());
+        assertThat(ready.after(cluster).done()).isFalse();
+        cluster.network.tellMet("n2", Member.newBuilder().setId("n1").build());
+
+        assertThat(ready.after(cluster).done() && !ready.failed()).isTrue();
     }
 
     private static Told<Integer> staleRead(VirtualCluster cluster) {

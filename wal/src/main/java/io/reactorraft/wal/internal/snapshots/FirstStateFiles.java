@@ -32,6 +32,7 @@ public final class FirstStateFiles {
     private final Path directory;
     private final Owner owner;
     private final SnapshotRoom room;
+    private boolean hasUnsyncedNames;
 
     public FirstStateFiles(Path root, Owner owner, LogStore log, Disk disk) {
         this.root = root;
@@ -49,6 +50,20 @@ public final class FirstStateFiles {
         SnapshotMetadata metadata = metadata(groupId, part);
         Files.deleteIfExists(directory.resolve(SnapshotName.of(metadata) + SnapshotName.TEMPORARY_SUFFIX));
         return new SnapshotWriter(room, owner, metadata, CHUNK_BYTES);
+    }
+
+    /** Ends a file. It counts as saved after the next {@link #syncNames}. */
+    public SnapshotMetadata finish(SnapshotWriter writer) throws IOException {
+        hasUnsyncedNames = true;
+        return writer.finishFile();
+    }
+
+    /** Makes the names of all finished files durable. Groups that start together share one fsync. */
+    public void syncNames() throws IOException {
+        if (hasUnsyncedNames) {
+            room.disk().sync(() -> Directories.sync(directory));
+            hasUnsyncedNames = false;
+        }
     }
 
     /** Whether there is a file. One that an earlier log has left in this directory does not count. */

@@ -181,11 +181,13 @@ public final class SnapshotShelf {
         }
     }
 
-    /** A snapshot was written. */
-    public void add(SnapshotMetadata metadata) {
+    /** Ends a snapshot, and makes it durable. */
+    public SnapshotMetadata finish(SnapshotWriter writer) throws IOException {
+        SnapshotMetadata metadata = writer.finish();
         hold(metadata);
         verified.add(metadata.getSnapshotId());
         unmarked.add(metadata.getSnapshotId());
+        return metadata;
     }
 
     /** Leaves nothing of a snapshot that was begun. */

@@ -98,6 +98,13 @@ public final class SnapshotWriter implements AutoCloseable {
 
     /** Ends the file and makes it durable under its name. */
     public SnapshotMetadata finish() throws IOException {
+        SnapshotMetadata whole = finishFile();
+        Directories.sync(Directories.parent(file));
+        return whole;
+    }
+
+    /** Ends the file, makes it durable, and gives it its name. The name is durable only once the directory is synced. */
+    SnapshotMetadata finishFile() throws IOException {
         flush();
         int checksum = (int) content.getValue();
         integer(SnapshotLayout.END);
@@ -111,7 +118,6 @@ public final class SnapshotWriter implements AutoCloseable {
         room.disk().sync(() -> channel.force(false));
         channel.close();
         Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
-        Directories.sync(Directories.parent(file));
         if (largestBufferBytes > SnapshotLayout.PORTABLE_BUFFER_BYTES) {
             LOG.warn(
                     "{} has a buffer of {} bytes. Releases up to 0.6 can neither read nor receive a buffer above {} MiB,"
