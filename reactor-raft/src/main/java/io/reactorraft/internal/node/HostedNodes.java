@@ -10,10 +10,13 @@ import io.reactorraft.internal.context.Searches;
 import io.reactorraft.internal.context.SharedBudget;
 import io.reactorraft.internal.directory.Advice;
 import io.reactorraft.internal.room.HostRoom;
+import io.reactorraft.internal.sleep.HostHeartbeat;
 import io.reactorraft.internal.state.Machines;
 import io.reactorraft.internal.threads.NodeThreads;
 import io.reactorraft.internal.threads.SharedThreads;
+import io.reactorraft.spi.RaftSchedulers;
 import io.reactorraft.spi.Transport;
+import java.security.SecureRandom;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -36,12 +39,15 @@ public final class HostedNodes implements NodeFactory.Maker {
     private final Map<String, LocalNode<?, ?>> nodes = new ConcurrentHashMap<>();
     private final Searches searches = new Searches();
     private final HostRoom room = new HostRoom();
+    private final HostHeartbeat heartbeat;
     private final Set<String> deleting = new HashSet<>();
     private boolean isStopped;
 
     public HostedNodes(String id, Transport transport, long maxPendingBytes) {
         this.id = id;
         this.threads = new SharedThreads(id, transport, Runtime.getRuntime().availableProcessors());
+        this.heartbeat = new HostHeartbeat(
+                threads.loops(), RaftSchedulers.timers(), System::nanoTime, new SecureRandom().nextLong());
         this.proposals = new SharedBudget(maxPendingBytes);
         this.appends = new SharedBudget(maxPendingBytes);
     }
@@ -63,7 +69,13 @@ public final class HostedNodes implements NodeFactory.Maker {
         requireFree(groupId, "build another node");
         NodeThreads own = threads.ofNode(id + "-" + groupId, signals, machines.needOneThread());
         HostShare share = new HostShare(
-                proposals.account(), proposals.account(), appends.account(), this::applyingBytes, searches, room);
+                proposals.account(),
+                proposals.account(),
+                appends.account(),
+                this::applyingBytes,
+                searches,
+                room,
+                heartbeat);
         LocalNode<C, R> node = new LocalNode<>(settings, services, machines, own, GroupLease.NONE, share);
         nodes.put(groupId, node);
         node.closed().onErrorComplete().subscribe(ending -> {}, impossible -> {}, () -> {
@@ -120,6 +132,7 @@ public final class HostedNodes implements NodeFactory.Maker {
         return Flux.defer(() -> Flux.fromIterable(refuseNewNodes()))
                 .flatMapDelayError(LocalNode::stop, Integer.MAX_VALUE, 1)
                 .then()
+                .doOnTerminate(heartbeat::close)
                 .doOnTerminate(threads::dispose);
     }
 

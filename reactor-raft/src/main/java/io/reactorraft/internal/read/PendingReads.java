@@ -23,6 +23,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -49,14 +50,14 @@ public final class PendingReads implements RunLoop.Turn {
     private final ArrayDeque<ReadBatch> handedOver = new ArrayDeque<>();
 
     /** Reads of the local state, which wait for no other member. */
-    private final Queue<ReadBatch> stale =
-            Queues.<ReadBatch>unboundedMultiproducer().get();
+    private final Queue<ReadBatch> stale = new ConcurrentLinkedQueue<>();
 
     private volatile @Nullable RaftException refusal;
     private volatile boolean isKeptApart;
     private volatile @Nullable Round round;
     private @Nullable ApplierHalt halt;
     private long rounds;
+    private boolean hadReads;
 
     /** Reads that are confirmed together. */
     private record Round(ByteString context, List<PendingRead> reads, String leaderId, long term, long askedNanos) {
@@ -271,6 +272,17 @@ public final class PendingReads implements RunLoop.Turn {
         applier.answer(confirmed);
     }
 
+    /** Forgets the local reads that are answered, and returns whether others wait. Local reads do not wake the loop. Any thread. */
+    public boolean hasNews() {
+        stale.removeIf(ReadBatch::isOver);
+        return !stale.isEmpty();
+    }
+
+    /** Whether no read has a time limit to be watched, as of the latest tick. */
+    public boolean isIdle() {
+        return !hadReads && round == null && waiting.isEmpty() && handedOver.isEmpty();
+    }
+
     /** While the node still starts: fails reads whose time is over. */
     public void tickBeforeStart() {
         PendingRead read;
@@ -296,13 +308,15 @@ public final class PendingReads implements RunLoop.Turn {
             }
         }
         giveUpLate(waiting.iterator(), nowNanos, leader);
+        int pending = count.get();
+        hadReads = pending > 0;
         ReadBatch ofStale;
         while ((ofStale = stale.poll()) != null) {
             handedOver.add(ofStale);
         }
         handedOver.removeIf(ReadBatch::isOver);
         handedOver.forEach(batch -> batch.reads().forEach(read -> giveUpIfLate(read, nowNanos)));
-        node.record(Metric.READS_PENDING, count.get());
+        node.record(Metric.READS_PENDING, pending);
     }
 
     private void giveUpLate(Iterator<PendingRead> reads, long nowNanos, Supplier<@Nullable Member> leader) {
