@@ -52,6 +52,7 @@ public final class LeadershipHandover {
     private final NodeFitness health;
     private final HandoverDrains drains;
     private final Successors successors;
+    private final FirstElection firstElection;
     private final List<String> triedSuccessors = new ArrayList<>(); // to whom leadership was handed, the latest last
     private Consumer<RawNode> lastEntries = core -> {};
     private List<Alarm> warnedOf = List.of();
@@ -70,11 +71,17 @@ public final class LeadershipHandover {
         this.health = health;
         this.drains = new HandoverDrains(node);
         this.successors = new Successors(node, members, health);
+        this.firstElection = new FirstElection(node, members, health);
     }
 
     /** Any thread. */
     public Successors successors() {
         return successors;
+    }
+
+    /** Decides who leads first, so that no handover is needed. */
+    public FirstElection firstElection() {
+        return firstElection;
     }
 
     /** Any thread. */

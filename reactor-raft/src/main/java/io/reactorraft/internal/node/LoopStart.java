@@ -47,7 +47,7 @@ final class LoopStart {
         }
         parts.status().begin(core);
         parts.peers().begin();
-        parts.firstElection().begin(core);
+        parts.handover().firstElection().begin(core);
         parts.members().begin(recovery.isToJoin());
 
         LostLeader lostLeader = new LostLeader(node, parts.directory(), parts.health());
@@ -59,7 +59,7 @@ final class LoopStart {
         node.loop()
                 .begin(
                         core,
-                        parts.firstElection(),
+                        parts.handover().firstElection(),
                         new LeadershipWatch(parts),
                         parts.snapshots().catchUps(),
                         survey,

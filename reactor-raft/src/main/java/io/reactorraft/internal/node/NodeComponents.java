@@ -1,6 +1,5 @@
 package io.reactorraft.internal.node;
 
-import io.reactorraft.internal.leadership.FirstElection;
 import io.reactorraft.internal.apply.Applier;
 import io.reactorraft.internal.context.LastWork;
 import io.reactorraft.internal.context.NodeContext;
@@ -40,7 +39,6 @@ record NodeComponents<C, R>(
         Reader reader,
         CommitStreams streams,
         NodeFitness health,
-        FirstElection firstElection,
         LeadershipHandover handover,
         TransferRequests transfer,
         NodeStatus status,
@@ -81,7 +79,6 @@ record NodeComponents<C, R>(
                 reader,
                 streams,
                 health,
-                new FirstElection(node, directory, health),
                 handover,
                 new TransferRequests(node, directory, leadership, handover, leaderWork),
                 status,

@@ -39,7 +39,7 @@ final class NodeStart<C, R> implements Disposable {
     private static final Duration SHAPE_WAIT = Duration.ofSeconds(30);
 
     /** Before its loop runs, a node of a host lets so many ticks pass at once. A thousand nodes may wait for their turn to start. */
-    private static final int HOSTED_TICKS = 10;
+    private static final int HOSTED_TICKS = 5;
 
     private final NodeContext node;
     private final NodeComponents<C, R> parts;
@@ -106,10 +106,10 @@ final class NodeStart<C, R> implements Disposable {
     private Mono<Void> findGroup() {
         FirstMembers others = new FirstMembers(node, recovery, peer -> {
             parts.peers().met(peer);
-            parts.firstElection().met(peer);
+            parts.handover().firstElection().met(peer);
         });
         Mono<Void> found = others.find(waitingGate)
-                .flatMap(first -> first.map(entry -> recovery.begin(entry).doFirst(parts.firstElection()::bootstraps))
+                .flatMap(first -> first.map(entry -> recovery.begin(entry).doFirst(parts.handover().firstElection()::bootstraps))
                         .orElse(Mono.empty()))
                 .then(Mono.defer(this::restoreAndBegin));
         if (others.isAlone()) {
@@ -120,7 +120,7 @@ final class NodeStart<C, R> implements Disposable {
             parts.applier().answerFrom(0); // it has no state to wait for
         }
         parts.status().searches(others::alarms);
-        running.add(found.then(parts.firstElection().knowsMembers())
+        running.add(found.then(parts.handover().firstElection().knowsMembers())
                 .then(Mono.defer(others::tellOthers))
                 .subscribe(nothing -> {}, node.lifecycle()::fail));
         return Mono.empty();

@@ -57,7 +57,7 @@ final class PeerGate implements Transport.Receiver {
         this.snapshots = parts.snapshots().catchUps().received();
         this.proposals = parts.proposals();
         this.reads = parts.reads();
-        this.firstElection = parts.firstElection();
+        this.firstElection = parts.handover().firstElection();
         this.filter = filter;
         this.lostLeader = lostLeader;
         this.tieBreaker = tieBreaker;
