@@ -1,5 +1,7 @@
 package io.reactorraft.rsocket;
 
+import java.util.Set;
+import java.util.HashSet;
 import io.reactorraft.rsocket.internal.network.Backoff;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
@@ -16,6 +18,7 @@ final class Greetings {
     private final Wiring wiring;
     private final PeerGroups groups;
     private final Backoff backoff;
+    private final Set<String> changed = new HashSet<>(); // groups that have joined or left since the latest greeting
     private @Nullable PeerConnection way;
     private boolean underWay;
     private boolean isDueAgain;
@@ -32,6 +35,7 @@ final class Greetings {
     /** This connection stands now; null: none does. */
     void connected(@Nullable PeerConnection standing) {
         way = standing;
+        changed.clear();
         underWay = false;
         isDueAgain = false;
         backoff.reset();
@@ -43,6 +47,24 @@ final class Greetings {
     void greetAnew() {
         backoff.reset();
         greet();
+    }
+
+    /** A group of ours has joined or left. That is no news if its node has only changed its receiver, as each node does after a bootstrap. */
+    void groupChanged(String groupId) {
+        PeerConnection standing = way;
+        if (standing != null) {
+            changed.add(groupId);
+            if (!underWay && takeNews(standing)) {
+                greetAnew();
+            }
+        }
+    }
+
+    private boolean takeNews(PeerConnection standing) {
+        Handshake.Welcome last = standing.session().welcome();
+        boolean isNews = changed.stream().anyMatch(groupId -> !wiring.handshake().hasTold(last, groupId));
+        changed.clear();
+        return isNews;
     }
 
     private void greet() {
@@ -57,6 +79,7 @@ final class Greetings {
             return;
         }
         underWay = true;
+        changed.clear();
         ticket++;
         wiring.dialler()
                 .greet(standing.session(), peerId, null, true)
@@ -85,6 +108,10 @@ final class Greetings {
             return;
         }
         underWay = false;
+        if (takeNews(standing)) {
+            backoff.reset();
+            isDueAgain = true;
+        }
         if (isDueAgain) {
             isDueAgain = false;
             greet();

@@ -97,6 +97,18 @@ final class Handshake {
                         !told.contains(groupId) || !last.own().get(groupId).equals(groups.dataId(groupId)));
     }
 
+    /** Whether this greeting has introduced the very start of the group that runs here now. */
+    boolean hasTold(Welcome last, String groupId) {
+        Standing told = last.sent().standing(groupId);
+        if (told == null || told.getRunId().isEmpty() || groups.find(groupId) == null) {
+            return false;
+        }
+        Standing now = standing(groupId);
+        return told.getRunId().equals(now.getRunId())
+                && told.getDataId().equals(now.getDataId())
+                && told.getGeneration() == now.getGeneration();
+    }
+
     /** Judges who dialled us. */
     HelloReply judge(Introduction introduction, Purpose purpose) {
         Hello caller = introduction.hello();

@@ -240,9 +240,9 @@ final class PeerLink {
         return false;
     }
 
-    /** A group of ours has come or gone, or one of the peer's has. */
-    void greetAnew() {
-        greetings.greetAnew();
+    /** To be told when a group of ours has come or gone, or one of the peer's has. */
+    Greetings greetings() {
+        return greetings;
     }
 
     /** The peer dialled us, so it is there. If it was started anew, what we are connected to is there no more. */

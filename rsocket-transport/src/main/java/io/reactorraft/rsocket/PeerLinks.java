@@ -97,9 +97,9 @@ final class PeerLinks {
     }
 
     /** A group has joined or left, so peers are told who calls. */
-    void groupsChanged() {
+    void groupChanged(String groupId) {
         links.values().forEach(link -> {
-            link.greetAnew();
+            link.greetings().groupChanged(groupId);
             link.dialNow();
         });
     }
@@ -121,7 +121,7 @@ final class PeerLinks {
     void groupsChangedAt(String peerId) {
         PeerLink link = links.get(peerId);
         if (link != null) {
-            link.greetAnew();
+            link.greetings().greetAnew();
         }
     }
 

@@ -118,7 +118,7 @@ final class StartedTransport {
     /** The group has joined or left. */
     void groupChanged(String groupId) {
         change(all -> {
-            all.groupsChanged();
+            all.groupChanged(groupId);
             listener.judgeAgain(groupId);
         });
     }

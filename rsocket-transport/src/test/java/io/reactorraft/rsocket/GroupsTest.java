@@ -1,5 +1,6 @@
 package io.reactorraft.rsocket;
 
+import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.ArrayList;
 import io.reactorraft.rsocket.internal.standings.Introduction;
@@ -186,6 +187,25 @@ class GroupsTest {
 
         assertThat(new Introduction(reply.getHello()).groups()).containsExactly("orders");
         assertThat(new Introduction(toEarlier.getHello()).groups()).containsOnly("orders", "billing");
+    }
+
+    @Test
+    void anotherReceiverIsNewsOnlyIfItIsOfAnotherStart() {
+        answerer.join("orders");
+        caller.join("orders", startedAs("first"));
+        Handshake.Welcome welcome = caller.accept(answerer.judge(caller.hello()));
+
+        caller.join("orders", startedAs("first")).join("billing", startedAs("first"));
+        assertThat(caller.handshake.hasTold(welcome, "orders")).isTrue();
+        assertThat(caller.handshake.hasTold(welcome, "billing")).isFalse();
+        caller.join("orders", startedAs("second"));
+        assertThat(caller.handshake.hasTold(welcome, "orders")).isFalse();
+        caller.leave("orders");
+        assertThat(caller.handshake.hasTold(welcome, "orders")).isFalse();
+    }
+
+    private static RecordingReceiver startedAs(String run) {
+        return new RecordingReceiver().standingAt(Standing.newBuilder().setRunId(ByteString.copyFromUtf8(run)).build());
     }
 
     private static Map<String, Refusal> objections(Handshake.Welcome welcome) {

@@ -1,5 +1,6 @@
 package io.reactorraft.internal.bootstrap;
 
+import reactor.core.Disposables;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.Set;
 import io.reactorraft.proto.ForwardRequest;
@@ -69,6 +70,9 @@ public final class FirstMembers {
     private static final WarningTurns WARNINGS = new WarningTurns();
     private static final Duration PAUSE = Duration.ofMillis(100);
 
+    /** The writer keeps its place among the host's bootstraps for at most so many election timeouts. */
+    private static final int PLACED_TIMEOUTS = 10;
+
     private final NodeContext node;
     private final NodeSettings settings;
     private final Scheduler timers;
@@ -80,6 +84,7 @@ public final class FirstMembers {
     private final long patientRounds;
     private final Set<String> unmet = ConcurrentHashMap.newKeySet();
     private volatile Sinks.Empty<Void> news = Sinks.empty(); // since the latest round began
+    private final Disposable.Swap place = Disposables.swap();
     private volatile boolean isWriter;
     private volatile boolean isCalledByItsGroup;
     private long rounds;
@@ -152,7 +157,7 @@ public final class FirstMembers {
      * @param joined gets the receiver that stands for this node, until the caller disposes of it
      */
     public Mono<Optional<Entry>> find(Disposable.Swap joined) {
-        Mono<Optional<Entry>> asking = Mono.defer(this::round).repeatWhenEmpty(again -> again.concatMap(round -> pause()));
+        Mono<Optional<Entry>> asking = Mono.defer(this::roundInTurn).repeatWhenEmpty(again -> again.concatMap(round -> pause()));
         return Mono.using(
                 () -> callAll(joined),
                 search -> searches.areMany() && !others.isEmpty() ? pause().then(asking) : asking,
@@ -170,6 +175,34 @@ public final class FirstMembers {
 
     private Stream<String> awaited() {
         return others.stream().map(io.reactorraft.Member::id).filter(id -> !settings.foundWithout().contains(id));
+    }
+
+    /** The node that would write the first entry waits for a place before it asks, so that the answers are fresh when it writes. */
+    private Mono<Optional<Entry>> roundInTurn() {
+        if (!searches.areMany() || !isToWrite(awaited())) {
+            return round();
+        }
+        Sinks.Empty<Void> granted = Sinks.empty();
+        place.update(searches.awaitPlace(granted::tryEmitEmpty));
+        return granted.asMono()
+                .then(Mono.delay(Duration.ZERO, timers))
+                .then(Mono.defer(this::round))
+                .doOnTerminate(() -> {
+                    if (!isWriter) {
+                        place.update(Disposables.disposed());
+                    }
+                });
+    }
+
+    /** Gives the place among the host's bootstraps to the next group, once this one has a leader or has taken too long. */
+    public Mono<Void> leavePlaceAfter(Mono<Void> elected) {
+        Duration limit = settings.config().electionTimeout().multipliedBy(PLACED_TIMEOUTS);
+        return (isWriter ? elected.timeout(limit, Mono.empty(), timers) : Mono.<Void>empty()).doFinally(end -> leavePlace());
+    }
+
+    /** Gives that place up at once. */
+    public void leavePlace() {
+        place.dispose();
     }
 
     private Mono<Long> pause() {

@@ -25,7 +25,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * <p>After a bootstrap, a voter that is outranked lets no time pass towards its own campaign for a while. On a host that starts a thousand
  * groups, the preferred member may be seconds late, and would then get the leadership only by a second election.
  *
- * <p><b>Threads.</b> Loop only, but for {@link #met}, {@link #gone}, {@link #bootstraps} and {@link #knowsMembers}.
+ * <p><b>Threads.</b> {@link #begin} and {@link #take} are for the loop. All else may be called from any thread.
  */
 public final class FirstElection implements RunLoop.Turn {
 
@@ -48,6 +48,7 @@ public final class FirstElection implements RunLoop.Turn {
     private final NodeFitness health;
     private final Map<String, Standing> told = new ConcurrentHashMap<>();
     private final Sinks.Empty<Void> knowsMembers = Sinks.empty();
+    private final Sinks.Empty<Void> elected = Sinks.empty();
     private volatile boolean isOver;
     private volatile boolean isDue = true;
     private volatile boolean isBootstrap;
@@ -72,6 +73,11 @@ public final class FirstElection implements RunLoop.Turn {
     /** Completes on the loop once this node has applied its first entries, and so answers its peers. Never, if a leader is known before. */
     public Mono<Void> knowsMembers() {
         return knowsMembers.asMono();
+    }
+
+    /** Completes on the loop once this node knows a leader. */
+    public Mono<Void> elected() {
+        return elected.asMono();
     }
 
     /** A handshake with the peer has succeeded. */
@@ -105,6 +111,7 @@ public final class FirstElection implements RunLoop.Turn {
             isOver = true;
             told.clear();
             health.holdElectionTimer(false);
+            elected.tryEmitEmpty();
             return false;
         }
         Set<String> voters = members.roster().voters();

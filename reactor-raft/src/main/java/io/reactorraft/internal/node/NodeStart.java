@@ -1,5 +1,6 @@
 package io.reactorraft.internal.node;
 
+import io.reactorraft.internal.leadership.FirstElection;
 import io.reactorraft.internal.bootstrap.FirstMembers;
 import io.reactorraft.internal.bootstrap.NodeRecovery;
 import io.reactorraft.internal.context.NodeContext;
@@ -104,12 +105,13 @@ final class NodeStart<C, R> implements Disposable {
     }
 
     private Mono<Void> findGroup() {
+        FirstElection election = parts.handover().firstElection();
         FirstMembers others = new FirstMembers(node, recovery, peer -> {
             parts.peers().met(peer);
-            parts.handover().firstElection().met(peer);
+            election.met(peer);
         });
         Mono<Void> found = others.find(waitingGate)
-                .flatMap(first -> first.map(entry -> recovery.begin(entry).doFirst(parts.handover().firstElection()::bootstraps))
+                .flatMap(first -> first.map(entry -> recovery.begin(entry).doFirst(election::bootstraps))
                         .orElse(Mono.empty()))
                 .then(Mono.defer(this::restoreAndBegin));
         if (others.isAlone()) {
@@ -120,8 +122,10 @@ final class NodeStart<C, R> implements Disposable {
             parts.applier().answerFrom(0); // it has no state to wait for
         }
         parts.status().searches(others::alarms);
-        running.add(found.then(parts.handover().firstElection().knowsMembers())
-                .then(Mono.defer(others::tellOthers))
+        running.add(others::leavePlace);
+        running.add(found.then(Mono.defer(() -> Mono.when(
+                        election.knowsMembers().then(Mono.defer(others::tellOthers)),
+                        others.leavePlaceAfter(election.elected()))))
                 .subscribe(nothing -> {}, node.lifecycle()::fail));
         return Mono.empty();
     }
