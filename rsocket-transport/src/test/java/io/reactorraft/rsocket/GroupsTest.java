@@ -1,5 +1,9 @@
 package io.reactorraft.rsocket;
 
+import com.google.protobuf.ByteString;
+import java.util.List;
+import java.util.ArrayList;
+import io.reactorraft.rsocket.internal.standings.Introduction;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -80,7 +84,7 @@ class GroupsTest {
         answerer.join("orders").join("billing");
         HelloReply reply = answerer.judge(caller.hello());
         caller.accept(reply);
-        assertThat(caller.handshake.hello("b", null, reply.getHello()).getRefusingList())
+        assertThat(caller.handshake.hello("b", null, new Introduction(reply.getHello())).getRefusingList())
                 .containsExactly("orders");
     }
 
@@ -154,6 +158,56 @@ class GroupsTest {
                 });
     }
 
+    @Test
+    void eachOfManyGroupsIsShownOnlyItsOwnStanding() {
+        List<String> shown = new ArrayList<>();
+        for (int group = 0; group < 100; group++) {
+            String groupId = "g" + group;
+            RecordingReceiver ear = new RecordingReceiver().judging(peer -> {
+                peer.getStandingsList().forEach(standing -> shown.add(groupId + " " + standing.getGroupId()));
+                return null;
+            });
+            caller.join(groupId, ear);
+            answerer.join(groupId, ear);
+        }
+
+        caller.accept(answerer.judge(caller.hello()));
+
+        assertThat(shown).hasSize(200).allMatch(pair -> pair.matches("(g\\d+) \\1"));
+    }
+
+    @Test
+    void aConnectionForOneGroupIsToldOfThatGroupAlone() {
+        caller.join("orders").join("billing");
+        answerer.join("orders").join("billing");
+        Hello ofOne = caller.handshake.hello("b", "orders", null);
+
+        HelloReply reply = answerer.handshake.judge(new Introduction(ofOne), Purpose.REQUESTS);
+        HelloReply toEarlier = answerer.handshake.judge(new Introduction(earlier(ofOne)), Purpose.REQUESTS);
+
+        assertThat(new Introduction(reply.getHello()).groups()).containsExactly("orders");
+        assertThat(new Introduction(toEarlier.getHello()).groups()).containsOnly("orders", "billing");
+    }
+
+    @Test
+    void anotherReceiverIsNewsOnlyIfItIsOfAnotherStart() {
+        answerer.join("orders");
+        caller.join("orders", startedAs("first"));
+        Handshake.Welcome welcome = caller.accept(answerer.judge(caller.hello()));
+
+        caller.join("orders", startedAs("first")).join("billing", startedAs("first"));
+        assertThat(caller.handshake.hasTold(welcome, "orders")).isTrue();
+        assertThat(caller.handshake.hasTold(welcome, "billing")).isFalse();
+        caller.join("orders", startedAs("second"));
+        assertThat(caller.handshake.hasTold(welcome, "orders")).isFalse();
+        caller.leave("orders");
+        assertThat(caller.handshake.hasTold(welcome, "orders")).isFalse();
+    }
+
+    private static RecordingReceiver startedAs(String run) {
+        return new RecordingReceiver().standingAt(Standing.newBuilder().setRunId(ByteString.copyFromUtf8(run)).build());
+    }
+
     private static Map<String, Refusal> objections(Handshake.Welcome welcome) {
         return welcome.objections().entrySet().stream()
                 .collect(Collectors.toMap(
@@ -221,7 +275,7 @@ class GroupsTest {
         }
 
         HelloReply judge(Hello caller) {
-            return handshake.judge(caller, Purpose.MESSAGES);
+            return handshake.judge(new Introduction(caller), Purpose.MESSAGES);
         }
 
         Handshake.Welcome accept(HelloReply reply) {

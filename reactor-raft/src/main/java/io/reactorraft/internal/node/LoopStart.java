@@ -47,6 +47,7 @@ final class LoopStart {
         }
         parts.status().begin(core);
         parts.peers().begin();
+        parts.handover().firstElection().begin(core);
         parts.members().begin(recovery.isToJoin());
 
         LostLeader lostLeader = new LostLeader(node, parts.directory(), parts.health());
@@ -58,6 +59,7 @@ final class LoopStart {
         node.loop()
                 .begin(
                         core,
+                        parts.handover().firstElection(),
                         new LeadershipWatch(parts),
                         parts.snapshots().catchUps(),
                         survey,

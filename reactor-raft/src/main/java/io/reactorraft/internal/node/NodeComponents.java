@@ -39,7 +39,6 @@ record NodeComponents<C, R>(
         Reader reader,
         CommitStreams streams,
         NodeFitness health,
-
         LeadershipHandover handover,
         TransferRequests transfer,
         NodeStatus status,

@@ -1,5 +1,7 @@
 package io.reactorraft.internal.node;
 
+import io.reactorraft.internal.read.PendingReads;
+import io.reactorraft.internal.leadership.FirstElection;
 import io.reactorraft.internal.catchup.ReceivedSnapshots;
 import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.directory.PeerVerdict;
@@ -38,6 +40,8 @@ final class PeerGate implements Transport.Receiver {
     private final ReceivedSnapshots snapshots;
     private final PendingProposals<?> proposals;
     private final PeerRequests<?> requests;
+    private final PendingReads reads;
+    private final FirstElection firstElection;
 
     PeerGate(
             NodeComponents<?, ?> parts,
@@ -52,6 +56,8 @@ final class PeerGate implements Transport.Receiver {
         this.successors = parts.handover().successors();
         this.snapshots = parts.snapshots().catchUps().received();
         this.proposals = parts.proposals();
+        this.reads = parts.reads();
+        this.firstElection = parts.handover().firstElection();
         this.filter = filter;
         this.lostLeader = lostLeader;
         this.tieBreaker = tieBreaker;
@@ -121,6 +127,7 @@ final class PeerGate implements Transport.Receiver {
         successors.gone(peerId);
         lostLeader.gone(peerId, wasAsleep);
         tieBreaker.gone(peerId);
+        firstElection.gone(peerId);
     }
 
     @Override
@@ -128,6 +135,8 @@ final class PeerGate implements Transport.Receiver {
         Member peer = inGroup(shown);
         proposals.guard().met(peer);
         peers.met(peer);
+        firstElection.met(peer);
+        reads.met(peer.getId());
     }
 
     @Override
