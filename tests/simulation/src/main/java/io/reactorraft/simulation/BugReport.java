@@ -136,6 +136,7 @@ final class BugReport {
                                 BugResult.REPLICAS,
                                 BugResult.DISK,
                                 BugResult.HOSTS,
+                                BugResult.SLEEP,
                                 BugResult.DEPLOYMENT,
                                 BugResult.STORE,
                                 BugResult.FAILOVER,

@@ -27,6 +27,8 @@ record BugResult(String id, String digest, List<Finding> findings) {
 
     static final String HOSTS = "hosts";
 
+    static final String SLEEP = "sleep";
+
     static final String DEPLOYMENT = "deployment";
 
     static final String STORE = "store";

@@ -56,7 +56,7 @@ final class BugTrial {
         try (BrokenCore core = new BrokenCore(CoreCompiler.compile(sources), materials.testClasses);
                 Patience patience = new Patience()) {
             if (sources.hasBrokenRuntime()
-                    || List.of(BugResult.DISK, BugResult.HOSTS, BugResult.FAILOVER)
+                    || List.of(BugResult.DISK, BugResult.HOSTS, BugResult.SLEEP, BugResult.FAILOVER)
                             .contains(simulationOf(id))) {
                 runtime(simulationOf(id), effort.most, core, patience, findings);
                 requireCheck(findings.get(0));
@@ -116,6 +116,7 @@ final class BugTrial {
                     BugResult.REPLICAS,
                     BugResult.DISK,
                     BugResult.HOSTS,
+                    BugResult.SLEEP,
                     BugResult.DEPLOYMENT,
                     BugResult.STORE,
                     BugResult.FAILOVER,
@@ -144,6 +145,7 @@ final class BugTrial {
             case 'N' -> BugResult.CANARY;
             case 'U' -> BugResult.HOSTS;
             case 'W' -> BugResult.WRONG;
+            case 'Z' -> BugResult.SLEEP;
             default -> BugResult.REPLICAS;
         };
     }

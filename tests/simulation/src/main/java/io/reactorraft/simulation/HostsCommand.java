@@ -1,12 +1,14 @@
 package io.reactorraft.simulation;
 
 import io.reactorraft.simulation.hosts.HostRun;
+import io.reactorraft.simulation.sleep.SleepRun;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Model.CommandSpec;
@@ -14,7 +16,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 import reactor.core.publisher.Hooks;
 
-/** {@code hosts}: members of hosts fall behind, and bringing them back must not endanger the others. */
+/** {@code hosts}: members of hosts fall behind, and bringing them back must not endanger the others. Or their groups sleep. */
 @Command(
         name = "hosts",
         description = "Lets members of hosts with several groups fall behind and catch up; the last line is seeds,"
@@ -26,6 +28,9 @@ final class HostsCommand implements Callable<Integer> {
 
     @Option(names = "--seeds", required = true, paramLabel = "A..B", converter = SeedRange.Converter.class)
     private SeedRange seeds = new SeedRange(0, 0);
+
+    @Option(names = "--sleep", description = "runs idle groups that sleep, under faults")
+    private boolean sleep;
 
     @Option(names = "--tell", description = "tells every step")
     private boolean tell;
@@ -41,13 +46,15 @@ final class HostsCommand implements Callable<Integer> {
         Hooks.onErrorDropped(error -> dropped.add("an error was dropped: " + error));
         try {
             for (long seed = seeds.first(); seed <= seeds.last(); seed++) {
-                add(seed, HostRun.run(seed, tell ? out::println : null), out);
+                Consumer<String> story = tell ? out::println : null;
+                add(seed, sleep ? SleepRun.run(seed, story) : HostRun.run(seed, story), out);
             }
         } finally {
             Hooks.resetOnErrorDropped();
         }
         List<String> missed = new ArrayList<>();
-        HostRun.goals(seeds.count()).forEach((what, least) -> {
+        Map<String, Long> goals = sleep ? SleepRun.goals(seeds.count()) : HostRun.goals(seeds.count());
+        goals.forEach((what, least) -> {
             long count = reached.getOrDefault(what, 0L);
             out.println(what + " " + count + " (at least " + least + ")");
             if (count < least) {
@@ -69,7 +76,7 @@ final class HostsCommand implements Callable<Integer> {
         if (violation != null) {
             violations++;
             out.println("seed " + seed + ": " + violation);
-            out.println("  replay: " + SimulationMain.REPLAY + "hosts --tell --seeds " + seed);
+            out.println("  replay: " + SimulationMain.REPLAY + "hosts" + (sleep ? " --sleep" : "") + " --tell --seeds " + seed);
         }
     }
 }

@@ -10,6 +10,7 @@ import io.reactorraft.simulation.replicas.Mode;
 import io.reactorraft.simulation.replicas.ReplicaRun;
 import io.reactorraft.spi.RaftSchedulers;
 import io.reactorraft.testkit.FaultMode;
+import io.reactorraft.simulation.sleep.SleepRun;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -52,6 +53,11 @@ final class Suites {
     /** What this seed of {@code hosts} violates; null: nothing. */
     static @Nullable String hosts(long seed) {
         return HostRun.run(seed, null).violation();
+    }
+
+    /** What this seed of {@code hosts --sleep} violates; null: nothing. */
+    static @Nullable String sleep(long seed) {
+        return SleepRun.run(seed, null).violation();
     }
 
     /** What this seed of {@code deployment} violates; null: nothing. */

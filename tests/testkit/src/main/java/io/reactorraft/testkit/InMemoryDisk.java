@@ -185,6 +185,13 @@ public final class InMemoryDisk {
         return copy;
     }
 
+    /** A disk with the same logs, snapshots and data ids, as the clone of a machine has. No store holds its directories. */
+    public synchronized InMemoryDisk copy() {
+        InMemoryDisk copy = copyOfSnapshots();
+        directories.forEach((path, each) -> copy.directories.put(path, each.copy()));
+        return copy;
+    }
+
     /** Carries out the write, at once or when syncs are released. */
     Mono<Void> write(Runnable write) {
         Pending next = new Pending(write);
@@ -233,6 +240,14 @@ public final class InMemoryDisk {
 
         Directory(String clusterId, String nodeId, ByteString dataId) {
             this.owner = new Owner(clusterId, nodeId, dataId);
+        }
+
+        Directory copy() {
+            Directory copy = new Directory(owner.clusterId(), owner.nodeId(), owner.dataId());
+            logs.forEach((groupId, log) -> copy.logs.put(groupId, log.copy()));
+            copy.deleted.addAll(deleted);
+            copy.rejoined.putAll(rejoined);
+            return copy;
         }
     }
 }

@@ -23,6 +23,18 @@ final class InMemoryLog implements LogView {
     private HardState synced = HardState.getDefaultInstance();
     private SnapshotMetadata mark = SnapshotMetadata.getDefaultInstance();
 
+    synchronized InMemoryLog copy() {
+        InMemoryLog copy = new InMemoryLog();
+        copy.entries.addAll(entries);
+        copy.base = base;
+        copy.baseTerm = baseTerm;
+        copy.configuration = configuration;
+        copy.hardState = hardState;
+        copy.synced = synced;
+        copy.mark = mark;
+        return copy;
+    }
+
     @Override
     public synchronized long firstIndex() {
         return base + 1;

@@ -1,10 +1,10 @@
 package io.reactorraft.internal.node;
 
 import io.reactorraft.internal.sleep.HostHeartbeat;
-import org.jspecify.annotations.Nullable;
+import io.reactorraft.testkit.SimulatedProcess;
+import reactor.core.scheduler.Scheduler;
 import java.util.List;
 import io.reactorraft.RaftNode;
-import io.reactorraft.StateMachine;
 import io.reactorraft.internal.context.GroupLease;
 import io.reactorraft.internal.context.HostShare;
 import io.reactorraft.internal.context.NodeServices;
@@ -14,7 +14,6 @@ import io.reactorraft.internal.context.SharedBudget;
 import io.reactorraft.internal.room.HostRoom;
 import io.reactorraft.internal.state.Machines;
 import io.reactorraft.internal.threads.NodeThreads;
-import java.util.Map;
 
 /** Does what {@link HostedNodes} does, on threads and clocks that are given. One thread. */
 public final class VirtualHost {
@@ -24,19 +23,20 @@ public final class VirtualHost {
     private final SharedBudget appends = new SharedBudget(PENDING_BYTES);
     private final Searches searches = new Searches();
     private final HostRoom room = new HostRoom();
+    private final HostHeartbeat heartbeat;
 
-    private @Nullable HostHeartbeat heartbeat;
+    /** The loop of each node has to run on one of these {@code loops}. */
+    public VirtualHost(SimulatedProcess process, List<Scheduler> loops) {
+        this.heartbeat = new HostHeartbeat(loops, process.newThread(), process::nanoTime, process.nextSeed());
+    }
 
     /** A node that shares the host's memory, room and places. It is not started yet. */
     public <C, R> RaftNode<C, R> create(
-            NodeSettings settings, NodeServices services, StateMachine<C, R> machine, NodeThreads threads) {
-        if (heartbeat == null) {
-            heartbeat = new HostHeartbeat(List.of(threads.loop()), threads.timers(), threads.nanoTime(), threads.seed());
-        }
+            NodeSettings settings, NodeServices services, Machines<C, R> machines, NodeThreads threads) {
         HostShare share = new HostShare(
                 proposals.account(), proposals.account(), appends.account(), () -> PENDING_BYTES / 8, searches, room, heartbeat);
         RaftNode<C, R> node =
-                new LocalNode<>(settings, services, new Machines<>(machine, Map.of()), threads, GroupLease.NONE, share);
+                new LocalNode<>(settings, services, machines, threads, GroupLease.NONE, share);
         node.closed().onErrorComplete().subscribe(ending -> {}, impossible -> {}, share::close);
         return node;
     }

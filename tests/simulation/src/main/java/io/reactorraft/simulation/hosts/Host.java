@@ -5,6 +5,7 @@ import io.reactorraft.RaftConfig;
 import io.reactorraft.internal.context.NodeServices;
 import io.reactorraft.internal.context.NodeSettings;
 import io.reactorraft.internal.node.VirtualHost;
+import io.reactorraft.internal.state.Machines;
 import io.reactorraft.internal.threads.NodeThreads;
 import io.reactorraft.spi.RaftMetrics;
 import io.reactorraft.spi.Tracing;
@@ -46,7 +47,7 @@ final class Host {
     private @Nullable Running running;
 
     /** What the nodes of one process share. */
-    private record Running(VirtualHost nodes, Wire wire, DiskLog log, DiskSnapshots snapshots) {}
+    private record Running(Scheduler loop, VirtualHost nodes, Wire wire, DiskLog log, DiskSnapshots snapshots) {}
 
     Host(String id, Scene scene) {
         this.id = id;
@@ -105,7 +106,8 @@ final class Host {
             disk.restart(); // not at the crash: a node finishes its task, and may still read the log
             process = scene.world.newProcess(member().address(), 0);
             process.moveTo(side, false);
-            running = new Running(new VirtualHost(), new Wire(this), new DiskLog(this), new DiskSnapshots(this));
+            Scheduler loop = process.newThread();
+            running = new Running(loop, new VirtualHost(process, List.of(loop)), new Wire(this), new DiskLog(this), new DiskSnapshots(this));
             scene.groupsOf(this).stream()
                     .filter(group -> !stopped.contains(group))
                     .forEach(this::start);
@@ -114,7 +116,7 @@ final class Host {
 
     void start(Group group) {
         Shard shard = new Shard(
-                this, group, process, chain -> running().nodes.create(settings(group), services(), chain, threads()));
+                this, group, process, chain -> running().nodes.create(settings(group), services(), Machines.of(chain), threads()));
         shards.put(group, shard);
         shard.node.closed().subscribe(ending -> ended(shard, ending), failure -> ended(shard, failure));
         shard.node.start().subscribe(nothing -> {}, failure -> {}); // closed() tells why
@@ -156,7 +158,7 @@ final class Host {
     private NodeThreads threads() {
         Scheduler signals = process.newThread();
         return new NodeThreads(
-                process.newThread(),
+                running().loop,
                 process.newThread(),
                 signals,
                 signals,

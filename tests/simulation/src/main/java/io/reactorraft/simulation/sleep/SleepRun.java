@@ -1,0 +1,147 @@
+package io.reactorraft.simulation.sleep;
+
+import io.reactorraft.Alarm;
+import io.reactorraft.Consistency;
+import io.reactorraft.simulation.hosts.HostRun;
+import io.reactorraft.simulation.replicas.Goal;
+import io.reactorraft.testkit.SimulatedWorld;
+import io.reactorraft.testkit.SimulationReport;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.EnumSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** One seed. The groups fall asleep, meet a fault or a task, and have to fall asleep again. Keys expire at the end, or a clone starts. */
+public final class SleepRun {
+    private static final int EPISODES = 3;
+
+    private final SimulatedWorld world;
+    private final Scene scene;
+
+    /** What the runs have to reach, beside each kind of group, and each {@link Fault} and {@link Task} on a sleeping node. */
+    private enum Reached {
+        LONG_SLEEP,
+        FIRST_WRITE,
+        LIFETIMES,
+        CLONE
+    }
+
+    private SleepRun(SimulatedWorld world) {
+        this.world = world;
+        this.scene = new Scene(world);
+    }
+
+    /** Runs the seed on the caller's thread. {@code story} is told every step; null: nobody is. */
+    public static HostRun.Result run(long seed, @Nullable Consumer<String> story) {
+        try (SimulatedWorld world = new SimulatedWorld(seed, story)) {
+            SleepRun run = new SleepRun(world);
+            run.play();
+            SimulationReport report = world.report(seed);
+            return new HostRun.Result(report.events(), report.digest(), run.scene.reached, report.violation());
+        }
+    }
+
+    /** How often so many runs have to reach each thing, or they prove nothing. */
+    public static Map<String, Long> goals(long runs) {
+        Map<String, Long> least = new LinkedHashMap<>();
+        Stream.of(List.of(Fault.values()), List.of(Task.values()), List.of(Reached.values()), EnumSet.range(Group.Kind.SOLE_VOTER, Group.Kind.MEMBER_WITH_ANOTHER_HEARTBEAT))
+                .<Enum<?>>flatMap(Collection::stream)
+                .forEach(each -> least.put(Goal.inWords(each.name()), runs / 50));
+        return least;
+    }
+
+    private void play() {
+        scene.hosts.forEach(scene::start);
+        for (int i = 0; i < EPISODES && rest(); i++) {
+            if (world.percent(60)) {
+                firstWrites();
+            }
+            if (world.percent(50) && scene.settle()) {
+                Group group = world.oneOf(scene.groups.stream().filter(Group::maySleep).toList());
+                world.oneOf(List.of(Task.values())).run(world.oneOf(group.shards()));
+            }
+            if (world.percent(25) || scene.settle()) { // Without the wait, the fault meets groups that are about to fall asleep.
+                faults();
+            }
+        }
+        if (rest() && world.percent(85)) {
+            scene.count(Reached.LIFETIMES);
+            new Lifetimes(scene.groups.get(0), scene).run(world.percent(50));
+        } else if (!world.hasEnded()) {
+            startClone(scene.groups.get(1));
+        }
+    }
+
+    /** While nothing happens, no node wakes and no group elects. False if the run has ended. */
+    private boolean rest() {
+        scene.settle();
+        List<List<Long>> before = termsAndChangesOfSleep();
+        boolean isLong = world.percent(2);
+        if (isLong) {
+            scene.count(Reached.LONG_SLEEP);
+        }
+        scene.pass(isLong ? 70_000 : world.between(0, 5_000));
+        if (!before.equals(termsAndChangesOfSleep())) {
+            world.violation("an idle group wakes or elects: the terms and changes of sleep were " + before + ", and are " + termsAndChangesOfSleep());
+        }
+        return !world.hasEnded();
+    }
+
+    private List<List<Long>> termsAndChangesOfSleep() {
+        return scene.groups.stream().map(group -> List.of(group.term(), group.changesOfSleep)).toList();
+    }
+
+    private void firstWrites() {
+        Group group = world.oneOf(scene.groups);
+        long term = group.term();
+        long count = group.acknowledgedCount;
+        scene.count(Reached.FIRST_WRITE);
+        world.oneOf(group.shards()).write();
+        scene.require(group.kind, "does not take its first write", 100, () -> group.acknowledgedCount > count && group.shards().stream().allMatch(Shard::hasAllWrites));
+        world.oneOf(group.shards()).read(Consistency.LINEARIZABLE);
+        if (world.percent(70) && scene.settle() && group.term() != term) {
+            world.violation(group.kind + " elects after its first write");
+        }
+    }
+
+    /** One fault, or two on different hosts. In some of them, clients write and read. */
+    private void faults() {
+        long millis = world.oneOf(List.of(world.between(0, 1_500), world.between(1_500, 7_000), 7_000L));
+        List<Runnable> ends = new ArrayList<>();
+        for (Host host : scene.someHosts(world.percent(30) ? 2 : 1)) {
+            scene.pass(world.between(0, ends.isEmpty() ? 300 : 2_000));
+            if (!host.shards.isEmpty()) {
+                ends.add(world.oneOf(List.of(Fault.values())).begin(host, millis));
+            }
+        }
+        long untilRequests = world.between(0, millis);
+        scene.pass(untilRequests);
+        if (world.percent(35)) {
+            world.oneOf(scene.groups).shards().stream().filter(Shard::runs).forEach(shard -> {
+                shard.write();
+                world.after(TimeUnit.MILLISECONDS.toNanos(world.between(1, 500)), () -> shard.read(Consistency.LINEARIZABLE));
+            });
+        }
+        scene.pass(millis - untilRequests);
+        scene.tell("next:", "the faults end");
+        ends.forEach(Runnable::run);
+    }
+
+    /** The leader hears the first process only through its host, and has to keep the second one out all the same. */
+    private void startClone(Group group) {
+        Shard leader = Objects.requireNonNull(group.leader());
+        Host original = world.oneOf(group.shards().stream().filter(shard -> shard != leader).toList()).host;
+        Host clone = new Host(original.id, scene, original);
+        scene.count(Reached.CLONE);
+        clone.start(List.of(group));
+        clone.shards.values().forEach(shard -> shard.mayEnd = true);
+        scene.require(leader, "does not raise the alarm of a cloned disk", 7_000, () -> leader.shows(Alarm.Kind.CLONED_DISK));
+    }
+}
