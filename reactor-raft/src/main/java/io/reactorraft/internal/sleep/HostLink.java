@@ -33,7 +33,8 @@ final class HostLink {
     HostLink(Sleeper first, long version) {
         this.carrier = first;
         this.version = version;
-        this.unchangedNanos = first.owner.pace().timeoutNanos(); // the other host may be of a release that knows no sleep
+        this.unchangedNanos =
+                first.owner.pace().timeoutNanos(); // the other host may be of a release that knows no sleep
     }
 
     void add(Sleeper sleeper) {
@@ -79,9 +80,13 @@ final class HostLink {
         return heardTokens.contains(sleeper.token);
     }
 
-    /** A host that lists nothing owes no heartbeats. */
     boolean isSilent(Pace pace) {
-        return silentNanos > pace.timeoutNanos() && !heardTokens.isEmpty();
+        return silentNanos > pace.timeoutNanos();
+    }
+
+    /** A host that lists nothing owes no heartbeats. */
+    boolean isLost(Pace pace) {
+        return silentNanos > pace.lostNanos() && !heardTokens.isEmpty();
     }
 
     /** Whether no node needs this link, and the other host has had the time to learn that. */
