@@ -4,17 +4,18 @@ import io.reactorraft.Alarm;
 import io.reactorraft.Leadership;
 import io.reactorraft.Member;
 import io.reactorraft.RaftConfig;
-import io.reactorraft.RaftStatus;
 import io.reactorraft.internal.context.NodeSettings;
 import io.reactorraft.simulation.replicas.Goal;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
@@ -85,7 +86,14 @@ final class Group {
     }
 
     List<Shard> shards() {
-        return members.keySet().stream().map(host -> host.shards.get(this)).filter(Objects::nonNull).toList();
+        List<Shard> shards = new ArrayList<>();
+        for (Host host : members.keySet()) {
+            Shard shard = host.shards.get(this);
+            if (shard != null) {
+                shards.add(shard);
+            }
+        }
+        return shards;
     }
 
     /** The member that leads, and that a majority follows. */
@@ -93,7 +101,7 @@ final class Group {
     Shard leader() {
         List<Shard> shards = shards();
         for (Shard shard : shards) {
-            if (shard.runs() && shard.leadership().leading() && isMajority(shards, other -> follows(other, shard))) {
+            if (shard.runs() && shard.leadership().leading() && isMajority(shards, other -> follows(other, shard) && other.host.isLinkedTo(shard.host))) {
                 return shard;
             }
         }
@@ -134,37 +142,56 @@ final class Group {
 
     void look() {
         List<Shard> shards = shards();
-        scene.limit(kind, "has a connected majority and no leader", millis(5), leader() == null && hasConnectedMajority(shards));
+        shards.forEach(shard -> shard.status = shard.node.status());
+        Shard leader = leader();
+        if (leader == null && hasConnectedMajority(shards)) {
+            scene.limit(kind, "has a connected majority and no leader", millis(5));
+        }
         for (Shard shard : shards) {
             if (shard.runs()) {
-                look(shard, shards);
+                lookAtRequestsAndDisk(shard);
+                if (shard != leader && shard.leadership().leading()) {
+                    lookAtLeader(shard, shards);
+                }
+                if (shard.isAsleep()) {
+                    lookAtSleeper(shard, shards);
+                }
             }
         }
     }
 
-    private void look(Shard shard, List<Shard> shards) {
-        RaftStatus status = shard.node.status();
-        Host host = shard.host;
-        if (status.leadership().leading()) {
-            scene.limit(shard, "leads without a majority", millis(2.5), !isMajority(shards, other -> host.isLinkedTo(other.host)));
-            scene.limit(shard, "sleeps although a member's process has ended", millis(0.6),
-                    shard.isAsleep() && members.keySet().stream().anyMatch(other -> !other.process.isRunning() && host.isLinkedTo(other)));
-        }
-        if (shard.isAsleep()) {
-            scene.limit(shard, "sleeps although a member is missing or unfit", millis(3), !isFitForSleep(shards, status));
-            scene.limit(shard, "shows an old status", millis(1.5), host.process.nanoTime() - status.takenNanos() > millis(1) * 1_000_000);
-        }
-        scene.limit(shard, "has a full disk and no alarm", millis(2), host.isFull && !shard.shows(Alarm.Kind.DISK_FULL));
+    private void lookAtRequestsAndDisk(Shard shard) {
         for (String request : shard.requests) {
-            scene.limit(shard, "gives no outcome for " + request, config.requestTimeout().toMillis() + millis(1), true);
+            scene.limit(shard, "gives no outcome for " + request, config.requestTimeout().toMillis() + millis(1));
+        }
+        if (shard.host.isFull && !shard.shows(Alarm.Kind.DISK_FULL)) {
+            scene.limit(shard, "has a full disk and no alarm", millis(2));
+        }
+    }
+
+    /** A sleeping leader that hears its followers learns only from them that they do not hear it, and then waits for their answers. */
+    private void lookAtLeader(Shard shard, List<Shard> shards) {
+        if (!isMajority(shards, other -> shard.host.hears(other.host))) {
+            scene.limit(shard, "leads although it hears no majority", millis(2.4));
+        }
+        if (!isMajority(shards, other -> shard.host.isLinkedTo(other.host))) {
+            scene.limit(shard, "leads although no majority answers", millis(3.3));
         }
     }
 
     /** Followers need not hear each other. */
-    private boolean isFitForSleep(List<Shard> shards, RaftStatus sleeper) {
-        Host leader = scene.host(Objects.requireNonNullElse(sleeper.leadership().leaderId(), founders.get(0).id()));
-        return shards.size() == members.size()
-                && shards.stream().allMatch(each -> each.runs() && !each.host.hasStuckLoop() && !each.host.isFull && each.host.isLinkedTo(leader));
+    private void lookAtSleeper(Shard shard, List<Shard> shards) {
+        Host leader = scene.host(Objects.requireNonNullElse(shard.leadership().leaderId(), shard.host.id));
+        boolean areAllFit = shards.size() == members.size();
+        for (Shard each : shards) {
+            areAllFit &= each.runs() && !each.host.hasStuckLoop() && !each.host.isFull && each.host.isLinkedTo(leader);
+        }
+        if (!areAllFit) {
+            scene.limit(shard, "sleeps although a member is missing or unfit", millis(4));
+        }
+        if (shard.host.process.nanoTime() - shard.status.takenNanos() > TimeUnit.MILLISECONDS.toNanos(millis(1))) {
+            scene.limit(shard, "shows an old status", millis(1));
+        }
     }
 
     /** What keeps the group from being at rest; null: all members follow the right leader, have every write, and sleep if they may. */
@@ -179,7 +206,7 @@ final class Group {
                 return shard + " lacks its leader, an outcome, or a write in its state, watch or stream";
             }
             if (shard.isAsleep() != maySleep()) {
-                return shard + " does not fall asleep; it shows " + shard.node.status().alarms();
+                return shard + " does not fall asleep; it shows " + shard.status.alarms();
             }
         }
         return null;

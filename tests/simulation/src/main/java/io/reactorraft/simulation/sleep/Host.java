@@ -95,11 +95,15 @@ final class Host {
 
     /** Whether messages pass in both directions. */
     boolean isLinkedTo(Host other) {
-        return isApart == other.isApart && !unheardBy.contains(other.id) && !other.unheardBy.contains(id);
+        return hears(other) && other.hears(this);
+    }
+
+    boolean hears(Host other) {
+        return isApart == other.isApart && !other.unheardBy.contains(id);
     }
 
     boolean hasStuckLoop() {
-        return running().loops.stream().anyMatch(BlockableThread::isBlocked);
+        return running().loops.get(0).isBlocked() || running().loops.get(1).isBlocked();
     }
 
     private Transport wire() {

@@ -53,7 +53,7 @@ final class Scene {
     }
 
     Host host(String id) {
-        return hosts.stream().filter(host -> host.id.equals(id)).findFirst().orElseThrow();
+        return hosts.get(Integer.parseInt(id.substring(1)) - 1);
     }
 
     void start(Host host) {
@@ -72,9 +72,9 @@ final class Scene {
         return TimeUnit.NANOSECONDS.toMillis(world.now());
     }
 
-    /** A flaw may be found at each look for so long, but no longer. */
-    void limit(Object who, String flaw, long millis, boolean isFound) {
-        if (isFound && lossPercent == 0) {
+    /** This look has found a flaw, which may last for so long. */
+    void limit(Object who, String flaw, long millis) {
+        if (lossPercent == 0) {
             String what = who + " " + flaw;
             long since = earlierFlaws.getOrDefault(what, nowMillis());
             flaws.put(what, since);

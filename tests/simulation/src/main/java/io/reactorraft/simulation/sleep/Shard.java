@@ -6,6 +6,7 @@ import io.reactorraft.Committed;
 import io.reactorraft.Consistency;
 import io.reactorraft.Leadership;
 import io.reactorraft.RaftNode;
+import io.reactorraft.RaftStatus;
 import io.reactorraft.StateMachine;
 import io.reactorraft.coordination.Coordination;
 import io.reactorraft.internal.context.NodeServices;
@@ -17,7 +18,6 @@ import io.reactorraft.spi.Tracing;
 import io.reactorraft.stream.Update;
 import io.reactorraft.testkit.SimulatedProcess;
 import java.nio.ByteBuffer;
-import java.util.EnumMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
@@ -34,15 +34,20 @@ final class Shard implements StateMachine<Long, Long> {
     final BlockableThread apply;
     final BlockableThread signals;
     final RaftNode<Long, Long> node;
-    final Map<Metric, Long> metrics = new EnumMap<>(Metric.class);
 
     /** Those that have no outcome yet. */
     final Set<String> requests = new LinkedHashSet<>();
 
+    /** As of the latest look. */
+    RaftStatus status;
+
     boolean mayEnd;
+    long ticks;
+    long openStreams;
     String history = "";
 
     private final SimulatedProcess process;
+    private boolean isAsleep;
     private long count;
     private long watchedCount;
     private long streamedCount;
@@ -65,6 +70,7 @@ final class Shard implements StateMachine<Long, Long> {
         this.node = group.isOdd(host, Group.Kind.MEMBER_WITHOUT_A_HOST)
                 ? new LocalNode<>(group.settings(host), services, machines, threads)
                 : shared.nodes().create(group.settings(host), services, machines, threads);
+        this.status = node.status();
     }
 
     void start() {
@@ -90,10 +96,11 @@ final class Shard implements StateMachine<Long, Long> {
     }
 
     private void recorded(Metric metric, long value) {
-        boolean wasAsleep = isAsleep();
-        metrics.put(metric, value);
-        if (wasAsleep != isAsleep()) {
-            host.scene.tell(this, wasAsleep ? "wakes" : "falls asleep");
+        openStreams = metric == Metric.STREAMS_OPEN ? value : openStreams;
+        ticks += metric == Metric.PROPOSALS_PENDING ? 1 : 0; // which each tick records
+        if (metric == Metric.ASLEEP && isAsleep != (value == 1)) {
+            isAsleep = value == 1;
+            host.scene.tell(this, isAsleep ? "falls asleep" : "wakes");
             group.changesOfSleep++;
             if (!group.maySleep()) {
                 violation("sleeps in a group that has to stay awake");
@@ -102,7 +109,7 @@ final class Shard implements StateMachine<Long, Long> {
     }
 
     boolean isAsleep() {
-        return metrics.getOrDefault(Metric.ASLEEP, 0L) == 1;
+        return isAsleep;
     }
 
     /** Whether its loop gets time. */
@@ -111,11 +118,11 @@ final class Shard implements StateMachine<Long, Long> {
     }
 
     Leadership leadership() {
-        return node.status().leadership();
+        return status.leadership();
     }
 
     boolean shows(Alarm.Kind kind) {
-        return node.status().alarms().stream().anyMatch(alarm -> alarm.kind() == kind);
+        return status.alarms().stream().anyMatch(alarm -> alarm.kind() == kind);
     }
 
     /** Whether the state, the watch and the stream have all acknowledged writes. */

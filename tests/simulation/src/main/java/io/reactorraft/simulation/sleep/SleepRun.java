@@ -83,15 +83,25 @@ public final class SleepRun {
     private boolean rest() {
         scene.settle();
         List<List<Long>> before = termsAndChangesOfSleep();
-        boolean isLong = world.percent(2);
-        if (isLong) {
-            scene.count(Reached.LONG_SLEEP);
+        scene.pass(world.between(0, 5_000));
+        if (world.percent(2)) {
+            sleepLong();
         }
-        scene.pass(isLong ? 70_000 : world.between(0, 5_000));
         if (!before.equals(termsAndChangesOfSleep())) {
             world.violation("an idle group wakes or elects: the terms and changes of sleep were " + before + ", and are " + termsAndChangesOfSleep());
         }
         return !world.hasEnded();
+    }
+
+    /** A sleeping node takes a tick once a minute, in order to look at its peers, and needs no other. */
+    private void sleepLong() {
+        scene.count(Reached.LONG_SLEEP);
+        scene.pass(8_000);
+        List<Shard> sleepers = scene.groups.stream().flatMap(group -> group.shards().stream()).filter(Shard::isAsleep).toList();
+        sleepers.forEach(shard -> shard.ticks = 0);
+        scene.pass(62_000);
+        sleepers.stream().filter(shard -> shard.ticks < 1 || shard.ticks > 4)
+                .forEach(shard -> shard.violation("takes " + shard.ticks + " ticks in a minute of sleep"));
     }
 
     private List<List<Long>> termsAndChangesOfSleep() {
@@ -132,6 +142,7 @@ public final class SleepRun {
         scene.pass(millis - untilRequests);
         scene.tell("next:", "the faults end");
         ends.forEach(Runnable::run);
+        scene.pass(1_000); // A host may notice a fault just after its end.
     }
 
     /** The leader hears the first process only through its host, and has to keep the second one out all the same. */

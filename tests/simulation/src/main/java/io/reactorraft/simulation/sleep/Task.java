@@ -4,7 +4,6 @@ import io.reactorraft.Alarm;
 import io.reactorraft.Consistency;
 import io.reactorraft.Member;
 import io.reactorraft.core.LogView;
-import io.reactorraft.spi.Metric;
 import io.reactorraft.stream.Position;
 import java.util.List;
 import reactor.core.Disposable;
@@ -16,6 +15,7 @@ enum Task {
     PRIORITY,
     CHANGE_OF_ROLE,
     NEW_OR_REMOVED_MEMBER,
+    ABOUT_TO_STOP,
     LOST_REQUEST,
     READ_AHEAD,
     BLOCKED_STATE_MACHINE,
@@ -59,6 +59,11 @@ enum Task {
                 complete(shard, shard.node.membership().reconcile(List.copyOf(group.members.values())));
             }
             case NEW_OR_REMOVED_MEMBER -> addOrRemove(shard, group, scene);
+            case ABOUT_TO_STOP -> {
+                shard.node.prepareToStop().subscribe(nothing -> {}, failure -> {});
+                scene.require(shard, "does not wake before its stop", group.millis(0.5), () -> !shard.isAsleep());
+                Fault.stop(shard).run();
+            }
             case LOST_REQUEST -> {
                 shard.host.losesRequests = !shard.leadership().leading();
                 if (scene.world.percent(60)) {
@@ -70,31 +75,27 @@ enum Task {
                 shard.host.losesRequests = false;
             }
             case READ_AHEAD -> {
-                Position ahead = new Position(shard.history, shard.node.status().appliedIndex() + 1_000);
+                Position ahead = new Position(shard.history, shard.status.appliedIndex() + 1_000);
                 shard.request("a read ahead of the log", shard.node.readAt(ahead, () -> 0), never -> {});
             }
             case BLOCKED_STATE_MACHINE -> block(shard, shard.apply, Alarm.Kind.SLOW_APPLY, () -> shard.read(Consistency.STALE));
             case BLOCKED_SUBSCRIBER -> block(shard, shard.signals, Alarm.Kind.SUBSCRIBER_BLOCKS, () -> shard.node.leadership().next().subscribe());
             case LOG_NEAR_ITS_BUDGET -> {
-                long due = shard.node.status().appliedIndex();
+                long due = shard.status.appliedIndex();
                 LogView log = shard.host.running().log().view(shard.node.groupId());
                 shard.host.dueIndexes.put(shard.node.groupId(), due);
                 scene.require(shard, "does not give up its part of the shared log", group.millis(2), () -> log.firstIndex() > due);
                 shard.host.dueIndexes.clear();
             }
             case CLOSED_WATCH -> {
-                long before = openStreams(shard);
+                long before = shard.openStreams;
                 Disposable watch = shard.node.watch(() -> 0).subscribe(value -> {}, stopped -> {});
-                scene.require(shard, "does not count a new watch", group.millis(2), () -> openStreams(shard) > before);
+                scene.require(shard, "does not count a new watch", group.millis(2), () -> shard.openStreams > before);
                 scene.pass(scene.world.between(0, 8_000));
                 watch.dispose();
-                scene.require(shard, "does not count off a closed watch", group.millis(2), () -> openStreams(shard) == before);
+                scene.require(shard, "does not count off a closed watch", group.millis(2), () -> shard.openStreams == before);
             }
         }
-    }
-
-    private static long openStreams(Shard shard) {
-        return shard.metrics.getOrDefault(Metric.STREAMS_OPEN, 0L);
     }
 
     private static void addOrRemove(Shard shard, Group group, Scene scene) {
@@ -122,7 +123,8 @@ enum Task {
     private static void block(Shard shard, BlockableThread thread, Alarm.Kind alarm, Runnable work) {
         thread.block();
         work.run();
-        shard.host.scene.require(shard, "does not raise the alarm " + alarm, 6_000 + shard.group.millis(2), () -> shard.shows(alarm));
+        shard.host.scene.require(shard, "does not raise the alarm " + alarm, 6_000 + shard.group.millis(2.5), () -> shard.shows(alarm));
+        shard.host.scene.require(shard, "does not wake for its alarm", shard.group.millis(0.5), () -> !shard.isAsleep());
         thread.release();
         shard.host.scene.require(shard, "does not clear the alarm " + alarm, shard.group.millis(2), () -> !shard.shows(alarm));
     }

@@ -1,0 +1,58 @@
+package io.reactorraft.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.reactorraft.harness.Campaigns;
+import io.reactorraft.harness.FullCampaign;
+import io.reactorraft.simulation.hosts.HostRun;
+import io.reactorraft.simulation.sleep.SleepRun;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Sleeping groups wake whenever they have to, and each missing reason to wake is noticed by its own check. */
+class SleepTest {
+    private final StringWriter out = new StringWriter();
+
+    @Test
+    void aSeedIsCleanAndGivesTheSameRunWhetherItIsToldOrNot() {
+        List<String> story = new ArrayList<>();
+        HostRun.Result told = SleepRun.run(1, story::add);
+
+        assertThat(told.violation()).isNull();
+        assertThat(told).isEqualTo(SleepRun.run(1, null));
+        assertThat(story).anyMatch(line -> line.endsWith("falls asleep"));
+    }
+
+    @Test
+    @Tag("campaign")
+    void nothingIsViolatedAndAllIsReached() {
+        int seeds = Campaigns.areFull() ? 3_000 : Campaigns.share(200, 20);
+
+        assertThat(run("hosts", "--sleep", "--seeds", "1.." + seeds)).as("%s", out).isZero();
+        assertThat(out.toString()).containsPattern("seeds " + seeds + ", events \\d+, violations 0");
+    }
+
+    /** Each bug has all classes loaded once more, so only the full campaign tries these. */
+    @FullCampaign
+    @Tag("campaign")
+    @ParameterizedTest
+    @CsvSource({
+        "@@"
+    })
+    void aSeededBugIsNoticedByTheCheckOfItsRule(String bug, String violation) {
+        int exitCode = run("bugs", bug, "--no-control", "--seeds", "500", "--patches", "seeded-bugs", "--sources", "../../reactor-raft/src/main/java");
+
+        assertThat(exitCode).as("%s", out).isZero();
+        assertThat(out.toString()).containsPattern(bug + ": simulation sleep seed \\d+: .*(" + violation + ")");
+    }
+
+    private int run(String... arguments) {
+        return SimulationMain.execute(new PrintWriter(out, true), new PrintWriter(out, true), arguments);
+    }
+}
