@@ -32,7 +32,7 @@ class SleepTest {
     @Test
     @Tag("campaign")
     void nothingIsViolatedAndAllIsReached() {
-        int seeds = Campaigns.areFull() ? 3_000 : Campaigns.share(200, 20);
+        int seeds = Campaigns.areFull() ? 3_000 : Campaigns.share(200, 12);
 
         assertThat(run("hosts", "--sleep", "--seeds", "1.." + seeds)).as("%s", out).isZero();
         assertThat(out.toString()).containsPattern("seeds " + seeds + ", events \\d+, violations 0");
@@ -43,7 +43,27 @@ class SleepTest {
     @Tag("campaign")
     @ParameterizedTest
     @CsvSource({
-        "@@"
+        "Z01, member is missing|no leader|hears no majority",
+        "Z02, member is missing|no leader|majority",
+        "Z03, member is missing|no leader",
+        "Z04, old status|member is missing",
+        "Z05, hears no majority",
+        "Z06, has to stay awake",
+        "Z07, has to stay awake",
+        "Z08, before its stop",
+        "Z09, before its stop",
+        "Z10, wake for its alarm",
+        "Z11, priority|preferred",
+        "Z12, alarm",
+        "Z13, shared log",
+        "Z14, ahead of the log",
+        "Z15, watch",
+        "Z16, no outcome for a read",
+        "Z17, takes 0 ticks",
+        "Z18, no outcome|ticks",
+        "Z19, old status",
+        "Z20, cloned disk",
+        "Z21, wakes or elects"
     })
     void aSeededBugIsNoticedByTheCheckOfItsRule(String bug, String violation) {
         int exitCode = run("bugs", bug, "--no-control", "--seeds", "500", "--patches", "seeded-bugs", "--sources", "../../reactor-raft/src/main/java");

@@ -29,15 +29,7 @@ enum Fault {
         }
         List<Host> others = scene.hosts.stream().filter(other -> other != host && world.percent(75)).toList();
         return switch (this) {
-            case LOSS_AND_DELAY -> {
-                scene.lossPercent = (int) world.between(1, 60);
-                world.longestTravel(TimeUnit.MILLISECONDS.toNanos(world.oneOf(List.of(1, 50, 400))));
-                yield () -> {
-                    world.longestTravel(TimeUnit.MICROSECONDS.toNanos(400));
-                    scene.pass(400);
-                    scene.lossPercent = 0;
-                };
-            }
+            case LOSS_AND_DELAY -> loseAndDelay(scene, world);
             case UNHEARD_HOST -> {
                 others.forEach(other -> host.unheardBy.add(other.id));
                 yield host.unheardBy::clear;
@@ -70,6 +62,16 @@ enum Fault {
                 yield loop::release;
             }
             case STALLED_DISK, FULL_DISK -> spoilDisk(host);
+        };
+    }
+
+    private static Runnable loseAndDelay(Scene scene, SimulatedWorld world) {
+        scene.lossPercent = (int) world.between(1, 60);
+        world.longestTravel(TimeUnit.MILLISECONDS.toNanos(world.oneOf(List.of(1, 50, 400))));
+        return () -> {
+            world.longestTravel(TimeUnit.MICROSECONDS.toNanos(400));
+            scene.pass(400);
+            scene.lossPercent = 0;
         };
     }
 

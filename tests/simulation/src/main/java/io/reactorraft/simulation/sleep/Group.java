@@ -128,7 +128,7 @@ final class Group {
     private boolean hasConnectedMajority(List<Shard> shards) {
         List<Shard> healthy = shards.stream().filter(each -> !each.mayEnd && !each.host.isStalled && !each.host.isFull).toList();
         return IntStream.range(1, 1 << healthy.size())
-                .mapToObj(bits -> healthy.stream().filter(each -> (bits >> healthy.indexOf(each) & 1) == 1).toList())
+                .mapToObj(bits -> healthy.stream().filter(each -> ((bits >> healthy.indexOf(each)) & 1) == 1).toList())
                 .anyMatch(some -> isMajority(some, one -> true)
                         && some.stream().allMatch(one -> some.stream().allMatch(other -> one.host.isLinkedTo(other.host))));
     }

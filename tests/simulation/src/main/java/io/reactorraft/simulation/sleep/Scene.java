@@ -78,7 +78,6 @@ final class Scene {
             String what = who + " " + flaw;
             long since = earlierFlaws.getOrDefault(what, nowMillis());
             flaws.put(what, since);
-            Max.note(flaw, nowMillis() - since, millis); //MAX
             if (nowMillis() - since > millis) {
                 world.violation(what + " for more than " + millis + " ms");
             }
@@ -108,20 +107,16 @@ final class Scene {
 
     /** The condition has to hold in time, or else {@code who} has this flaw. */
     void require(Object who, String flaw, long millis, BooleanSupplier condition) {
-        long began = nowMillis(); //MAX
         if (!await(millis, condition)) {
             world.violation(who + " " + flaw + " within " + millis + " ms");
         }
-        Max.note(flaw, nowMillis() - began, millis); //MAX
     }
 
     /** Waits until all groups are at rest. False if the run has ended. */
     boolean settle() {
-        long began = nowMillis(); //MAX
         if (!await(RECOVERY_MILLIS, () -> groups.stream().allMatch(group -> group.lack() == null))) {
             groups.stream().map(Group::lack).filter(Objects::nonNull).forEach(lack -> world.violation("the faults have ended, but " + lack));
         }
-        Max.note("settle", nowMillis() - began, RECOVERY_MILLIS); //MAX
         return !world.hasEnded();
     }
 }

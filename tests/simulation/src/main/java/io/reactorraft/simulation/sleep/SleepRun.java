@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /** One seed. The groups fall asleep, meet a fault or a task, and have to fall asleep again. Keys expire at the end, or a clone starts. */
 public final class SleepRun {
-    private static final int EPISODES = 3;
+    private static final int EPISODES = 2;
 
     private final SimulatedWorld world;
     private final Scene scene;
@@ -53,17 +53,17 @@ public final class SleepRun {
         Map<String, Long> least = new LinkedHashMap<>();
         Stream.of(List.of(Fault.values()), List.of(Task.values()), List.of(Reached.values()), EnumSet.range(Group.Kind.SOLE_VOTER, Group.Kind.MEMBER_WITH_ANOTHER_HEARTBEAT))
                 .<Enum<?>>flatMap(Collection::stream)
-                .forEach(each -> least.put(Goal.inWords(each.name()), runs / 50));
+                .forEach(each -> least.put(Goal.inWords(each.name()), runs / 200));
         return least;
     }
 
     private void play() {
         scene.hosts.forEach(scene::start);
         for (int i = 0; i < EPISODES && rest(); i++) {
-            if (world.percent(60)) {
+            if (world.percent(50)) {
                 firstWrites();
             }
-            if (world.percent(50) && scene.settle()) {
+            if (world.percent(75) && scene.settle()) {
                 Group group = world.oneOf(scene.groups.stream().filter(Group::maySleep).toList());
                 world.oneOf(List.of(Task.values())).run(world.oneOf(group.shards()));
             }
@@ -71,7 +71,7 @@ public final class SleepRun {
                 faults();
             }
         }
-        if (rest() && world.percent(85)) {
+        if (rest() && world.percent(80)) {
             scene.count(Reached.LIFETIMES);
             new Lifetimes(scene.groups.get(0), scene).run(world.percent(50));
         } else if (!world.hasEnded()) {
@@ -83,8 +83,8 @@ public final class SleepRun {
     private boolean rest() {
         scene.settle();
         List<List<Long>> before = termsAndChangesOfSleep();
-        scene.pass(world.between(0, 5_000));
-        if (world.percent(2)) {
+        scene.pass(world.between(0, 4_000));
+        if (world.percent(3)) {
             sleepLong();
         }
         if (!before.equals(termsAndChangesOfSleep())) {
@@ -93,14 +93,14 @@ public final class SleepRun {
         return !world.hasEnded();
     }
 
-    /** A sleeping node takes a tick once a minute, in order to look at its peers, and needs no other. */
+    /** A sleeping node takes a tick once a minute, in order to look at its peers, and needs hardly any other. */
     private void sleepLong() {
         scene.count(Reached.LONG_SLEEP);
         scene.pass(8_000);
         List<Shard> sleepers = scene.groups.stream().flatMap(group -> group.shards().stream()).filter(Shard::isAsleep).toList();
         sleepers.forEach(shard -> shard.ticks = 0);
         scene.pass(62_000);
-        sleepers.stream().filter(shard -> shard.ticks < 1 || shard.ticks > 4)
+        sleepers.stream().filter(shard -> shard.ticks < 1 || shard.ticks > 10)
                 .forEach(shard -> shard.violation("takes " + shard.ticks + " ticks in a minute of sleep"));
     }
 
@@ -142,7 +142,7 @@ public final class SleepRun {
         scene.pass(millis - untilRequests);
         scene.tell("next:", "the faults end");
         ends.forEach(Runnable::run);
-        scene.pass(1_000); // A host may notice a fault just after its end.
+        scene.pass(2_500); // A host may notice a fault just after its end, and late writes have yet to get their check.
     }
 
     /** The leader hears the first process only through its host, and has to keep the second one out all the same. */

@@ -45,14 +45,7 @@ enum Task {
     private void run(Shard shard, Group group, Scene scene) {
         switch (this) {
             case TRANSFER -> complete(shard, shard.node.transferLeadership(shard.host.id));
-            case PRIORITY -> {
-                group.preferred = shard.host;
-                Fault.stop(shard).run();
-                scene.require(shard, "does not get the leadership for its priority", group.millis(16), () -> {
-                    Shard leader = group.leader();
-                    return leader != null && leader.host == shard.host;
-                });
-            }
+            case PRIORITY -> prefer(shard, group, scene);
             case CHANGE_OF_ROLE -> {
                 Member voter = shard.host.voter();
                 group.members.compute(shard.host, (host, now) -> voter.equals(now) ? Member.learner(voter.id(), voter.address()) : voter);
@@ -64,16 +57,7 @@ enum Task {
                 scene.require(shard, "does not wake before its stop", group.millis(0.5), () -> !shard.isAsleep());
                 Fault.stop(shard).run();
             }
-            case LOST_REQUEST -> {
-                shard.host.losesRequests = !shard.leadership().leading();
-                if (scene.world.percent(60)) {
-                    shard.write();
-                } else {
-                    shard.read(Consistency.LINEARIZABLE);
-                }
-                scene.await(20_000, shard.requests::isEmpty);
-                shard.host.losesRequests = false;
-            }
+            case LOST_REQUEST -> loseRequest(shard, scene);
             case READ_AHEAD -> {
                 Position ahead = new Position(shard.history, shard.status.appliedIndex() + 1_000);
                 shard.request("a read ahead of the log", shard.node.readAt(ahead, () -> 0), never -> {});
@@ -87,15 +71,37 @@ enum Task {
                 scene.require(shard, "does not give up its part of the shared log", group.millis(2), () -> log.firstIndex() > due);
                 shard.host.dueIndexes.clear();
             }
-            case CLOSED_WATCH -> {
-                long before = shard.openStreams;
-                Disposable watch = shard.node.watch(() -> 0).subscribe(value -> {}, stopped -> {});
-                scene.require(shard, "does not count a new watch", group.millis(2), () -> shard.openStreams > before);
-                scene.pass(scene.world.between(0, 8_000));
-                watch.dispose();
-                scene.require(shard, "does not count off a closed watch", group.millis(2), () -> shard.openStreams == before);
-            }
+            case CLOSED_WATCH -> openAndCloseWatch(shard, group, scene);
         }
+    }
+
+    private static void prefer(Shard shard, Group group, Scene scene) {
+        group.preferred = shard.host;
+        Fault.stop(shard).run();
+        scene.require(shard, "does not get the leadership for its priority", group.millis(16), () -> {
+            Shard leader = group.leader();
+            return leader != null && leader.host == shard.host;
+        });
+    }
+
+    private static void loseRequest(Shard shard, Scene scene) {
+        shard.host.losesRequests = !shard.leadership().leading();
+        if (scene.world.percent(60)) {
+            shard.write();
+        } else {
+            shard.read(Consistency.LINEARIZABLE);
+        }
+        scene.await(20_000, shard.requests::isEmpty);
+        shard.host.losesRequests = false;
+    }
+
+    private static void openAndCloseWatch(Shard shard, Group group, Scene scene) {
+        long before = shard.openStreams;
+        Disposable watch = shard.node.watch(() -> 0).subscribe(value -> {}, stopped -> {});
+        scene.require(shard, "does not count a new watch", group.millis(2), () -> shard.openStreams > before);
+        scene.pass(scene.world.between(0, 8_000));
+        watch.dispose();
+        scene.require(shard, "does not count off a closed watch", group.millis(2), () -> shard.openStreams == before);
     }
 
     private static void addOrRemove(Shard shard, Group group, Scene scene) {
