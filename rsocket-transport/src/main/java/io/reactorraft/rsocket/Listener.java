@@ -9,6 +9,7 @@ import io.reactorraft.rsocket.internal.frames.FrameConnection;
 import io.reactorraft.rsocket.internal.frames.FrameGuard;
 import io.reactorraft.rsocket.internal.frames.HostilePeerException;
 import io.reactorraft.rsocket.internal.frames.KeepAlive;
+import io.reactorraft.rsocket.internal.frames.OneCopyDecoder;
 import io.reactorraft.rsocket.internal.frames.QuietlyClosing;
 import io.reactorraft.rsocket.internal.network.FileHandles;
 import io.reactorraft.rsocket.internal.network.OwnName;
@@ -165,6 +166,7 @@ final class Listener {
         connection.schedule(inbound::closeUnlessIntroduced, wiring.config().handshakeTimeout());
         RSocketServer.create(inbound)
                 .fragment(Dialler.FRAGMENT_BYTES)
+                .payloadDecoder(new OneCopyDecoder())
                 .maxInboundPayloadSize(Dialler.maxPayloadBytes(wiring.config()))
                 .maxTimeToFirstFrame(KeepAlive.NEVER) // its timer runs on the application's scheduler
                 .asConnectionAcceptor(FrameConnection.MAX_FRAME_BYTES)
