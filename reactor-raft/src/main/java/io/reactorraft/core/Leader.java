@@ -124,7 +124,7 @@ final class Leader implements RoleState {
 
     /**
      * All followers count as heard until the leader wakes. Then its first tick sends heartbeats, and a roll call follows at once, since the
-     * hosts' heartbeats may be almost an election timeout old. So a leader that is cut off still steps down within about two timeouts.
+     * hosts' heartbeats may be almost an election timeout old. So a leader that hears no majority still steps down within about two timeouts.
      */
     @Override
     public void fallAsleep() {
