@@ -73,7 +73,8 @@ public final class ProposalBudget {
      * @param wanted so many entries count as spare in an empty budget, even if they are more than its half
      */
     public long spareCount(long wanted) {
-        long spare = Math.max(config.maxPendingProposals() / 2, wanted) - count.get();
+        long most = config.maxPendingProposals();
+        long spare = Math.max(most / 2, Math.min(wanted, most)) - count.get();
         return Math.min(spare, spareOnHost() / BYTES_BESIDE_A_COMMAND);
     }
 

@@ -143,9 +143,8 @@ final class PeerGate implements Transport.Receiver {
     public @Nullable Refusal judge(Member shown) {
         Member peer = inGroup(shown);
         if (sleep.hears(peer.getId())) {
-            peers.heard(
-                    peer.getId(),
-                    false); // A second process with the same disk is kept out while the first one is heard.
+            // A second process with the same disk is kept out while the first one is heard.
+            peers.heard(peer.getId(), false);
         }
         Refusal refusal = peers.judge(peer);
         if (refusal == null || refusal.isNotYet()) {

@@ -287,16 +287,19 @@ public final class CommandStream<C, R> extends Flux<Applied<R>> {
             }
             bytes -= piece.get(answered++).getBody().size();
             demand = demand == Long.MAX_VALUE ? demand : demand - 1;
+            boolean isLast = answered == piece.size();
+            // A leader's results travel in no message, but those of the next piece do if the leader changes.
+            long resultsBytes = isLast && answered > 1 ? answered * proposer.resultBytes(result) : 0;
             actual.onNext(PendingProposal.answer(term, index, result));
-            if (answered == piece.size()) {
-                pieceApplied();
+            if (isLast) {
+                pieceApplied(resultsBytes);
             }
         }
 
         /** The piece keeps its room in the budget until this signal is over, so the next piece begins in a later signal. */
-        private void pieceApplied() {
+        private void pieceApplied(long resultsBytes) {
             long tookNanos = node.nanoTime() - sentNanos;
-            int answerBytes = Objects.requireNonNull(proposal).answerBytes();
+            long answerBytes = Math.max(resultsBytes, Objects.requireNonNull(proposal).answerBytes());
             boolean wasSourceHeldBack = asked == 0 && !sourceDone;
             post(() -> {
                 size.applied(piece.size(), pieceBytes, tookNanos, answerBytes);

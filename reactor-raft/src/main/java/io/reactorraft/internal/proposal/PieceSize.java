@@ -84,7 +84,7 @@ final class PieceSize {
         bytes = Math.min(Math.min(spareBytes, (long) (scale * firstBytes)), maxBytes);
     }
 
-    /** A piece was applied in so much time. {@code answerBytes} is 0 unless another member has answered. */
+    /** A piece was applied in so much time. {@code answerBytes}: what its results take, or would take, in a message. */
     void applied(int pieceCommands, long pieceBytes, long nanos, long answerBytes) {
         double used = scaleOf(pieceCommands, pieceBytes);
         double headroom =

@@ -1,5 +1,6 @@
 package io.reactorraft.internal.proposal;
 
+import org.jspecify.annotations.Nullable;
 import com.google.protobuf.ByteString;
 import io.reactorraft.Applied;
 import io.reactorraft.RaftException;
@@ -137,6 +138,15 @@ public final class Proposer<C, R> {
                 node::nanoTime,
                 node.services().transport().maxMessageBytes(),
                 node.services().log().isTemporary());
+    }
+
+    /** The bytes that this result would take in a leader's answer; 0 if it cannot be written. Signal thread only. */
+    long resultBytes(@Nullable R result) {
+        try {
+            return result == null ? 0 : machine.results().encode(result).remaining();
+        } catch (RuntimeException unwritable) {
+            return 0;
+        }
     }
 
     CommandTrial<C> trial() {

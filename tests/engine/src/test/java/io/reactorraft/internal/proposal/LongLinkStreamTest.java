@@ -176,15 +176,16 @@ class LongLinkStreamTest {
         assertThat(others.value()).isEqualTo(20);
     }
 
-    @Test
-    void piecesStopGrowingBeforeTheLeadersAnswerIsTooLarge() {
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void piecesStopGrowingBeforeTheAnswerOfThisOrTheNextLeaderIsTooLarge(boolean atTheLeader) {
         VirtualCluster cluster = new VirtualCluster(11, 3);
         cluster.network.carryAtMost(1 << 20);
         cluster.started().logs.values().forEach(log -> log.syncTime(TRIP));
         cluster.pass(Duration.ofSeconds(1));
         cluster.nodes.keySet().forEach(id -> cluster.machine(id).resultPadding = 1_000);
 
-        assertThat(pieces(cluster, at(cluster, false, commands(1_500)))).allMatch(commands -> commands <= 262);
+        assertThat(pieces(cluster, at(cluster, atTheLeader, commands(1_500)))).allMatch(commands -> commands <= 262);
     }
 
     private static VirtualCluster distant(long seed, RaftConfig config) {

@@ -51,6 +51,14 @@ class PieceSizeTest {
     }
 
     @Test
+    void aPieceTakesHalfOfABudgetThatIsNoLargerThanTheWindow() {
+        RaftConfig small = CONFIG.withMaxPendingProposals(CONFIG.proposeAllWindow());
+        PieceSize grown = grow(new PieceSize(small, new ProposalBudget(small, null), () -> 0, 16 * MIB, false));
+
+        assertThat(grown.commands()).isEqualTo(small.maxPendingProposals() / 2);
+    }
+
+    @Test
     void aPieceLeavesRoomInTheBudgetOfTheHost() {
         ProposalBudget hosted = new ProposalBudget(CONFIG, new SharedBudget(6 * MIB).account());
         PieceSize grown = grow(new PieceSize(CONFIG, hosted, () -> 0, 16 * MIB, false));
