@@ -105,7 +105,8 @@ public record HostPort(String host, int port) {
         }
         // Fewer numbers are a short form, such as 127.1.
         List<String> parts = List.of(host.split("\\.", -1));
-        boolean isNumeric = parts.size() >= 4 && parts.stream().allMatch(part -> DIGITS.matcher(part).matches());
+        boolean isNumeric = parts.size() >= 4
+                && parts.stream().allMatch(part -> DIGITS.matcher(part).matches());
         return isNumeric && (parts.size() > 4 || !parts.stream().allMatch(OCTET.asMatchPredicate()))
                 ? "an IPv4 address has four numbers of 0 to 255"
                 : null;

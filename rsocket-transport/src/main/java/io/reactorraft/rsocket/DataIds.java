@@ -1,10 +1,10 @@
 package io.reactorraft.rsocket;
 
-import io.reactorraft.rsocket.internal.standings.Introduction;
 import com.google.protobuf.ByteString;
 import io.reactorraft.proto.Hello;
 import io.reactorraft.proto.Message;
 import io.reactorraft.proto.Standing;
+import io.reactorraft.rsocket.internal.standings.Introduction;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;

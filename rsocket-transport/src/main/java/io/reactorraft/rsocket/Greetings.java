@@ -1,8 +1,8 @@
 package io.reactorraft.rsocket;
 
-import java.util.Set;
-import java.util.HashSet;
 import io.reactorraft.rsocket.internal.network.Backoff;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
@@ -62,7 +62,8 @@ final class Greetings {
 
     private boolean takeNews(PeerConnection standing) {
         Handshake.Welcome last = standing.session().welcome();
-        boolean isNews = changed.stream().anyMatch(groupId -> !wiring.handshake().hasTold(last, groupId));
+        boolean isNews =
+                changed.stream().anyMatch(groupId -> !wiring.handshake().hasTold(last, groupId));
         changed.clear();
         return isNews;
     }

@@ -1,12 +1,12 @@
 package io.reactorraft.rsocket;
 
-import io.reactorraft.rsocket.internal.standings.Introduction;
 import com.google.protobuf.ByteString;
 import io.reactorraft.proto.GroupRefusal;
 import io.reactorraft.proto.HelloReply;
 import io.reactorraft.proto.Message;
 import io.reactorraft.proto.MessageType;
 import io.reactorraft.rsocket.internal.frames.Purpose;
+import io.reactorraft.rsocket.internal.standings.Introduction;
 import io.reactorraft.spi.Transport.Refusal;
 import java.util.HashMap;
 import java.util.Map;
@@ -118,7 +118,9 @@ final class GroupAccess {
             long closes = System.nanoTime() + wiring.config().closeGrace().toNanos();
             verdicts.put(groupId, new Access(refusal, closes));
         }
-        return caller.hello().getByGroup() && caller.groups().contains(groupId) && isClosedTo(groupId) != toldRefused.contains(groupId);
+        return caller.hello().getByGroup()
+                && caller.groups().contains(groupId)
+                && isClosedTo(groupId) != toldRefused.contains(groupId);
     }
 
     private boolean isClosedTo(String groupId) {
@@ -152,7 +154,8 @@ final class GroupAccess {
     Map<String, ByteString> open() {
         Map<String, ByteString> open = new HashMap<>();
         Introduction now = caller;
-        for (String groupId : now.hello().getByGroup() ? now.groups() : wiring.groups().joined()) {
+        for (String groupId :
+                now.hello().getByGroup() ? now.groups() : wiring.groups().joined()) {
             if (wiring.groups().find(groupId) != null
                     && accessOf(groupId).refusal() == null
                     && !now.refusing().contains(groupId)) {

@@ -1,14 +1,14 @@
 package io.reactorraft.rsocket;
 
-import io.reactorraft.proto.ProbeReply;
-import io.reactorraft.proto.Probe;
-import io.reactorraft.rsocket.internal.standings.OwnStandings;
-import io.reactorraft.rsocket.internal.standings.Introduction;
 import com.google.protobuf.ByteString;
 import io.reactorraft.proto.HelloReply.Verdict;
 import io.reactorraft.proto.Member;
 import io.reactorraft.proto.Message;
+import io.reactorraft.proto.Probe;
+import io.reactorraft.proto.ProbeReply;
 import io.reactorraft.proto.Standing;
+import io.reactorraft.rsocket.internal.standings.Introduction;
+import io.reactorraft.rsocket.internal.standings.OwnStandings;
 import io.reactorraft.spi.Metric;
 import io.reactorraft.spi.RaftMetrics;
 import io.reactorraft.spi.Transport.Receiver;
@@ -163,7 +163,11 @@ final class Groups {
     Standing standing(String groupId) {
         Receiver receiver = receivers.get(groupId);
         Standing said = receiver == null ? null : ask(groupId, receiver::standing);
-        return standings.note(groupId, said != null ? said : Standing.newBuilder().setDataId(dataId(groupId)).build());
+        return standings.note(
+                groupId,
+                said != null
+                        ? said
+                        : Standing.newBuilder().setDataId(dataId(groupId)).build());
     }
 
     /** Tells what time it is, and where those groups stand of which the peer does not know it. */

@@ -1,6 +1,5 @@
 package io.reactorraft.rsocket;
 
-import io.reactorraft.rsocket.internal.standings.Introduction;
 import static io.reactorraft.spi.Transport.Identity.NO_GENERATION;
 
 import io.reactorraft.proto.GroupRefusal;
@@ -9,6 +8,7 @@ import io.reactorraft.proto.HelloReply;
 import io.reactorraft.proto.HelloReply.Verdict;
 import io.reactorraft.proto.Standing;
 import io.reactorraft.rsocket.internal.frames.Purpose;
+import io.reactorraft.rsocket.internal.standings.Introduction;
 import io.reactorraft.spi.Transport.Identity;
 import io.reactorraft.spi.Transport.Refusal;
 import java.util.Collection;
@@ -71,7 +71,8 @@ final class Handshake {
                 .setKnowsRejoin(true)
                 .setTellsChanges(true);
         if (answerer != null) {
-            hello.addAllRefusing(refusing(standings.stream().map(Standing::getGroupId).toList(), answerer));
+            hello.addAllRefusing(
+                    refusing(standings.stream().map(Standing::getGroupId).toList(), answerer));
         }
         return hello.build();
     }
@@ -86,7 +87,8 @@ final class Handshake {
     /** Whether the other side has yet to hear which of our groups refuse it. Members up to release 0.2 are never told. */
     boolean isToBeGreetedAgain(Welcome last) {
         return last.answerer().hello().getByGroup()
-                && !refusing(last.sent().groups(), last.answerer()).equals(last.sent().refusing());
+                && !refusing(last.sent().groups(), last.answerer())
+                        .equals(last.sent().refusing());
     }
 
     /** Whether one of our groups has joined or rejoined since this greeting was sent. */
@@ -113,7 +115,8 @@ final class Handshake {
     HelloReply judge(Introduction introduction, Purpose purpose) {
         Hello caller = introduction.hello();
         HelloReply.Builder reply = HelloReply.newBuilder()
-                .setHello(helloOf(answering(introduction, purpose), caller.getSelf().getId(), null));
+                .setHello(helloOf(
+                        answering(introduction, purpose), caller.getSelf().getId(), null));
         String self = identity.self().getId();
         Refusal refusal = refusalOfStranger(caller, caller.getAddressee(), self);
         if (refusal == null && caller.getSelf().getId().equals(self)) {
@@ -221,7 +224,9 @@ final class Handshake {
     Refusal refusalOfAnswerer(String groupId, WelcomedConnection session) {
         Refusal refusal = refusalOf(groupId, session.answerer());
         Objection told = session.objections().get(groupId);
-        if (refusal == null || refusal.verdict() != Verdict.WIPED || session.answerer().tellsDataId(groupId)) {
+        if (refusal == null
+                || refusal.verdict() != Verdict.WIPED
+                || session.answerer().tellsDataId(groupId)) {
             return refusal;
         }
         return told != null && told.byPeer()
@@ -240,7 +245,9 @@ final class Handshake {
             return null; // nobody is of an earlier generation
         }
         Standing shown = other.standing(groupId);
-        long theirs = shown != null && shown.hasGeneration() ? shown.getGeneration() : other.hello().getGeneration();
+        long theirs = shown != null && shown.hasGeneration()
+                ? shown.getGeneration()
+                : other.hello().getGeneration();
         if (theirs == NO_GENERATION
                 || theirs >= ours
                 || !other.tellsDataId(groupId)
@@ -384,10 +391,20 @@ final class Handshake {
      * @param own the data ids that we have told
      * @param accepted the data ids of the other side that our groups have accepted
      */
-    record Welcome(Introduction sent, Introduction answerer, Map<String, Objection> objections, DataIds own, DataIds accepted) {
+    record Welcome(
+            Introduction sent,
+            Introduction answerer,
+            Map<String, Objection> objections,
+            DataIds own,
+            DataIds accepted) {
 
         Welcome(Introduction sent, Introduction answerer, Map<String, Objection> objections) {
-            this(sent, answerer, objections, DataIds.of(sent.hello()), DataIds.accepted(sent, answerer, objections.keySet()));
+            this(
+                    sent,
+                    answerer,
+                    objections,
+                    DataIds.of(sent.hello()),
+                    DataIds.accepted(sent, answerer, objections.keySet()));
         }
     }
 

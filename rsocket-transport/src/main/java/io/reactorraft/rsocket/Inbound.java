@@ -1,7 +1,5 @@
 package io.reactorraft.rsocket;
 
-import io.reactorraft.proto.Probe;
-import io.reactorraft.rsocket.internal.standings.Introduction;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.reactorraft.proto.Hello;
@@ -10,6 +8,7 @@ import io.reactorraft.proto.HelloReply.Verdict;
 import io.reactorraft.proto.Member;
 import io.reactorraft.proto.Message;
 import io.reactorraft.proto.MessageType;
+import io.reactorraft.proto.Probe;
 import io.reactorraft.proto.ProbeReply;
 import io.reactorraft.proto.SnapshotOpening;
 import io.reactorraft.proto.SnapshotProgress;
@@ -20,6 +19,7 @@ import io.reactorraft.rsocket.internal.frames.Lane;
 import io.reactorraft.rsocket.internal.frames.LateErrors;
 import io.reactorraft.rsocket.internal.frames.Purpose;
 import io.reactorraft.rsocket.internal.frames.RequestRoute;
+import io.reactorraft.rsocket.internal.standings.Introduction;
 import io.reactorraft.spi.Transport.Receiver;
 import io.reactorraft.spi.Transport.Refusal;
 import io.rsocket.ConnectionSetupPayload;
@@ -329,8 +329,7 @@ final class Inbound implements SocketAcceptor, RSocket {
         if (met.compareAndSet(false, true)) {
             Set<String> groups = Set.copyOf(open.keySet());
             wiring.loops()
-                    .execute(() -> groups.forEach(groupId ->
-                            wiring.groups().met(groupId, known.introduction())));
+                    .execute(() -> groups.forEach(groupId -> wiring.groups().met(groupId, known.introduction())));
         }
     }
 

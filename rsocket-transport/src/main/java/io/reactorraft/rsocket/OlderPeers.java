@@ -1,8 +1,8 @@
 package io.reactorraft.rsocket;
 
-import io.reactorraft.rsocket.internal.standings.Introduction;
 import io.reactorraft.proto.Hello;
 import io.reactorraft.proto.HelloReply.Verdict;
+import io.reactorraft.rsocket.internal.standings.Introduction;
 import io.reactorraft.spi.Transport.Refusal;
 import java.util.LinkedHashSet;
 import java.util.Map;

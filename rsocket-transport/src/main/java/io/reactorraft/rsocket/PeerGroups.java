@@ -1,8 +1,8 @@
 package io.reactorraft.rsocket;
 
-import io.reactorraft.rsocket.internal.standings.Introduction;
 import com.google.protobuf.ByteString;
 import io.reactorraft.proto.HelloReply;
+import io.reactorraft.rsocket.internal.standings.Introduction;
 import io.reactorraft.spi.Metric;
 import io.reactorraft.spi.Transport.Refusal;
 import java.util.HashMap;

@@ -53,7 +53,11 @@ final class PeerHealth {
             Map<String, Standing> standings = reply.getIsPartial() ? measured.standings() : new HashMap<>();
             reply.getStandingsList().forEach(standing -> standings.put(standing.getGroupId(), standing));
             measured = new Measured(
-                    Duration.ofNanos(roundTripNanos), Duration.ofMillis(skew), standings, connection, reply.getVersion());
+                    Duration.ofNanos(roundTripNanos),
+                    Duration.ofMillis(skew),
+                    standings,
+                    connection,
+                    reply.getVersion());
         }
         long certain = Math.max(0, Math.abs(skew) - tripMillis / 2 - 1);
         return Duration.ofMillis(skew < 0 ? -certain : certain);
@@ -75,7 +79,11 @@ final class PeerHealth {
     }
 
     private record Measured(
-            @Nullable Duration roundTrip, @Nullable Duration clockSkew, Map<String, Standing> standings, @Nullable Object connection, long version) {
+            @Nullable Duration roundTrip,
+            @Nullable Duration clockSkew,
+            Map<String, Standing> standings,
+            @Nullable Object connection,
+            long version) {
 
         static final Measured NOTHING = new Measured(null, null, Map.of(), null, 0);
     }

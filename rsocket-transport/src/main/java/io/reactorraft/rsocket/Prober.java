@@ -1,15 +1,15 @@
 package io.reactorraft.rsocket;
 
-import java.util.Collection;
-import io.reactorraft.proto.Standing;
 import io.reactorraft.proto.Probe;
 import io.reactorraft.proto.ProbeReply;
+import io.reactorraft.proto.Standing;
 import io.reactorraft.rsocket.internal.frames.Lane;
 import io.reactorraft.rsocket.internal.frames.LateErrors;
 import io.reactorraft.rsocket.internal.frames.RequestRoute;
 import io.reactorraft.spi.Metric;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;

@@ -142,7 +142,10 @@ final class Requests {
     private Mono<ByteBuffer> ask(WelcomedConnection session, Payload request) {
         Duration timeout = wiring.config().requestTimeout();
         return Mono.defer(() -> session.socket().requestResponse(request))
-                .timeout(timeout, Mono.error(TimeoutException::new), wiring.loops().scheduler())
+                .timeout(
+                        timeout,
+                        Mono.error(TimeoutException::new),
+                        wiring.loops().scheduler())
                 .map(payload -> payload.getData())
                 .switchIfEmpty(Mono.error(() -> new IllegalStateException("no answer was given")))
                 .onErrorMap(error -> inOneLine(session, error))

@@ -1,10 +1,10 @@
 package io.reactorraft.rsocket;
 
-import io.reactorraft.rsocket.internal.standings.Introduction;
 import com.google.protobuf.ByteString;
 import io.reactorraft.proto.Hello;
 import io.reactorraft.rsocket.internal.frames.FrameConnection;
 import io.reactorraft.rsocket.internal.frames.RequestQueue;
+import io.reactorraft.rsocket.internal.standings.Introduction;
 import io.rsocket.RSocket;
 import java.util.Map;
 

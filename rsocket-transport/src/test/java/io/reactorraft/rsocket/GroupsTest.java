@@ -1,22 +1,22 @@
 package io.reactorraft.rsocket;
 
-import com.google.protobuf.ByteString;
-import java.util.List;
-import java.util.ArrayList;
-import io.reactorraft.rsocket.internal.standings.Introduction;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.ByteString;
 import io.reactorraft.proto.Hello;
 import io.reactorraft.proto.HelloReply;
 import io.reactorraft.proto.HelloReply.Verdict;
 import io.reactorraft.proto.Standing;
 import io.reactorraft.rsocket.internal.frames.Purpose;
+import io.reactorraft.rsocket.internal.standings.Introduction;
 import io.reactorraft.spi.Transport.Identity;
 import io.reactorraft.spi.Transport.Refusal;
 import io.reactorraft.testkit.RecordingReceiver;
 import io.reactorraft.testkit.TransportNode;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
@@ -84,7 +84,9 @@ class GroupsTest {
         answerer.join("orders").join("billing");
         HelloReply reply = answerer.judge(caller.hello());
         caller.accept(reply);
-        assertThat(caller.handshake.hello("b", null, new Introduction(reply.getHello())).getRefusingList())
+        assertThat(caller.handshake
+                        .hello("b", null, new Introduction(reply.getHello()))
+                        .getRefusingList())
                 .containsExactly("orders");
     }
 
@@ -205,7 +207,10 @@ class GroupsTest {
     }
 
     private static RecordingReceiver startedAs(String run) {
-        return new RecordingReceiver().standingAt(Standing.newBuilder().setRunId(ByteString.copyFromUtf8(run)).build());
+        return new RecordingReceiver()
+                .standingAt(Standing.newBuilder()
+                        .setRunId(ByteString.copyFromUtf8(run))
+                        .build());
     }
 
     private static Map<String, Refusal> objections(Handshake.Welcome welcome) {

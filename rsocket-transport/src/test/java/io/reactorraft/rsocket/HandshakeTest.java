@@ -1,6 +1,5 @@
 package io.reactorraft.rsocket;
 
-import io.reactorraft.rsocket.internal.standings.Introduction;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -9,6 +8,7 @@ import io.reactorraft.proto.HelloReply;
 import io.reactorraft.proto.HelloReply.Verdict;
 import io.reactorraft.rsocket.internal.frames.KeepAlive;
 import io.reactorraft.rsocket.internal.frames.Purpose;
+import io.reactorraft.rsocket.internal.standings.Introduction;
 import io.reactorraft.spi.Transport.Identity;
 import io.reactorraft.spi.Transport.Refusal;
 import io.reactorraft.testkit.RecordingReceiver;
@@ -27,7 +27,8 @@ class HandshakeTest {
 
         assertThat(reply.getVerdict()).isEqualTo(Verdict.WELCOME);
         assertThat(a.accept(reply, hello(a, "b"), "host:1", false)
-                        .answerer().hello()
+                        .answerer()
+                        .hello()
                         .getSelf()
                         .getId())
                 .isEqualTo("b");
@@ -46,7 +47,8 @@ class HandshakeTest {
 
     @Test
     void letsWhoeverAnswersAnswerWhereNobodyIsMeant() {
-        assertThat(b.judge(new Introduction(hello(a, "")), Purpose.MESSAGES).getVerdict()).isEqualTo(Verdict.WELCOME);
+        assertThat(b.judge(new Introduction(hello(a, "")), Purpose.MESSAGES).getVerdict())
+                .isEqualTo(Verdict.WELCOME);
     }
 
     @Test
@@ -92,7 +94,9 @@ class HandshakeTest {
                         .getVerdict())
                 .as("who is behind finds out from its log")
                 .isEqualTo(Verdict.WELCOME);
-        assertThat(knowing.judge(new Introduction(hello(of("cluster", Identity.NO_GENERATION, "c"), "b")), Purpose.MESSAGES)
+        assertThat(knowing.judge(
+                                new Introduction(hello(of("cluster", Identity.NO_GENERATION, "c"), "b")),
+                                Purpose.MESSAGES)
                         .getVerdict())
                 .as("it is about to join")
                 .isEqualTo(Verdict.WELCOME);

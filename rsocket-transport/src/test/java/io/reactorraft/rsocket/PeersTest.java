@@ -251,14 +251,16 @@ class PeersTest {
         ProbeReply ahead = ProbeReply.newBuilder().setTimeMillis(105_000).build();
         ProbeReply near = ProbeReply.newBuilder().setTimeMillis(100_400).build();
 
-        assertThat(health.answered("connection", ahead, 100_000, Duration.ofMillis(200).toNanos()))
+        assertThat(health.answered(
+                        "connection", ahead, 100_000, Duration.ofMillis(200).toNanos()))
                 .isEqualTo(Duration.ofMillis(4_799));
         assertThat(health.status("b", TransportNode.GROUP, null, null).clockSkew())
                 .isEqualTo(Duration.ofMillis(4_900));
         assertThat(health.status("b", TransportNode.GROUP, null, null).roundTrip())
                 .isEqualTo(Duration.ofMillis(200));
         assertThat(health.answered("connection", near, 102_000, 0)).isEqualTo(Duration.ofMillis(-1_599));
-        assertThat(health.answered("connection", near, 100_000, Duration.ofMillis(800).toNanos()))
+        assertThat(health.answered(
+                        "connection", near, 100_000, Duration.ofMillis(800).toNanos()))
                 .as("no more than the round trip may explain")
                 .isEqualTo(Duration.ZERO);
     }

@@ -1,19 +1,17 @@
 package io.reactorraft.rsocket;
 
-import org.jspecify.annotations.Nullable;
-import reactor.core.Disposable;
-import io.reactorraft.testkit.RecordingReceiver;
-import io.reactorraft.spi.Metric;
-import io.reactorraft.proto.Standing;
-import io.reactorraft.proto.ProbeReply;
-import io.reactorraft.proto.Probe;
-import io.reactorraft.rsocket.internal.standings.Introduction;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.proto.Hello;
+import io.reactorraft.proto.Probe;
+import io.reactorraft.proto.ProbeReply;
+import io.reactorraft.proto.Standing;
 import io.reactorraft.rsocket.fixtures.SocketPair;
 import io.reactorraft.rsocket.internal.frames.RequestQueue;
 import io.reactorraft.rsocket.internal.network.Loops;
+import io.reactorraft.rsocket.internal.standings.Introduction;
+import io.reactorraft.spi.Metric;
+import io.reactorraft.testkit.RecordingReceiver;
 import io.reactorraft.testkit.TransportNode;
 import io.rsocket.Payload;
 import io.rsocket.RSocket;
@@ -26,9 +24,11 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
+import reactor.core.Disposable;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 import reactor.test.StepVerifier;
@@ -58,7 +58,10 @@ class ProberTest {
         prober().watch(new WelcomedConnection(
                 pair.near(),
                 new Asker(),
-                new Handshake.Welcome(new Introduction(Hello.getDefaultInstance()), new Introduction(Hello.getDefaultInstance()), Map.of()),
+                new Handshake.Welcome(
+                        new Introduction(Hello.getDefaultInstance()),
+                        new Introduction(Hello.getDefaultInstance()),
+                        Map.of()),
                 "far",
                 new RequestQueue(pair.near(), "far", 1, 1)));
         assertThat(pair.nearIs(() -> true)).as("its loop has had its turn").isTrue();
@@ -172,9 +175,11 @@ class ProberTest {
         ManyGroups(boolean tellsChanges) {
             joined = groups.join("g0", ear);
             IntStream.range(1, COUNT).forEach(group -> groups.join("g" + group, new RecordingReceiver()));
-            groups.measure((metric, group, id, value) -> tripsRecorded.addAndGet(metric == Metric.PEER_ROUND_TRIP ? 1 : 0));
+            groups.measure(
+                    (metric, group, id, value) -> tripsRecorded.addAndGet(metric == Metric.PEER_ROUND_TRIP ? 1 : 0));
             prober = prober(groups, health);
-            peer = new Introduction(Hello.newBuilder().setTellsChanges(tellsChanges).build());
+            peer = new Introduction(
+                    Hello.newBuilder().setTellsChanges(tellsChanges).build());
         }
 
         void probe(int times) {

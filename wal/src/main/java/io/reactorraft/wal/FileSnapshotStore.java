@@ -156,7 +156,8 @@ public final class FileSnapshotStore implements SnapshotStore {
                                         store,
                                         new Turn(false),
                                         () -> store.shelf.begin(metadata, streams.isEmpty()),
-                                        (writer, turn) -> write(store, writer, turn, buffers, () -> store.shelf.finish(writer)),
+                                        (writer, turn) ->
+                                                write(store, writer, turn, buffers, () -> store.shelf.finish(writer)),
                                         writer -> () -> store.shelf.discard(writer)))
                         .singleOrEmpty());
     }
@@ -171,8 +172,9 @@ public final class FileSnapshotStore implements SnapshotStore {
                                         store,
                                         new Turn(false),
                                         () -> store.firsts.begin(groupId, part),
-                                        (writer, turn) -> write(store, writer, turn, buffers, () -> store.firsts.finish(writer))
-.then(step(store.thread, store.firsts::syncNames)),
+                                        (writer, turn) -> write(
+                                                        store, writer, turn, buffers, () -> store.firsts.finish(writer))
+                                                .then(step(store.thread, store.firsts::syncNames)),
                                         writer -> writer::close))
                         .then());
     }

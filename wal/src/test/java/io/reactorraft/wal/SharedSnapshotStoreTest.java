@@ -1,7 +1,5 @@
 package io.reactorraft.wal;
 
-import java.util.concurrent.atomic.AtomicInteger;
-import java.io.IOException;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -9,11 +7,13 @@ import io.reactorraft.proto.SnapshotMetadata;
 import io.reactorraft.testkit.InMemoryLogStore;
 import io.reactorraft.wal.fixtures.GatedDisk;
 import io.reactorraft.wal.internal.files.Disk;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;

@@ -1,6 +1,5 @@
 package io.reactorraft.internal.apply;
 
-import java.util.concurrent.TimeoutException;
 import io.reactorraft.Alarm;
 import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.state.BufferLimits;
@@ -17,6 +16,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -132,7 +132,8 @@ final class FirstStates {
         return captured.flatMapMany(buffers -> buffers)
                 .timeout(
                         node.config().slowApply(),
-                        Mono.error(() -> new TimeoutException("snapshot() stood still for " + node.config().slowApply())),
+                        Mono.error(() -> new TimeoutException(
+                                "snapshot() stood still for " + node.config().slowApply())),
                         node.threads().timers());
     }
 

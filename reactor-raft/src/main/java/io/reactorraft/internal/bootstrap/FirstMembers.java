@@ -1,10 +1,5 @@
 package io.reactorraft.internal.bootstrap;
 
-import reactor.core.Disposables;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.Set;
-import io.reactorraft.proto.ForwardRequest;
-import reactor.core.publisher.Sinks;
 import io.reactorraft.Alarm;
 import io.reactorraft.internal.context.HostShare;
 import io.reactorraft.internal.context.MemberProtos;
@@ -20,6 +15,7 @@ import io.reactorraft.internal.proposal.PeerCalls;
 import io.reactorraft.proto.Beginning;
 import io.reactorraft.proto.Entry;
 import io.reactorraft.proto.ForwardReply;
+import io.reactorraft.proto.ForwardRequest;
 import io.reactorraft.proto.Member;
 import io.reactorraft.proto.Standing;
 import io.reactorraft.replicated.Roster;
@@ -34,7 +30,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -43,8 +41,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import reactor.core.Disposable;
+import reactor.core.Disposables;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import reactor.core.publisher.Sinks;
 import reactor.core.scheduler.Scheduler;
 
 /**
@@ -157,7 +157,8 @@ public final class FirstMembers {
      * @param joined gets the receiver that stands for this node, until the caller disposes of it
      */
     public Mono<Optional<Entry>> find(Disposable.Swap joined) {
-        Mono<Optional<Entry>> asking = Mono.defer(this::roundInTurn).repeatWhenEmpty(again -> again.concatMap(round -> pause()));
+        Mono<Optional<Entry>> asking =
+                Mono.defer(this::roundInTurn).repeatWhenEmpty(again -> again.concatMap(round -> pause()));
         return Mono.using(
                 () -> callAll(joined),
                 search -> searches.areMany() && !others.isEmpty() ? pause().then(asking) : asking,
@@ -174,7 +175,9 @@ public final class FirstMembers {
     }
 
     private Stream<String> awaited() {
-        return others.stream().map(io.reactorraft.Member::id).filter(id -> !settings.foundWithout().contains(id));
+        return others.stream()
+                .map(io.reactorraft.Member::id)
+                .filter(id -> !settings.foundWithout().contains(id));
     }
 
     /** The node that would write the first entry waits for a place before it asks, so that the answers are fresh when it writes. */
@@ -197,7 +200,8 @@ public final class FirstMembers {
     /** Gives the place among the host's bootstraps to the next group, once this one has a leader or has taken too long. */
     public Mono<Void> leavePlaceAfter(Mono<Void> elected) {
         Duration limit = settings.config().electionTimeout().multipliedBy(PLACED_TIMEOUTS);
-        return (isWriter ? elected.timeout(limit, Mono.empty(), timers) : Mono.<Void>empty()).doFinally(end -> leavePlace());
+        return (isWriter ? elected.timeout(limit, Mono.empty(), timers) : Mono.<Void>empty())
+                .doFinally(end -> leavePlace());
     }
 
     /** Gives that place up at once. */
@@ -216,9 +220,13 @@ public final class FirstMembers {
 
     /** Once it has read its members, the writer of the first entry has the others ask for it. If that fails, they ask after their pause. */
     public Mono<Void> tellOthers() {
-        ForwardRequest ping = ForwardRequest.newBuilder().setPing(true).setHasBootstrapped(true).build();
+        ForwardRequest ping = ForwardRequest.newBuilder()
+                .setPing(true)
+                .setHasBootstrapped(true)
+                .build();
         return Flux.fromIterable(isWriter ? others : List.of())
-                .flatMap(other -> PeerCalls.ask(node, other.address(), ping.toBuilder()).onErrorComplete())
+                .flatMap(other ->
+                        PeerCalls.ask(node, other.address(), ping.toBuilder()).onErrorComplete())
                 .then();
     }
 
@@ -236,7 +244,8 @@ public final class FirstMembers {
             isCalledByItsGroup |= isItsGroup;
         }
         unmet.remove(peer.getId());
-        boolean hasBegun = !PeerVerdict.shownBy(peer, settings.groupId()).getRole().isEmpty();
+        boolean hasBegun =
+                !PeerVerdict.shownBy(peer, settings.groupId()).getRole().isEmpty();
         if (hasBegun || (unmet.isEmpty() && isToWrite(awaited()))) {
             askSoon();
         }
@@ -256,7 +265,10 @@ public final class FirstMembers {
         return PeerCalls.ping(node, address)
                 .timeout(
                         // A host that starts many groups answers late.
-                        settings.config().electionTimeout().plus(searches.pause(PAUSE)).minus(PAUSE),
+                        settings.config()
+                                .electionTimeout()
+                                .plus(searches.pause(PAUSE))
+                                .minus(PAUSE),
                         Mono.error(() -> new NotSentException("no answer")),
                         timers)
                 .map(reply -> read(name, id, reply))

@@ -53,7 +53,8 @@ final class WaitingGate implements Transport.Receiver {
 
     @Override
     public void receive(Message message) {
-        if (!hasHeardAMessage) { // a writer of release 0.6 or before says nothing else. Once only, or each heartbeat would count
+        if (!hasHeardAMessage) { // a writer of release 0.6 or before says nothing else. Once only, or each heartbeat
+            // would count
             hasHeardAMessage = true;
             bootstrapped.run();
         }

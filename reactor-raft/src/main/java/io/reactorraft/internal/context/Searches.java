@@ -1,11 +1,11 @@
 package io.reactorraft.internal.context;
 
-import org.jspecify.annotations.Nullable;
-import java.util.Set;
-import java.util.LinkedHashSet;
-import java.util.HashSet;
 import java.time.Duration;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 import reactor.core.Disposable;
 import reactor.core.Disposables;
 

@@ -1,7 +1,5 @@
 package io.reactorraft.internal.leadership;
 
-import reactor.core.publisher.Sinks;
-import reactor.core.publisher.Mono;
 import io.reactorraft.core.RawNode;
 import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.directory.Genesis;
@@ -16,6 +14,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import reactor.core.publisher.Mono;
+import reactor.core.publisher.Sinks;
 
 /**
  * Has one voter campaign at once when all voters have just started, so that a new or restarted group need not wait for an election
@@ -99,7 +99,9 @@ public final class FirstElection implements RunLoop.Turn {
         firstTerm = core.term();
         firstIndex = core.lastIndex();
         yieldsUntilNanos = node.nanoTime()
-                + (isBootstrap ? YIELDED_TIMEOUTS * node.config().electionTimeout().toNanos() : 0);
+                + (isBootstrap
+                        ? YIELDED_TIMEOUTS * node.config().electionTimeout().toNanos()
+                        : 0);
     }
 
     @Override

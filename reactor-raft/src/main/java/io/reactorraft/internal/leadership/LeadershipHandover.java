@@ -165,8 +165,6 @@ public final class LeadershipHandover {
         return core.isTransferring() || nominee(core) != null || health.fitness() != Fitness.FIT;
     }
 
-    
-
     /** A transfer stops writes for up to an election timeout. At least another one passes before the next transfer. */
     private boolean mayTryAgain(long nowNanos) {
         Long last = triedNanos;

@@ -160,7 +160,8 @@ final class Joining {
         String reason = seed + ": " + error.getMessage();
         // In a healthy start, too, a seed may be unconnected for a moment, have no verdict or no leader yet, or lag.
         boolean isTrouble = refusedRounds > 1
-                || node.nanoTime() - begunNanos >= settings.config().requestTimeout().toNanos();
+                || node.nanoTime() - begunNanos
+                        >= settings.config().requestTimeout().toNanos();
         // Several seeds may refuse in turn, each for a reason of its own.
         if (isTrouble && !reason.equals(warned.put(seed, reason))) {
             LOG.warn("{} is not let in yet by {}", settings.logPrefix(), reason);

@@ -1,10 +1,10 @@
 package io.reactorraft.internal.node;
 
-import io.reactorraft.internal.leadership.FirstElection;
 import io.reactorraft.internal.bootstrap.FirstMembers;
 import io.reactorraft.internal.bootstrap.NodeRecovery;
 import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.context.NodeSettings;
+import io.reactorraft.internal.leadership.FirstElection;
 import io.reactorraft.internal.loop.Ticker;
 import io.reactorraft.internal.state.Machines;
 import io.reactorraft.spi.RaftSchedulers;
@@ -139,7 +139,8 @@ final class NodeStart<C, R> implements Disposable {
     }
 
     private void begin() {
-        waitingGate.dispose(); // only now: if a greeting lacked the group, its messages would be dropped until the next one
+        waitingGate.dispose(); // only now: if a greeting lacked the group, its messages would be dropped until the next
+        // one
         if (ticker.awaitsSeveral()) {
             ticker.await(1);
         }

@@ -1,15 +1,15 @@
 package io.reactorraft.internal.node;
 
-import io.reactorraft.internal.read.PendingReads;
-import io.reactorraft.internal.leadership.FirstElection;
 import io.reactorraft.internal.catchup.ReceivedSnapshots;
 import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.directory.PeerVerdict;
+import io.reactorraft.internal.leadership.FirstElection;
 import io.reactorraft.internal.leadership.LostLeader;
 import io.reactorraft.internal.leadership.Successors;
 import io.reactorraft.internal.leadership.TieBreaker;
 import io.reactorraft.internal.peers.PeerWatch;
 import io.reactorraft.internal.proposal.PendingProposals;
+import io.reactorraft.internal.read.PendingReads;
 import io.reactorraft.internal.sleep.GroupSleep;
 import io.reactorraft.proto.Member;
 import io.reactorraft.proto.Message;

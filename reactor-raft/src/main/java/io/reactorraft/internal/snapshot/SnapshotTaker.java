@@ -1,6 +1,5 @@
 package io.reactorraft.internal.snapshot;
 
-import java.util.ArrayList;
 import io.reactorraft.Alarm;
 import io.reactorraft.Consistency;
 import io.reactorraft.RaftConfig;
@@ -22,6 +21,7 @@ import io.reactorraft.proto.SnapshotMetadata;
 import io.reactorraft.spi.Metric;
 import java.nio.file.NoSuchFileException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;

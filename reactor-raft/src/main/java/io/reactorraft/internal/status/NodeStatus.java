@@ -1,6 +1,5 @@
 package io.reactorraft.internal.status;
 
-import io.reactorraft.proto.Fitness;
 import io.reactorraft.Alarm;
 import io.reactorraft.Peer;
 import io.reactorraft.RaftStatus;
@@ -17,6 +16,7 @@ import io.reactorraft.internal.leadership.NodeFitness;
 import io.reactorraft.internal.loop.RunLoop;
 import io.reactorraft.internal.proposal.GroupClock;
 import io.reactorraft.internal.proposal.KnownRules;
+import io.reactorraft.proto.Fitness;
 import io.reactorraft.proto.Standing;
 import io.reactorraft.replicated.Roster;
 import java.time.Duration;
@@ -284,7 +284,10 @@ public final class NodeStatus implements RunLoop.Turn {
     public Standing standing() {
         LoopBeginning then = begun;
         if (then == null) {
-            return Standing.newBuilder().setGeneration(members.generation()).setDataId(members.rejoinedAs()).build();
+            return Standing.newBuilder()
+                    .setGeneration(members.generation())
+                    .setDataId(members.rejoinedAs())
+                    .build();
         }
         Facts now = new Facts(
                 standing,

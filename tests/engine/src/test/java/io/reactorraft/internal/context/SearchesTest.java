@@ -21,7 +21,9 @@ class SearchesTest {
         assertThat(granted).hasSize(LIMIT);
 
         places.get(LIMIT).dispose();
-        assertThat(granted).as("a node that stops while it waits frees no place").hasSize(LIMIT);
+        assertThat(granted)
+                .as("a node that stops while it waits frees no place")
+                .hasSize(LIMIT);
         places.get(0).dispose();
 
         assertThat(granted).hasSize(LIMIT + 1).endsWith(LIMIT + 1);

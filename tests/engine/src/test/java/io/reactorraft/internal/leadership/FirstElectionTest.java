@@ -56,7 +56,8 @@ class FirstElectionTest {
         cluster.pass(MOMENT);
 
         assertThat(leaders())
-                .containsExactly(CampaignOrder.of("default", Map.of(), ALL, List.of()).get(0));
+                .containsExactly(
+                        CampaignOrder.of("default", Map.of(), ALL, List.of()).get(0));
     }
 
     @Test

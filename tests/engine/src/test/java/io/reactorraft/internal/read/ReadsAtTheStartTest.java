@@ -1,13 +1,13 @@
 package io.reactorraft.internal.read;
 
-import io.reactorraft.proto.MessageType;
-import io.reactorraft.proto.Member;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.Consistency;
 import io.reactorraft.RaftNode;
 import io.reactorraft.Told;
 import io.reactorraft.VirtualCluster;
+import io.reactorraft.proto.Member;
+import io.reactorraft.proto.MessageType;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
