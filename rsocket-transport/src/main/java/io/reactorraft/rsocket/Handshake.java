@@ -99,7 +99,10 @@ final class Handshake {
                         !told.contains(groupId) || !last.own().get(groupId).equals(groups.dataId(groupId)));
     }
 
-    /** Whether this greeting has introduced the very start of the group that runs here now. */
+    /**
+     * Whether this greeting has introduced the very start of the group that runs here now. A node that was still searching has
+     * no role, and has not shown to which group it belongs, so the peer has to judge it again.
+     */
     boolean hasTold(Welcome last, String groupId) {
         Standing told = last.sent().standing(groupId);
         if (told == null || told.getRunId().isEmpty() || groups.find(groupId) == null) {
@@ -108,7 +111,8 @@ final class Handshake {
         Standing now = standing(groupId);
         return told.getRunId().equals(now.getRunId())
                 && told.getDataId().equals(now.getDataId())
-                && told.getGeneration() == now.getGeneration();
+                && told.getGeneration() == now.getGeneration()
+                && told.getRole().isEmpty() == now.getRole().isEmpty();
     }
 
     /** Judges who dialled us. */

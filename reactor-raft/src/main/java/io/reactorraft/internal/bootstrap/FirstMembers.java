@@ -180,9 +180,12 @@ public final class FirstMembers {
                 .filter(id -> !settings.foundWithout().contains(id));
     }
 
-    /** The node that would write the first entry waits for a place before it asks, so that the answers are fresh when it writes. */
+    /**
+     * The node that would write the first entry waits for a place before it asks, so that the answers are fresh when it writes.
+     * A group that needs no election takes no place, and neither does one that still waits for a member.
+     */
     private Mono<Optional<Entry>> roundInTurn() {
-        if (!searches.areMany() || !isToWrite(awaited())) {
+        if (others.isEmpty() || !unmet.isEmpty() || !searches.areMany() || !isToWrite(awaited())) {
             return round();
         }
         Sinks.Empty<Void> granted = Sinks.empty();
@@ -243,10 +246,10 @@ public final class FirstMembers {
                     && shown.getHeldIndex() > start.firstIndex(); // so there was a leader: enough hold the first entry
             isCalledByItsGroup |= isItsGroup;
         }
-        unmet.remove(peer.getId());
+        boolean isLast = unmet.remove(peer.getId()) && unmet.isEmpty();
         boolean hasBegun =
                 !PeerVerdict.shownBy(peer, settings.groupId()).getRole().isEmpty();
-        if (hasBegun || (unmet.isEmpty() && isToWrite(awaited()))) {
+        if (hasBegun || (isLast && isToWrite(awaited()))) {
             askSoon();
         }
     }

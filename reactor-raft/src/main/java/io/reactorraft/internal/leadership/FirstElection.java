@@ -35,7 +35,10 @@ public final class FirstElection implements RunLoop.Turn {
     static final int MAX_REPEATS = 7;
 
     /** For so many election timeouts a new group waits for its preferred member. The ordinary timeout begins then. */
-    static final int YIELDED_TIMEOUTS = 5;
+    static final int YIELDED_TIMEOUTS = 1;
+
+    /** The same on a host. */
+    private static final int HOSTED_TIMEOUTS = 5;
 
     /** Anybody may shake hands before this node has read who its members are. A larger group waits for the ordinary timeout. */
     static final int MAX_PEERS = 64;
@@ -98,9 +101,8 @@ public final class FirstElection implements RunLoop.Turn {
     public void begin(RawNode core) {
         firstTerm = core.term();
         firstIndex = core.lastIndex();
-        yieldsUntilNanos = node.nanoTime()
-                + (isBootstrap
-                        ? YIELDED_TIMEOUTS * node.config().electionTimeout().toNanos()
+        int timeouts = node.share() == null ? YIELDED_TIMEOUTS : HOSTED_TIMEOUTS;
+        yieldsUntilNanos = node.nanoTime() + (isBootstrap ? timeouts * node.config().electionTimeout().toNanos()
                         : 0);
     }
 

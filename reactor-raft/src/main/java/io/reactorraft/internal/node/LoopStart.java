@@ -3,7 +3,6 @@ package io.reactorraft.internal.node;
 import io.reactorraft.core.RawNode;
 import io.reactorraft.internal.bootstrap.NodeRecovery;
 import io.reactorraft.internal.context.NodeContext;
-import io.reactorraft.internal.directory.Configurations;
 import io.reactorraft.internal.leadership.LostLeader;
 import io.reactorraft.internal.leadership.TieBreaker;
 import io.reactorraft.internal.log.Eviction;
@@ -34,7 +33,7 @@ final class LoopStart {
     /** On the loop's thread: from here on the core lives. */
     TickWork begin(Ticker ticker) {
         RawNode core = recovery.core(node.threads().seed());
-        Configurations configurations = parts.configurations();
+        
         LeaseKeeping leases = new LeaseKeeping(node, parts.applier(), core);
         MessageFilter filter = new MessageFilter(parts);
         LogQueue log = new LogQueue(node, filter::maySend, parts.applier());
@@ -42,8 +41,8 @@ final class LoopStart {
         AppliedWork applied = new AppliedWork(parts, leases, messages);
         parts.applier().begin(applied);
         if (parts.applier().view().index() > 0) {
-            configurations.beginWith(parts.applier().view().roster());
-            configurations.recognise(core);
+            parts.configurations().beginWith(parts.applier().view().roster());
+            parts.configurations().recognise(core);
         }
         parts.status().begin(core);
         parts.peers().begin();
@@ -76,9 +75,9 @@ final class LoopStart {
         running.add(() -> messages.release(core));
         running.add(log::writeNotice);
         running.add(sleep::end);
-        join(new PeerGate(parts, filter, lostLeader, tieBreaker, memory, sleep, new PeerRequests<>(parts, recovery)));
+        join(new PeerGate(parts, filter, lostLeader, tieBreaker, memory, sleep, recovery));
         if (node.settings().isSelfManaged()) {
-            node.loop().post(configurations::leadAlone); // its first snapshot comes with no change of the members
+            node.loop().post(parts.configurations()::leadAlone); // its first snapshot comes with no change of the members
         }
         return ticks;
     }

@@ -1,5 +1,6 @@
 package io.reactorraft.internal.node;
 
+import io.reactorraft.internal.bootstrap.NodeRecovery;
 import io.reactorraft.internal.catchup.ReceivedSnapshots;
 import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.directory.PeerVerdict;
@@ -50,7 +51,7 @@ final class PeerGate implements Transport.Receiver {
             TieBreaker tieBreaker,
             HostedMemory memory,
             GroupSleep sleep,
-            PeerRequests<?> requests) {
+            NodeRecovery recovery) {
         this.node = parts.node();
         this.peers = parts.peers();
         this.successors = parts.handover().successors();
@@ -63,7 +64,7 @@ final class PeerGate implements Transport.Receiver {
         this.tieBreaker = tieBreaker;
         this.memory = memory;
         this.sleep = sleep;
-        this.requests = requests;
+        this.requests = new PeerRequests<>(parts, recovery);
     }
 
     @Override

@@ -78,7 +78,7 @@ class FirstElectionTest {
         cluster.network.lose(message -> message.getFrom().equals("n2"));
         startAll();
 
-        cluster.pass(TIMEOUT.multipliedBy(3));
+        cluster.pass(TIMEOUT.plusMillis(400));
         cluster.network.lose(message -> false);
 
         assertThat(cluster.leader()).isEqualTo("n2");
@@ -91,7 +91,7 @@ class FirstElectionTest {
         cluster.network.lose(message -> message.getFrom().equals("n2"));
         startAll();
 
-        cluster.pass(TIMEOUT.multipliedBy(FirstElection.YIELDED_TIMEOUTS));
+        cluster.pass(TIMEOUT.multipliedBy(FirstElection.YIELDED_TIMEOUTS).plusMillis(800));
         assertThat(leaders()).isEmpty();
         cluster.pass(TIMEOUT.multipliedBy(3));
 

@@ -72,6 +72,7 @@ public final class FirstStateFiles {
         if (!Files.exists(file)) {
             return false;
         }
+        syncNames(); // The start that wrote the file may have been cancelled before its sync.
         try (SnapshotReader reader = read(groupId, part)) {
             SnapshotFileHead head = reader.head();
             if (head.getFormatVersion() > SnapshotLayout.FORMAT_VERSION) {
