@@ -102,8 +102,8 @@ public final class FirstElection implements RunLoop.Turn {
         firstTerm = core.term();
         firstIndex = core.lastIndex();
         int timeouts = node.share() == null ? YIELDED_TIMEOUTS : HOSTED_TIMEOUTS;
-        yieldsUntilNanos = node.nanoTime() + (isBootstrap ? timeouts * node.config().electionTimeout().toNanos()
-                        : 0);
+        yieldsUntilNanos = node.nanoTime()
+                + (isBootstrap ? timeouts * node.config().electionTimeout().toNanos() : 0);
     }
 
     @Override

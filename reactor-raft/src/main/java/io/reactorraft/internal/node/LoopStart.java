@@ -33,7 +33,7 @@ final class LoopStart {
     /** On the loop's thread: from here on the core lives. */
     TickWork begin(Ticker ticker) {
         RawNode core = recovery.core(node.threads().seed());
-        
+
         LeaseKeeping leases = new LeaseKeeping(node, parts.applier(), core);
         MessageFilter filter = new MessageFilter(parts);
         LogQueue log = new LogQueue(node, filter::maySend, parts.applier());
@@ -77,7 +77,8 @@ final class LoopStart {
         running.add(sleep::end);
         join(new PeerGate(parts, filter, lostLeader, tieBreaker, memory, sleep, recovery));
         if (node.settings().isSelfManaged()) {
-            node.loop().post(parts.configurations()::leadAlone); // its first snapshot comes with no change of the members
+            node.loop()
+                    .post(parts.configurations()::leadAlone); // its first snapshot comes with no change of the members
         }
         return ticks;
     }

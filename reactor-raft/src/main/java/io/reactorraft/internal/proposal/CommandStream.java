@@ -299,7 +299,8 @@ public final class CommandStream<C, R> extends Flux<Applied<R>> {
         /** The piece keeps its room in the budget until this signal is over, so the next piece begins in a later signal. */
         private void pieceApplied(long resultsBytes) {
             long tookNanos = node.nanoTime() - sentNanos;
-            long answerBytes = Math.max(resultsBytes, Objects.requireNonNull(proposal).answerBytes());
+            long answerBytes =
+                    Math.max(resultsBytes, Objects.requireNonNull(proposal).answerBytes());
             boolean wasSourceHeldBack = asked == 0 && !sourceDone;
             post(() -> {
                 size.applied(piece.size(), pieceBytes, tookNanos, answerBytes);

@@ -1,6 +1,5 @@
 package io.reactorraft.internal.proposal;
 
-import org.jspecify.annotations.Nullable;
 import com.google.protobuf.ByteString;
 import io.reactorraft.Applied;
 import io.reactorraft.RaftException;
@@ -17,6 +16,7 @@ import io.reactorraft.spi.Metric;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.MonoSink;
 import reactor.util.context.ContextView;
