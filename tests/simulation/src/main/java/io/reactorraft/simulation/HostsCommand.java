@@ -76,7 +76,8 @@ final class HostsCommand implements Callable<Integer> {
         if (violation != null) {
             violations++;
             out.println("seed " + seed + ": " + violation);
-            out.println("  replay: " + SimulationMain.REPLAY + "hosts" + (sleep ? " --sleep" : "") + " --tell --seeds " + seed);
+            out.println("  replay: " + SimulationMain.REPLAY + "hosts" + (sleep ? " --sleep" : "") + " --tell --seeds "
+                    + seed);
         }
     }
 }

@@ -34,7 +34,9 @@ class SleepTest {
     void nothingIsViolatedAndAllIsReached() {
         int seeds = Campaigns.areFull() ? 3_000 : Campaigns.share(200, 12);
 
-        assertThat(run("hosts", "--sleep", "--seeds", "1.." + seeds)).as("%s", out).isZero();
+        assertThat(run("hosts", "--sleep", "--seeds", "1.." + seeds))
+                .as("%s", out)
+                .isZero();
         assertThat(out.toString()).containsPattern("seeds " + seeds + ", events \\d+, violations 0");
     }
 
@@ -44,7 +46,7 @@ class SleepTest {
     @ParameterizedTest
     @CsvSource({
         "Z01, member is missing|no leader|hears no majority",
-        "Z02, member is missing|no leader|majority",
+        "Z02, member is missing|no leader|lacks its leader",
         "Z03, member is missing|no leader",
         "Z04, old status|member is missing",
         "Z05, hears no majority",
@@ -66,7 +68,16 @@ class SleepTest {
         "Z21, wakes or elects"
     })
     void aSeededBugIsNoticedByTheCheckOfItsRule(String bug, String violation) {
-        int exitCode = run("bugs", bug, "--no-control", "--seeds", "500", "--patches", "seeded-bugs", "--sources", "../../reactor-raft/src/main/java");
+        int exitCode = run(
+                "bugs",
+                bug,
+                "--no-control",
+                "--seeds",
+                "500",
+                "--patches",
+                "seeded-bugs",
+                "--sources",
+                "../../reactor-raft/src/main/java");
 
         assertThat(exitCode).as("%s", out).isZero();
         assertThat(out.toString()).containsPattern(bug + ": simulation sleep seed \\d+: .*(" + violation + ")");

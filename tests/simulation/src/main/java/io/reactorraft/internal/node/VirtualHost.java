@@ -1,9 +1,5 @@
 package io.reactorraft.internal.node;
 
-import io.reactorraft.internal.sleep.HostHeartbeat;
-import io.reactorraft.testkit.SimulatedProcess;
-import reactor.core.scheduler.Scheduler;
-import java.util.List;
 import io.reactorraft.RaftNode;
 import io.reactorraft.internal.context.GroupLease;
 import io.reactorraft.internal.context.HostShare;
@@ -12,8 +8,12 @@ import io.reactorraft.internal.context.NodeSettings;
 import io.reactorraft.internal.context.Searches;
 import io.reactorraft.internal.context.SharedBudget;
 import io.reactorraft.internal.room.HostRoom;
+import io.reactorraft.internal.sleep.HostHeartbeat;
 import io.reactorraft.internal.state.Machines;
 import io.reactorraft.internal.threads.NodeThreads;
+import io.reactorraft.testkit.SimulatedProcess;
+import java.util.List;
+import reactor.core.scheduler.Scheduler;
 
 /** Does what {@link HostedNodes} does, on threads and clocks that are given. One thread. */
 public final class VirtualHost {
@@ -34,9 +34,14 @@ public final class VirtualHost {
     public <C, R> RaftNode<C, R> create(
             NodeSettings settings, NodeServices services, Machines<C, R> machines, NodeThreads threads) {
         HostShare share = new HostShare(
-                proposals.account(), proposals.account(), appends.account(), () -> PENDING_BYTES / 8, searches, room, heartbeat);
-        RaftNode<C, R> node =
-                new LocalNode<>(settings, services, machines, threads, GroupLease.NONE, share);
+                proposals.account(),
+                proposals.account(),
+                appends.account(),
+                () -> PENDING_BYTES / 8,
+                searches,
+                room,
+                heartbeat);
+        RaftNode<C, R> node = new LocalNode<>(settings, services, machines, threads, GroupLease.NONE, share);
         node.closed().onErrorComplete().subscribe(ending -> {}, impossible -> {}, share::close);
         return node;
     }

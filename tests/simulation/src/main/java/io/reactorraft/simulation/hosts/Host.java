@@ -107,7 +107,12 @@ final class Host {
             process = scene.world.newProcess(member().address(), 0);
             process.moveTo(side, false);
             Scheduler loop = process.newThread();
-            running = new Running(loop, new VirtualHost(process, List.of(loop)), new Wire(this), new DiskLog(this), new DiskSnapshots(this));
+            running = new Running(
+                    loop,
+                    new VirtualHost(process, List.of(loop)),
+                    new Wire(this),
+                    new DiskLog(this),
+                    new DiskSnapshots(this));
             scene.groupsOf(this).stream()
                     .filter(group -> !stopped.contains(group))
                     .forEach(this::start);
@@ -116,7 +121,10 @@ final class Host {
 
     void start(Group group) {
         Shard shard = new Shard(
-                this, group, process, chain -> running().nodes.create(settings(group), services(), Machines.of(chain), threads()));
+                this,
+                group,
+                process,
+                chain -> running().nodes.create(settings(group), services(), Machines.of(chain), threads()));
         shards.put(group, shard);
         shard.node.closed().subscribe(ending -> ended(shard, ending), failure -> ended(shard, failure));
         shard.node.start().subscribe(nothing -> {}, failure -> {}); // closed() tells why

@@ -27,7 +27,9 @@ enum Fault {
         if (host.shards.values().stream().anyMatch(Shard::isAsleep)) {
             scene.count(this);
         }
-        List<Host> others = scene.hosts.stream().filter(other -> other != host && world.percent(75)).toList();
+        List<Host> others = scene.hosts.stream()
+                .filter(other -> other != host && world.percent(75))
+                .toList();
         return switch (this) {
             case LOSS_AND_DELAY -> loseAndDelay(scene, world);
             case UNHEARD_HOST -> {
@@ -82,7 +84,9 @@ enum Fault {
             host.disk.fill();
         } else {
             host.disk.hold();
-            host.shards.values().stream().filter(shard -> host.scene.world.percent(50)).forEach(Shard::write);
+            host.shards.values().stream()
+                    .filter(shard -> host.scene.world.percent(50))
+                    .forEach(Shard::write);
         }
         return () -> {
             host.isStalled = false;

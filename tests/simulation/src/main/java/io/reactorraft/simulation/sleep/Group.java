@@ -75,10 +75,20 @@ final class Group {
     NodeSettings settings(Host host) {
         boolean isFounder = founders.contains(host.voter());
         return new NodeSettings(
-                "simulated", Goal.inWords(kind.name()).replace(' ', '-'), host.voter(), host.process.address(),
-                isFounder ? founders : List.of(), Set.of(), Path.of("simulated", host.id),
-                isOdd(host, Kind.MEMBER_WITH_ANOTHER_HEARTBEAT) ? config.withHeartbeatInterval(Duration.ofMillis(250)) : config,
-                isFounder ? List.of() : founders.stream().map(Member::address).toList(), null, 0, host == preferred ? 1 : 0);
+                "simulated",
+                Goal.inWords(kind.name()).replace(' ', '-'),
+                host.voter(),
+                host.process.address(),
+                isFounder ? founders : List.of(),
+                Set.of(),
+                Path.of("simulated", host.id),
+                isOdd(host, Kind.MEMBER_WITH_ANOTHER_HEARTBEAT)
+                        ? config.withHeartbeatInterval(Duration.ofMillis(250))
+                        : config,
+                isFounder ? List.of() : founders.stream().map(Member::address).toList(),
+                null,
+                0,
+                host == preferred ? 1 : 0);
     }
 
     long millis(double timeouts) {
@@ -101,7 +111,9 @@ final class Group {
     Shard leader() {
         List<Shard> shards = shards();
         for (Shard shard : shards) {
-            if (shard.runs() && shard.leadership().leading() && isMajority(shards, other -> follows(other, shard) && other.host.isLinkedTo(shard.host))) {
+            if (shard.runs()
+                    && shard.leadership().leading()
+                    && isMajority(shards, other -> follows(other, shard) && other.host.isLinkedTo(shard.host))) {
                 return shard;
             }
         }
@@ -119,18 +131,27 @@ final class Group {
             lead -= member.learner() ? 0 : 1;
         }
         for (Shard shard : shards) {
-            lead += shard.runs() && !Objects.requireNonNull(members.get(shard.host)).learner() && counts.test(shard) ? 2 : 0;
+            lead += shard.runs()
+                            && !Objects.requireNonNull(members.get(shard.host)).learner()
+                            && counts.test(shard)
+                    ? 2
+                    : 0;
         }
         return lead > 0;
     }
 
     /** Whether a majority is healthy, and each of its members hears each other one. */
     private boolean hasConnectedMajority(List<Shard> shards) {
-        List<Shard> healthy = shards.stream().filter(each -> !each.mayEnd && !each.host.isStalled && !each.host.isFull).toList();
+        List<Shard> healthy = shards.stream()
+                .filter(each -> !each.mayEnd && !each.host.isStalled && !each.host.isFull)
+                .toList();
         return IntStream.range(1, 1 << healthy.size())
-                .mapToObj(bits -> healthy.stream().filter(each -> ((bits >> healthy.indexOf(each)) & 1) == 1).toList())
+                .mapToObj(bits -> healthy.stream()
+                        .filter(each -> ((bits >> healthy.indexOf(each)) & 1) == 1)
+                        .toList())
                 .anyMatch(some -> isMajority(some, one -> true)
-                        && some.stream().allMatch(one -> some.stream().allMatch(other -> one.host.isLinkedTo(other.host))));
+                        && some.stream()
+                                .allMatch(one -> some.stream().allMatch(other -> one.host.isLinkedTo(other.host))));
     }
 
     /** The command with this number has to be the same for all replicas and for its client. */
@@ -162,7 +183,10 @@ final class Group {
 
     private void lookAtRequestsAndDisk(Shard shard) {
         for (String request : shard.requests) {
-            scene.limit(shard, "gives no outcome for " + request, config.requestTimeout().toMillis() + millis(1));
+            scene.limit(
+                    shard,
+                    "gives no outcome for " + request,
+                    config.requestTimeout().toMillis() + millis(1));
         }
         if (shard.host.isFull && !shard.shows(Alarm.Kind.DISK_FULL)) {
             scene.limit(shard, "has a full disk and no alarm", millis(2));
@@ -213,6 +237,9 @@ final class Group {
     }
 
     long term() {
-        return shards().stream().mapToLong(shard -> shard.leadership().term()).max().orElse(0);
+        return shards().stream()
+                .mapToLong(shard -> shard.leadership().term())
+                .max()
+                .orElse(0);
     }
 }

@@ -48,7 +48,8 @@ final class Host {
     private @Nullable Running running;
 
     /** What the nodes of one process share. */
-    record Running(VirtualHost nodes, List<BlockableThread> loops, Transport wire, LogStore log, SnapshotStore snapshots) {}
+    record Running(
+            VirtualHost nodes, List<BlockableThread> loops, Transport wire, LogStore log, SnapshotStore snapshots) {}
 
     /** With an {@code original}, this is a clone of that machine at another address. */
     Host(String id, Scene scene, @Nullable Host original) {

@@ -35,10 +35,14 @@ final class Lifetimes {
         group.whenReady = Lifetimes::coordinate;
         group.shards().stream().filter(shard -> shard != observer).forEach(Lifetimes::coordinate);
         SharedMap<String> map = coordinate(observer).map("keys/", Codec.utf8());
-        map.watch().subscribe(now -> seen(now.keySet()), failure -> observer.violation("ends a watch of keys: " + failure));
+        map.watch()
+                .subscribe(
+                        now -> seen(now.keySet()), failure -> observer.violation("ends a watch of keys: " + failure));
         SimulatedProcess client = scene.world.newProcess("client:1", 0);
         VirtualCoordination.of(observer.node, client, Duration.ofMillis(SESSION_MILLIS))
-                .map("keys/", Codec.utf8()).register("owned", "").subscribe(revision -> {}, failure -> {});
+                .map("keys/", Codec.utf8())
+                .register("owned", "")
+                .subscribe(revision -> {}, failure -> {});
         long sessionEnds = scene.nowMillis() + SESSION_MILLIS;
         scene.require(observer, "does not register a key", 2_000, () -> keys.contains("owned"));
         client.kill();
@@ -49,7 +53,8 @@ final class Lifetimes {
         scene.require(observer, "does not sleep while its keys live", 5_000, observer::isAsleep);
         long recovered = 0;
         if (hasFault) {
-            Host host = scene.world.oneOf(scene.hosts.stream().filter(other -> other != observer.host).toList());
+            Host host = scene.world.oneOf(
+                    scene.hosts.stream().filter(other -> other != observer.host).toList());
             long millis = scene.world.between(1_000, 6_000);
             Runnable end = scene.world.oneOf(List.of(Fault.values())).begin(host, millis);
             scene.pass(millis);

@@ -37,9 +37,13 @@ final class Scene {
         }
         groups.add(new Group(Group.Kind.COORDINATION, someHosts(3), this));
         groups.add(new Group(Group.Kind.ON_ALL_HOSTS, hosts, this));
-        Group.Kind third = world.oneOf(world.percent(65)
-                ? List.of(Group.Kind.SOLE_VOTER, Group.Kind.LONGER_TIMEOUTS)
-                : List.of(Group.Kind.LEASE_READS, Group.Kind.MEMBER_WITHOUT_A_HOST, Group.Kind.MEMBER_WITH_ANOTHER_HEARTBEAT));
+        Group.Kind third = world.oneOf(
+                world.percent(65)
+                        ? List.of(Group.Kind.SOLE_VOTER, Group.Kind.LONGER_TIMEOUTS)
+                        : List.of(
+                                Group.Kind.LEASE_READS,
+                                Group.Kind.MEMBER_WITHOUT_A_HOST,
+                                Group.Kind.MEMBER_WITH_ANOTHER_HEARTBEAT));
         groups.add(new Group(third, someHosts(third == Group.Kind.SOLE_VOTER ? 1 : 3), this));
         count(third);
     }
@@ -57,7 +61,8 @@ final class Scene {
     }
 
     void start(Host host) {
-        host.start(groups.stream().filter(group -> group.members.containsKey(host)).toList());
+        host.start(
+                groups.stream().filter(group -> group.members.containsKey(host)).toList());
     }
 
     void count(Enum<?> what) {
@@ -115,7 +120,10 @@ final class Scene {
     /** Waits until all groups are at rest. False if the run has ended. */
     boolean settle() {
         if (!await(RECOVERY_MILLIS, () -> groups.stream().allMatch(group -> group.lack() == null))) {
-            groups.stream().map(Group::lack).filter(Objects::nonNull).forEach(lack -> world.violation("the faults have ended, but " + lack));
+            groups.stream()
+                    .map(Group::lack)
+                    .filter(Objects::nonNull)
+                    .forEach(lack -> world.violation("the faults have ended, but " + lack));
         }
         return !world.hasEnded();
     }

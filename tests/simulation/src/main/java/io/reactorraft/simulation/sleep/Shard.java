@@ -61,10 +61,23 @@ final class Shard implements StateMachine<Long, Long> {
         this.apply = new BlockableThread(process);
         this.signals = new BlockableThread(process);
         NodeServices services = new NodeServices(
-                shared.wire(), false, shared.log(), false, shared.snapshots(), false,
-                (metric, groupId, peerId, value) -> recorded(metric, value), Tracing.NONE);
+                shared.wire(),
+                false,
+                shared.log(),
+                false,
+                shared.snapshots(),
+                false,
+                (metric, groupId, peerId, value) -> recorded(metric, value),
+                Tracing.NONE);
         NodeThreads threads = new NodeThreads(
-                loop, apply, signals, process.newThread(), Disposables.never(), process.wallClock(), process::nanoTime, process.nextSeed());
+                loop,
+                apply,
+                signals,
+                process.newThread(),
+                Disposables.never(),
+                process.wallClock(),
+                process::nanoTime,
+                process.nextSeed());
         Machines<Long, Long> machines = new Machines<>(
                 this, group.kind == Group.Kind.COORDINATION ? Map.of("coordination", Coordination.state()) : Map.of());
         this.node = group.isOdd(host, Group.Kind.MEMBER_WITHOUT_A_HOST)
@@ -82,9 +95,12 @@ final class Shard implements StateMachine<Long, Long> {
 
     private void subscribe() {
         node.watch(() -> count).subscribe(now -> watchedCount = now, stopped -> {});
-        node.follow(null, () -> count).doOnNext(update -> history = update.position().history()).subscribe(
-                update -> streamedCount = update instanceof Update.Reset<Long, Long> reset ? reset.state() : streamedCount + 1,
-                stopped -> {});
+        node.follow(null, () -> count)
+                .doOnNext(update -> history = update.position().history())
+                .subscribe(
+                        update -> streamedCount =
+                                update instanceof Update.Reset<Long, Long> reset ? reset.state() : streamedCount + 1,
+                        stopped -> {});
         group.whenReady.accept(this);
     }
 
@@ -152,7 +168,8 @@ final class Shard implements StateMachine<Long, Long> {
         String name = what + " of " + host.scene.world.now() + " ns";
         host.scene.tell(this, "gets " + what);
         requests.add(name);
-        call.doFinally(end -> requests.remove(name)).subscribe(answer, failure -> host.scene.tell(this, what + " fails: " + failure));
+        call.doFinally(end -> requests.remove(name))
+                .subscribe(answer, failure -> host.scene.tell(this, what + " fails: " + failure));
     }
 
     /** A node finishes the task in which its process has died. That does not count. */

@@ -51,7 +51,11 @@ public final class SleepRun {
     /** How often so many runs have to reach each thing, or they prove nothing. */
     public static Map<String, Long> goals(long runs) {
         Map<String, Long> least = new LinkedHashMap<>();
-        Stream.of(List.of(Fault.values()), List.of(Task.values()), List.of(Reached.values()), EnumSet.range(Group.Kind.SOLE_VOTER, Group.Kind.MEMBER_WITH_ANOTHER_HEARTBEAT))
+        Stream.of(
+                        List.of(Fault.values()),
+                        List.of(Task.values()),
+                        List.of(Reached.values()),
+                        EnumSet.range(Group.Kind.SOLE_VOTER, Group.Kind.MEMBER_WITH_ANOTHER_HEARTBEAT))
                 .<Enum<?>>flatMap(Collection::stream)
                 .forEach(each -> least.put(Goal.inWords(each.name()), runs / 200));
         return least;
@@ -64,10 +68,12 @@ public final class SleepRun {
                 firstWrites();
             }
             if (world.percent(75) && scene.settle()) {
-                Group group = world.oneOf(scene.groups.stream().filter(Group::maySleep).toList());
+                Group group = world.oneOf(
+                        scene.groups.stream().filter(Group::maySleep).toList());
                 world.oneOf(List.of(Task.values())).run(world.oneOf(group.shards()));
             }
-            if (world.percent(25) || scene.settle()) { // Without the wait, the fault meets groups that are about to fall asleep.
+            if (world.percent(25)
+                    || scene.settle()) { // Without the wait, the fault meets groups that are about to fall asleep.
                 faults();
             }
         }
@@ -88,7 +94,8 @@ public final class SleepRun {
             sleepLong();
         }
         if (!before.equals(termsAndChangesOfSleep())) {
-            world.violation("an idle group wakes or elects: the terms and changes of sleep were " + before + ", and are " + termsAndChangesOfSleep());
+            world.violation("an idle group wakes or elects: the terms and changes of sleep were " + before
+                    + ", and are " + termsAndChangesOfSleep());
         }
         return !world.hasEnded();
     }
@@ -97,15 +104,21 @@ public final class SleepRun {
     private void sleepLong() {
         scene.count(Reached.LONG_SLEEP);
         scene.pass(8_000);
-        List<Shard> sleepers = scene.groups.stream().flatMap(group -> group.shards().stream()).filter(Shard::isAsleep).toList();
+        List<Shard> sleepers = scene.groups.stream()
+                .flatMap(group -> group.shards().stream())
+                .filter(Shard::isAsleep)
+                .toList();
         sleepers.forEach(shard -> shard.ticks = 0);
         scene.pass(62_000);
-        sleepers.stream().filter(shard -> shard.ticks < 1 || shard.ticks > 10)
+        sleepers.stream()
+                .filter(shard -> shard.ticks < 1 || shard.ticks > 10)
                 .forEach(shard -> shard.violation("takes " + shard.ticks + " ticks in a minute of sleep"));
     }
 
     private List<List<Long>> termsAndChangesOfSleep() {
-        return scene.groups.stream().map(group -> List.of(group.term(), group.changesOfSleep)).toList();
+        return scene.groups.stream()
+                .map(group -> List.of(group.term(), group.changesOfSleep))
+                .toList();
     }
 
     private void firstWrites() {
@@ -114,7 +127,11 @@ public final class SleepRun {
         long count = group.acknowledgedCount;
         scene.count(Reached.FIRST_WRITE);
         world.oneOf(group.shards()).write();
-        scene.require(group.kind, "does not take its first write", 100, () -> group.acknowledgedCount > count && group.shards().stream().allMatch(Shard::hasAllWrites));
+        scene.require(
+                group.kind,
+                "does not take its first write",
+                100,
+                () -> group.acknowledgedCount > count && group.shards().stream().allMatch(Shard::hasAllWrites));
         world.oneOf(group.shards()).read(Consistency.LINEARIZABLE);
         if (world.percent(70) && scene.settle() && group.term() != term) {
             world.violation(group.kind + " elects after its first write");
@@ -136,7 +153,9 @@ public final class SleepRun {
         if (world.percent(35)) {
             world.oneOf(scene.groups).shards().stream().filter(Shard::runs).forEach(shard -> {
                 shard.write();
-                world.after(TimeUnit.MILLISECONDS.toNanos(world.between(1, 500)), () -> shard.read(Consistency.LINEARIZABLE));
+                world.after(
+                        TimeUnit.MILLISECONDS.toNanos(world.between(1, 500)),
+                        () -> shard.read(Consistency.LINEARIZABLE));
             });
         }
         scene.pass(millis - untilRequests);
@@ -148,11 +167,14 @@ public final class SleepRun {
     /** The leader hears the first process only through its host, and has to keep the second one out all the same. */
     private void startClone(Group group) {
         Shard leader = Objects.requireNonNull(group.leader());
-        Host original = world.oneOf(group.shards().stream().filter(shard -> shard != leader).toList()).host;
+        Host original = world.oneOf(
+                        group.shards().stream().filter(shard -> shard != leader).toList())
+                .host;
         Host clone = new Host(original.id, scene, original);
         scene.count(Reached.CLONE);
         clone.start(List.of(group));
         clone.shards.values().forEach(shard -> shard.mayEnd = true);
-        scene.require(leader, "does not raise the alarm of a cloned disk", 7_000, () -> leader.shows(Alarm.Kind.CLONED_DISK));
+        scene.require(
+                leader, "does not raise the alarm of a cloned disk", 7_000, () -> leader.shows(Alarm.Kind.CLONED_DISK));
     }
 }

@@ -29,10 +29,14 @@ enum Task {
         Group group = shard.group;
         boolean isVoter = shard.host.voter().equals(group.members.get(shard.host));
         boolean suits = switch (this) {
-            case TRANSFER, PRIORITY -> isVoter && group.preferred == null && !shard.leadership().leading();
-            case CHANGE_OF_ROLE -> shard.host != group.preferred && !shard.leadership().leading();
-            case NEW_OR_REMOVED_MEMBER -> group.members.size() < scene.hosts.size() ? group.kind != Group.Kind.ON_ALL_HOSTS
-                    : group.members.size() > 3 && shard.host != group.preferred && isVoter;
+            case TRANSFER, PRIORITY ->
+                isVoter && group.preferred == null && !shard.leadership().leading();
+            case CHANGE_OF_ROLE ->
+                shard.host != group.preferred && !shard.leadership().leading();
+            case NEW_OR_REMOVED_MEMBER ->
+                group.members.size() < scene.hosts.size()
+                        ? group.kind != Group.Kind.ON_ALL_HOSTS
+                        : group.members.size() > 3 && shard.host != group.preferred && isVoter;
             default -> true;
         };
         if (suits) {
@@ -48,7 +52,9 @@ enum Task {
             case PRIORITY -> prefer(shard, group, scene);
             case CHANGE_OF_ROLE -> {
                 Member voter = shard.host.voter();
-                group.members.compute(shard.host, (host, now) -> voter.equals(now) ? Member.learner(voter.id(), voter.address()) : voter);
+                group.members.compute(
+                        shard.host,
+                        (host, now) -> voter.equals(now) ? Member.learner(voter.id(), voter.address()) : voter);
                 complete(shard, shard.node.membership().reconcile(List.copyOf(group.members.values())));
             }
             case NEW_OR_REMOVED_MEMBER -> addOrRemove(shard, group, scene);
@@ -62,13 +68,23 @@ enum Task {
                 Position ahead = new Position(shard.history, shard.status.appliedIndex() + 1_000);
                 shard.request("a read ahead of the log", shard.node.readAt(ahead, () -> 0), never -> {});
             }
-            case BLOCKED_STATE_MACHINE -> block(shard, shard.apply, Alarm.Kind.SLOW_APPLY, () -> shard.read(Consistency.STALE));
-            case BLOCKED_SUBSCRIBER -> block(shard, shard.signals, Alarm.Kind.SUBSCRIBER_BLOCKS, () -> shard.node.leadership().next().subscribe());
+            case BLOCKED_STATE_MACHINE ->
+                block(shard, shard.apply, Alarm.Kind.SLOW_APPLY, () -> shard.read(Consistency.STALE));
+            case BLOCKED_SUBSCRIBER ->
+                block(
+                        shard,
+                        shard.signals,
+                        Alarm.Kind.SUBSCRIBER_BLOCKS,
+                        () -> shard.node.leadership().next().subscribe());
             case LOG_NEAR_ITS_BUDGET -> {
                 long due = shard.status.appliedIndex();
                 LogView log = shard.host.running().log().view(shard.node.groupId());
                 shard.host.dueIndexes.put(shard.node.groupId(), due);
-                scene.require(shard, "does not give up its part of the shared log", group.millis(2), () -> log.firstIndex() > due);
+                scene.require(
+                        shard,
+                        "does not give up its part of the shared log",
+                        group.millis(2),
+                        () -> log.firstIndex() > due);
                 shard.host.dueIndexes.clear();
             }
             case CLOSED_WATCH -> openAndCloseWatch(shard, group, scene);
@@ -105,13 +121,23 @@ enum Task {
     }
 
     private static void addOrRemove(Shard shard, Group group, Scene scene) {
-        Host newcomer = scene.hosts.stream().filter(host -> !group.members.containsKey(host)).findFirst().orElse(null);
+        Host newcomer = scene.hosts.stream()
+                .filter(host -> !group.members.containsKey(host))
+                .findFirst()
+                .orElse(null);
         if (newcomer == null) {
             shard.mayEnd = true;
-            Shard other = group.shards().stream().filter(each -> each != shard).findFirst().orElseThrow();
+            Shard other = group.shards().stream()
+                    .filter(each -> each != shard)
+                    .findFirst()
+                    .orElseThrow();
             complete(other, other.node.membership().remove(shard.host.id));
             group.members.remove(shard.host);
-            scene.require(shard, "does not end after its removal", group.millis(15), () -> !shard.host.shards.containsKey(group));
+            scene.require(
+                    shard,
+                    "does not end after its removal",
+                    group.millis(15),
+                    () -> !shard.host.shards.containsKey(group));
         } else {
             Member learner = Member.learner(newcomer.id, newcomer.voter().address());
             newcomer.start(group);
@@ -121,17 +147,22 @@ enum Task {
     }
 
     private static void complete(Shard shard, Mono<?> change) {
-        Disposable call = change.subscribe(done -> {}, failure -> shard.violation("fails in a transfer or a change: " + failure));
-        shard.host.scene.require(shard, "does not carry out a transfer or a change", shard.group.millis(4), call::isDisposed);
+        Disposable call =
+                change.subscribe(done -> {}, failure -> shard.violation("fails in a transfer or a change: " + failure));
+        shard.host.scene.require(
+                shard, "does not carry out a transfer or a change", shard.group.millis(4), call::isDisposed);
     }
 
     /** Both alarms are due after 5 or 6 s. */
     private static void block(Shard shard, BlockableThread thread, Alarm.Kind alarm, Runnable work) {
         thread.block();
         work.run();
-        shard.host.scene.require(shard, "does not raise the alarm " + alarm, 6_000 + shard.group.millis(2.5), () -> shard.shows(alarm));
-        shard.host.scene.require(shard, "does not wake for its alarm", shard.group.millis(0.5), () -> !shard.isAsleep());
+        shard.host.scene.require(
+                shard, "does not raise the alarm " + alarm, 6_000 + shard.group.millis(2.5), () -> shard.shows(alarm));
+        shard.host.scene.require(
+                shard, "does not wake for its alarm", shard.group.millis(0.5), () -> !shard.isAsleep());
         thread.release();
-        shard.host.scene.require(shard, "does not clear the alarm " + alarm, shard.group.millis(2), () -> !shard.shows(alarm));
+        shard.host.scene.require(
+                shard, "does not clear the alarm " + alarm, shard.group.millis(2), () -> !shard.shows(alarm));
     }
 }
