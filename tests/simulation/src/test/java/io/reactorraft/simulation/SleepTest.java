@@ -46,7 +46,7 @@ class SleepTest {
     @ParameterizedTest
     @CsvSource({
         "Z01, member is missing|no leader|hears no majority",
-        "Z02, member is missing|no leader|majority",
+        "Z02, member is missing|no leader|lacks its leader",
         "Z03, member is missing|no leader",
         "Z04, old status|member is missing",
         "Z05, hears no majority",
