@@ -278,7 +278,7 @@ final class Handshake {
     /**
      * Judges the answer of whom we dialled.
      *
-     * @param sent what we said to it
+     * @param hello what we said to it
      * @param stands whether the connection has served a group: it then waits for groups that have no verdict yet
      * @throws RefusedException if nothing is to pass between us, or it is not whom we meant
      */

@@ -206,6 +206,18 @@ class GroupsTest {
         assertThat(caller.handshake.hasTold(welcome, "orders")).isFalse();
     }
 
+    @Test
+    void aNodeThatHasFoundItsGroupIsNewsAlthoughItIsOfTheSameStart() {
+        answerer.join("orders");
+        caller.join("orders", startedAs("first"));
+        Handshake.Welcome welcome = caller.accept(answerer.judge(caller.hello()));
+
+        Standing found = startedAs("first").standing().toBuilder().setRole("FOLLOWER").build();
+        caller.join("orders", new RecordingReceiver().standingAt(found));
+
+        assertThat(caller.handshake.hasTold(welcome, "orders")).isFalse();
+    }
+
     private static RecordingReceiver startedAs(String run) {
         return new RecordingReceiver()
                 .standingAt(Standing.newBuilder()

@@ -61,6 +61,7 @@ public final class Lifecycle {
     private final Sinks.One<Ending> closed = Sinks.one();
     private final List<Alarm> leftBehind = new CopyOnWriteArrayList<>();
     private final LogFence logFence = new LogFence();
+    private volatile boolean hasCaughtUp;
     private volatile Ending ending = Ending.STOPPED;
 
     /**
@@ -199,7 +200,13 @@ public final class Lifecycle {
 
     /** This node has caught up with a leader for the first time. */
     public void becameReady() {
+        hasCaughtUp = true;
         signals.post(ready::tryEmitEmpty);
+    }
+
+    /** Whether this node has caught up with a leader since its start. */
+    public boolean hasCaughtUp() {
+        return hasCaughtUp;
     }
 
     /** Fails those who wait for {@link #ready}, unless this node has been ready before. The node continues to run. */

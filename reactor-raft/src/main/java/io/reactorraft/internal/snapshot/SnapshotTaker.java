@@ -260,9 +260,12 @@ public final class SnapshotTaker {
         return latest.getTerm() == Genesis.TERM && applier.view().index() <= latest.getIndex() + 1;
     }
 
-    /** Whether the latest snapshot is a copy of a store that nobody needs any more. */
+    /** Whether the latest snapshot is a copy of a store that nobody needs. A restarted node needs it if it has missed a skip. */
     private boolean hasNeedlessCopy() {
-        return !kinds.keepsFull() && last.snapshot.getIndex() > 0 && !Note.isThin(last.snapshot);
+        return node.lifecycle().hasCaughtUp()
+                && !kinds.keepsFull()
+                && last.snapshot.getIndex() > 0
+                && !Note.isThin(last.snapshot);
     }
 
     private void start(Duration pause) {

@@ -122,6 +122,22 @@ class RaftHostTest {
     }
 
     @Test
+    void groupsThatWaitForAMemberKeepNoOtherGroupFromItsBootstrap() {
+        RaftHost host = keep(builder(1, 1));
+        for (int group = 0; group < 10; group++) {
+            started(host.group("waits-" + group)
+                    .members("h1=127.0.0.1:" + ports.get(0), "h2=127.0.0.1:" + ports.get(1))
+                    .build());
+        }
+
+        StepVerifier.create(Flux.range(0, 70)
+                        .map(group -> host.group("alone-" + group).build())
+                        .flatMap(node -> node.start().then(node.ready()), 8))
+                .expectComplete()
+                .verify(SOON);
+    }
+
+    @Test
     void stateMachinesThatBlockDelayNoElectionWriteOrReadOfAnotherGroup() {
         List<RaftHost> three = IntStream.rangeClosed(1, 3)
                 .mapToObj(number -> keep(builder(number, 3)))

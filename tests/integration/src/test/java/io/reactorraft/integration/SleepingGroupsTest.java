@@ -1,5 +1,6 @@
 package io.reactorraft.integration;
 
+import io.reactorraft.Applied;
 import static io.reactorraft.integration.RealNodes.SOON;
 import static io.reactorraft.integration.RealNodes.patiently;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -64,7 +65,7 @@ class SleepingGroupsTest {
             long term = sleeper.status().leadership().term();
             long takenNanos = sleeper.status().takenNanos();
             RealNodes.await("a newer status", () -> sleeper.status().takenNanos() != takenNanos);
-            assertThat(sleeper.propose(1L).block(SOON).term()).isEqualTo(term);
+            assertThat(sleeper.propose(1L).map(Applied::term).block(SOON)).isEqualTo(term);
             awaitSleep(OF_HOSTS, "n1", "n2");
             assertThat(haveSlept).noneMatch(node -> node.endsWith(OF_SERVERS));
 

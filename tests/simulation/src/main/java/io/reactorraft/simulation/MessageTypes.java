@@ -31,7 +31,8 @@ final class MessageTypes {
             Map.entry(MessageType.MSG_TRANSFER_LEADER, "MsgTransferLeader"),
             Map.entry(MessageType.MSG_TIMEOUT_NOW, "MsgTimeoutNow"),
             Map.entry(MessageType.MSG_READ_INDEX, "MsgReadIndex"),
-            Map.entry(MessageType.MSG_READ_INDEX_RESPONSE, "MsgReadIndexResp")));
+            Map.entry(MessageType.MSG_READ_INDEX_RESPONSE, "MsgReadIndexResp"),
+            Map.entry(MessageType.MSG_HOST_HEARTBEAT, "MsgHostHeartbeat")));
 
     private MessageTypes() {}
 

@@ -116,7 +116,7 @@ class SuccessorsTest {
     void aStopPassesOverAMemberWhoseStateHasFallenBehindAMomentAgo(String busy) {
         cluster.priority(busy, 1);
         begin();
-        letFallBehind(busy, Duration.ofMillis(350));
+        letFallBehind(busy, Duration.ofMillis(650)); // At rest, a heartbeat and its answer may each wait three ticks.
 
         assertOnlyOneElectionLeadsTo(
                 other(busy), () -> Told.of(cluster.node("n1").stop()));

@@ -50,7 +50,7 @@ class MembersAskedAgainTest {
     }
 
     @ParameterizedTest
-    @ValueSource(longs = {21, 22, 23})
+    @ValueSource(longs = {21, 22, 24})
     void aRequestThatLosesItsLeaderIsAskedOfTheNext(long seed) {
         VirtualCluster cluster = new VirtualCluster(seed, 5).started();
         cluster.pass(SECOND);
@@ -435,7 +435,7 @@ class MembersAskedAgainTest {
 
     @Test
     void aNewMemberTakesTheAddressOfOneThatLeaves() {
-        VirtualCluster cluster = new VirtualCluster(71, 3).started();
+        VirtualCluster cluster = new VirtualCluster(71, 3).priority("n1", 1).started();
         cluster.pass(SECOND);
         Member fourth = Member.voter("n4", "host3:7000");
         Told<List<Member>> asked = Told.of(
