@@ -212,7 +212,8 @@ class GroupsTest {
         caller.join("orders", startedAs("first"));
         Handshake.Welcome welcome = caller.accept(answerer.judge(caller.hello()));
 
-        Standing found = startedAs("first").standing().toBuilder().setRole("FOLLOWER").build();
+        Standing found =
+                startedAs("first").standing().toBuilder().setRole("FOLLOWER").build();
         caller.join("orders", new RecordingReceiver().standingAt(found));
 
         assertThat(caller.handshake.hasTold(welcome, "orders")).isFalse();

@@ -1,10 +1,10 @@
 package io.reactorraft.integration;
 
-import io.reactorraft.Applied;
 import static io.reactorraft.integration.RealNodes.SOON;
 import static io.reactorraft.integration.RealNodes.patiently;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.reactorraft.Applied;
 import io.reactorraft.RaftHost;
 import io.reactorraft.RaftNode;
 import io.reactorraft.RaftNodeBuilder;

@@ -52,7 +52,9 @@ class ReadsAtTheStartTest {
         cluster.kill("n2");
         cluster.network.lose(message -> message.getType() == MessageType.MSG_READ_INDEX);
         Told<?> ready = Told.of(cluster.start("n2").ready());
-        for (int step = 0; step < 500 && cluster.node("n2").status().leadership().leaderId() == null; step++) {
+        for (int step = 0;
+                step < 500 && cluster.node("n2").status().leadership().leaderId() == null;
+                step++) {
             cluster.pass(Duration.ofMillis(10));
         }
         assertThat(cluster.node("n2").status().leadership().leaderId()).isEqualTo("n1");
