@@ -44,6 +44,9 @@ final class Mishaps {
         for (long left = world.between(1, 3); left > 0; left--) {
             waiting.put(world.oneOf(Step.OF_A_COPY), world.oneOf(world.percent(50) ? crashes : List.of(Kind.values())));
         }
+        if (world.percent(15)) { // Many handovers are refused, because another fault has hit the successor.
+            waiting.put(world.oneOf(Step.OF_A_COPY), Kind.LEADER_HANDS_OVER);
+        }
         if (world.percent(30)) {
             waiting.put(Step.HALF_SENT, Kind.TRANSFER_IS_CUT);
         }
