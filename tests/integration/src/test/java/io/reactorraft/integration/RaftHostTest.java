@@ -130,9 +130,11 @@ class RaftHostTest {
                     .build());
         }
 
-        StepVerifier.create(Flux.range(0, 70)
-                        .map(group -> host.group("alone-" + group).build())
-                        .flatMap(node -> node.start().then(node.ready()), 8))
+        List<RaftNode<Void, Void>> alone = IntStream.range(0, 70)
+                .mapToObj(group -> host.group("alone-" + group).build())
+                .toList();
+
+        StepVerifier.create(Flux.fromIterable(alone).flatMap(node -> node.start().then(node.ready()), 8))
                 .expectComplete()
                 .verify(SOON);
     }
