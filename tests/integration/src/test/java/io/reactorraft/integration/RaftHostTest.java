@@ -134,7 +134,8 @@ class RaftHostTest {
                 .mapToObj(group -> host.group("alone-" + group).build())
                 .toList();
 
-        StepVerifier.create(Flux.fromIterable(alone).flatMap(node -> node.start().then(node.ready()), 8))
+        StepVerifier.create(
+                        Flux.fromIterable(alone).flatMap(node -> node.start().then(node.ready()), 8))
                 .expectComplete()
                 .verify(SOON);
     }
