@@ -28,6 +28,7 @@ import org.slf4j.LoggerFactory;
  * <ul>
  *   <li>because it is not fit to lead ({@link NodeFitness}), as decided here once a tick;
  *   <li>because it has won an election with a state that is far behind, and a voter's state is not;
+ *   <li>because it cannot commit its first entry, and another voter may reach the voters that it does not reach;
  *   <li>because it has lost its vote. If all voters are new, none could take over before;
  *   <li>because its node stops, or a follower's disk has lost entries: {@link #toAnyVoter};
  *   <li>because somebody names the next leader, or it is to lose its own vote ({@code MembershipPlan}), or for a priority
@@ -58,6 +59,8 @@ public final class LeadershipHandover {
     private List<Alarm> warnedOf = List.of();
     private @Nullable Long handedOverNanos;
     private @Nullable Long triedNanos;
+    private @Nullable Long gaveWayNanos;
+    private long gaveWayIndex;
     private int handoversWhileStalled;
     private boolean silent;
     private @Nullable String nominee;
@@ -121,6 +124,9 @@ public final class LeadershipHandover {
         if (leads && successors.isThisLeaderBehind() && health.isFitToLead()) {
             makeWay(core);
         }
+        if (leads && successors.hasCommittedNothing(core) && lacksWritingMajority(core)) {
+            tryAnotherLeader(core);
+        }
         // A successor may need entries that can only be read from the disk that hangs. Others hold them, too, and elect
         // one of their own.
         boolean inVain = leads && handoversWhileStalled > MAX_HANDOVERS;
@@ -158,6 +164,40 @@ public final class LeadershipHandover {
                             voter.getKey());
                     transfer(core, voter.getKey());
                 });
+    }
+
+    /**
+     * Whether too few voters take this leader's entries, and one of the others does not answer. A voter with a full disk still answers
+     * heartbeats. So the leader keeps its quorum, and its followers refuse to elect a leader that would reach more voters.
+     */
+    private boolean lacksWritingMajority(RawNode core) {
+        List<Obstacle> lacking = otherVoters(core)
+                .<Obstacle>mapMulti((voter, found) -> {
+                    Obstacle obstacle = successors.obstacle(core, voter.getKey(), voter.getValue());
+                    if (obstacle != null && obstacle.stopsAppends()) {
+                        found.accept(obstacle);
+                    }
+                })
+                .toList();
+        return lacking.contains(Obstacle.AWAY)
+                && 2L * lacking.size() > otherVoters(core).count();
+    }
+
+    /** The silent voters may be down, and then no leader can commit. So a member pauses unless its last attempt has helped. */
+    private void tryAnotherLeader(RawNode core) {
+        long now = node.nanoTime();
+        Long last = gaveWayNanos;
+        boolean isAnyFit = otherVoters(core)
+                .anyMatch(voter -> successors.obstacle(core, voter.getKey(), voter.getValue()) == null);
+        boolean isDue = last == null || now - last >= BETWEEN_HANDOVERS_NANOS || core.commitIndex() >= gaveWayIndex;
+        if (isAnyFit && isDue && mayTryAgain(now)) {
+            gaveWayNanos = now;
+            gaveWayIndex = core.lastIndex();
+            LOG.warn(
+                    "{} hands leadership over, because too few voters both answer it and can write to their disks",
+                    node.settings().logPrefix());
+            toAnyVoter(core);
+        }
     }
 
     /** Whether this leader hands over for another reason than a priority, or soon will. */

@@ -38,6 +38,11 @@ public enum Obstacle {
         };
     }
 
+    /** Whether the member acknowledges no entries. */
+    boolean stopsAppends() {
+        return this == DISK_FULL || this == DISK_STALLED || this == AWAY;
+    }
+
     /** For people. */
     public String words() {
         return words;

@@ -46,6 +46,7 @@ final class PreferredLeader {
     private final long patienceNanos;
     private final Map<String, Pause> pauses = new HashMap<>(); // of members, which bounds it
     private @Nullable PriorityHandover attempt;
+    private long transferIndex; // where the log ended at the latest transfer
 
     private record Pause(int failures, long untilNanos) {}
 
@@ -95,8 +96,12 @@ final class PreferredLeader {
         String successor = running.successor();
         boolean isLost = core.term() != running.term();
         if (running.isTransferring()) {
-            if ((isLost && !core.leaderId().isEmpty()) || (running.isOverdue() && !core.isTransferring())) {
-                end(core, running, !successor.equals(core.leaderId()));
+            // A successor that wins and commits nothing has not taken over.
+            boolean hasWon = successor.equals(core.leaderId());
+            boolean hasTakenOver = hasWon && core.commitIndex() > transferIndex;
+            boolean hasAnotherWon = isLost && !hasWon && !core.leaderId().isEmpty();
+            if (hasTakenOver || hasAnotherWon || (running.isOverdue() && !core.isTransferring())) {
+                end(core, running, !hasTakenOver);
             }
         } else if (running.isDeclined()) {
             LOG.debug("{} keeps the leadership: the application has declined {}", prefix(), successor);
@@ -119,6 +124,7 @@ final class PreferredLeader {
                 && isStillDue(core, due.successor())
                 && handover.to(core, due.successor()) == null;
         if (begins) {
+            transferIndex = core.lastIndex();
             LOG.info(
                     "{} hands leadership to {}, whose priority {} is higher than its own, {}",
                     prefix(),

@@ -189,6 +189,11 @@ public final class Successors {
                 && (health.fitness() == Fitness.RESTORES || node.nanoTime() - ledSinceNanos > timeoutNanos);
     }
 
+    /** Whether this leader has yet to commit an entry of its term. Until then it serves no write and no read. */
+    boolean hasCommittedNothing(RawNode core) {
+        return core.commitIndex() < ledFromIndex;
+    }
+
     /** Whether the member has applied all that this leader found in its log when it won. */
     boolean hasReachedThisTerm(RawNode core, String id) {
         return hasApplied(core, id, ledFromIndex);

@@ -21,6 +21,9 @@ class FullDiskTest {
 
     private static final Duration SECOND = Duration.ofSeconds(1);
 
+    /** Two of five voters. */
+    private static final List<String> FAR = List.of("n4", "n5");
+
     @ParameterizedTest
     @ValueSource(longs = {81, 82, 83, 84})
     void aLeaderWithAFullDiskHandsOverFollowsAndIsMadeUpFor(long seed) {
@@ -72,6 +75,72 @@ class FullDiskTest {
         cluster.pass(SECOND);
         assertThat(waits.value()).isNotNull();
         assertThat(cluster.applied(full)).contains("held back by the full one", "needs the full one");
+    }
+
+    /** The full voter still answers heartbeats, so the new leader keeps its quorum, and its followers elect nobody else. */
+    @ParameterizedTest
+    @ValueSource(longs = {71, 72, 73, 74})
+    void aLeaderThatReachesNoMajorityWithRoomLetsAnotherVoterTry(long seed) {
+        VirtualCluster cluster = ledByN1WhileN3IsFull(seed);
+        cluster.network.lose(message -> message.getFrom().equals("n2") && FAR.contains(message.getTo()));
+        Told.of(cluster.node("n1").transferLeadership("n2"));
+
+        cluster.pass(Duration.ofSeconds(4));
+
+        assertThat(cluster.node("n1").status().leadership().term()).isGreaterThan(3);
+        assertThat(Told.of(cluster.node("n1").propose("again")).after(cluster).value())
+                .isNotNull();
+    }
+
+    @Test
+    void aPreferredMemberThatCannotCommitGetsTheLeadershipBackLessAndLessOften() {
+        VirtualCluster cluster = ledByN1WhileN3IsFull(77);
+        cluster.network.askPeers();
+        Told.of(cluster.node("n1").transferLeadership("n2")).after(cluster).value();
+        cluster.network.lose(message -> message.getFrom().equals("n1") && FAR.contains(message.getTo()));
+
+        int secondsWithoutLeader = 0;
+        for (int second = 0; second < 200; second++) {
+            cluster.pass(SECOND);
+            boolean isLed = cluster.nodes.values().stream()
+                    .anyMatch(node -> node.status().leadership().leading());
+            secondsWithoutLeader += isLed ? 0 : 1;
+        }
+
+        assertThat(secondsWithoutLeader).isBetween(1, 12);
+    }
+
+    @Test
+    void ifNoLeaderCanCommitEachVoterTriesOnlyOnceAMinute() {
+        VirtualCluster cluster = ledByN1WhileN3IsFull(75);
+        FAR.forEach(cluster::kill);
+        Told.of(cluster.node("n1").transferLeadership("n2"));
+
+        cluster.pass(Duration.ofSeconds(50));
+
+        assertThat(cluster.node("n1").status().leadership().term())
+                .as("the first election, the transfer, and one attempt of each fit voter")
+                .isEqualTo(5);
+    }
+
+    @Test
+    void aLeaderThatHasCommittedKeepsAnsweringReadsWithoutAMajorityWithRoom() {
+        VirtualCluster cluster = ledByN1WhileN3IsFull(76);
+        FAR.forEach(cluster::kill);
+        Told.of(cluster.node("n1").propose("needs a third disk"));
+
+        cluster.pass(Duration.ofSeconds(10));
+
+        assertThat(Told.of(cluster.node("n1").read(() -> "seen")).after(cluster).value())
+                .isEqualTo("seen");
+    }
+
+    private static VirtualCluster ledByN1WhileN3IsFull(long seed) {
+        VirtualCluster cluster = new VirtualCluster(seed, 5).priority("n1", 1).started();
+        cluster.log("n3").fill(true);
+        cluster.pass(SECOND);
+        assertThat(cluster.leader()).isEqualTo("n1");
+        return cluster;
     }
 
     @ParameterizedTest
