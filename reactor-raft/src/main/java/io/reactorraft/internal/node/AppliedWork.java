@@ -9,6 +9,7 @@ import io.reactorraft.proto.Entry;
 import io.reactorraft.proto.SnapshotMetadata;
 import io.reactorraft.replicated.Roster;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
 /**
@@ -20,6 +21,7 @@ final class AppliedWork implements ApplyListener {
     private final LeaseKeeping leases;
     private final HeldMessages messages;
     private long awaitedIndex;
+    private @Nullable Roster followed; // on the loop
 
     AppliedWork(NodeComponents<?, ?> parts, LeaseKeeping leases, HeldMessages messages) {
         this.messages = messages;
@@ -67,7 +69,10 @@ final class AppliedWork implements ApplyListener {
                 configurations.recognise(core);
                 configurations.leadAlone(core); // not before the change counts as applied: the core would refuse
             }
-            parts.members().membersChanged(roster);
+            if (!roster.equals(followed)) {
+                followed = roster;
+                parts.members().membersChanged(roster);
+            }
         };
     }
 
@@ -96,6 +101,7 @@ final class AppliedWork implements ApplyListener {
         parts.node().loop().post(core -> {
             parts.configurations().membersChanged(roster);
             parts.configurations().recognise(core);
+            followed = roster;
             parts.members().membersChanged(roster);
         });
     }

@@ -17,11 +17,13 @@ final class LogTail {
     private static final long STEP_BYTES = 256 << 10;
 
     private final TreeMap<Long, Long> indexByBytes = new TreeMap<>(Map.of(0L, 0L));
+    private long notedBytes;
 
     /** So many bytes of the log were applied up to this index. */
     synchronized void applied(long index, long logBytes) {
-        if (indexByBytes.isEmpty() || logBytes - indexByBytes.lastKey() >= STEP_BYTES) {
+        if (indexByBytes.isEmpty() || logBytes - notedBytes >= STEP_BYTES) {
             indexByBytes.put(logBytes, index);
+            notedBytes = logBytes;
         }
     }
 

@@ -3,6 +3,7 @@ package io.reactorraft.internal.status;
 import io.reactorraft.Alarm;
 import io.reactorraft.Peer;
 import io.reactorraft.RaftStatus;
+import io.reactorraft.core.LogView;
 import io.reactorraft.core.RaftRole;
 import io.reactorraft.core.RawNode;
 import io.reactorraft.internal.apply.Applier;
@@ -22,6 +23,7 @@ import io.reactorraft.replicated.Roster;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -66,8 +68,8 @@ public final class NodeStatus implements RunLoop.Turn {
     private SortedMap<String, Integer> partsInForce = Collections.emptySortedMap();
     private Roster shown = Roster.EMPTY;
 
-    /** The core, and how far its log was when the loop began. */
-    private record LoopBeginning(RawNode core, long committed, long lastIndex, long nanos) {}
+    /** The core and its log, and how far that log was when the loop began. */
+    private record LoopBeginning(RawNode core, LogView log, long committed, long lastIndex, long nanos) {}
 
     /** All in a standing that can change while the loop runs. */
     private record Facts(
@@ -108,7 +110,12 @@ public final class NodeStatus implements RunLoop.Turn {
 
     /** The log is recovered. */
     public void begin(RawNode core) {
-        begun = new LoopBeginning(core, core.commitIndex(), core.lastIndex(), node.nanoTime());
+        begun = new LoopBeginning(
+                core,
+                node.services().log().view(node.groupId()),
+                core.commitIndex(),
+                core.lastIndex(),
+                node.nanoTime());
         take(core);
     }
 
@@ -223,7 +230,7 @@ public final class NodeStatus implements RunLoop.Turn {
             partsInForce = inForce;
             refresh(core);
         }
-        show(core, node.services().log().view(node.groupId()).firstIndex());
+        show(core, Objects.requireNonNull(begun).log.firstIndex());
         renewStanding(core);
         return false;
     }

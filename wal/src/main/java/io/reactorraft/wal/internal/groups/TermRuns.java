@@ -16,6 +16,7 @@ final class TermRuns {
     private long base;
     private long last;
     private long lastTerm;
+    private long lastRun; // where the run of the last term began
 
     TermRuns() {
         reset(0, 0);
@@ -35,8 +36,11 @@ final class TermRuns {
 
     /** The term at {@code index}, for {@code base <= index <= last}; else {@link LogView#UNKNOWN_TERM}. */
     long term(long index) {
-        return index < base || index > last
-                ? LogView.UNKNOWN_TERM
+        if (index < base || index > last) {
+            return LogView.UNKNOWN_TERM;
+        }
+        return index >= lastRun
+                ? lastTerm
                 : Objects.requireNonNull(runs.floorEntry(index)).getValue();
     }
 
@@ -44,6 +48,7 @@ final class TermRuns {
         last++;
         if (term != lastTerm) {
             runs.put(last, term);
+            lastRun = last;
             lastTerm = term;
         }
     }
@@ -55,7 +60,8 @@ final class TermRuns {
         }
         runs.tailMap(after, false).clear();
         last = after;
-        lastTerm = term(after);
+        lastRun = runs.lastKey();
+        lastTerm = Objects.requireNonNull(runs.get(lastRun));
     }
 
     /** Drops the prefix up to {@code upTo}; {@code base <= upTo <= last}. */
@@ -75,6 +81,7 @@ final class TermRuns {
         runs.put(index, term);
         base = index;
         last = index;
+        lastRun = index;
         lastTerm = term;
     }
 
