@@ -1,6 +1,7 @@
 package io.reactorraft.rsocket;
 
 import io.reactorraft.rsocket.internal.network.Backoff;
+import io.reactorraft.rsocket.internal.standings.SweepPause;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -18,6 +19,7 @@ final class Greetings {
     private final Wiring wiring;
     private final PeerGroups groups;
     private final Backoff backoff;
+    private final SweepPause pause = new SweepPause();
     private final Set<String> changed = new HashSet<>(); // groups that have joined or left since the latest greeting
     private @Nullable PeerConnection way;
     private boolean underWay;
@@ -36,6 +38,7 @@ final class Greetings {
     void connected(@Nullable PeerConnection standing) {
         way = standing;
         changed.clear();
+        pause.ended(0);
         underWay = false;
         isDueAgain = false;
         backoff.reset();
@@ -96,7 +99,7 @@ final class Greetings {
         standing.greeted(welcome);
         groups.connected(standing.session(), false);
         isDueAgain |= wiring.handshake().isToBeGreetedAgain(welcome);
-        long pauseMillis = wiring.groups().pauseMillis();
+        long pauseMillis = pause.millis(wiring.groups().joined().size());
         if (pauseMillis == 0) {
             goOn(standing);
         } else {
@@ -109,6 +112,7 @@ final class Greetings {
             return;
         }
         underWay = false;
+        pause.ended(changed.size());
         if (takeNews(standing)) {
             backoff.reset();
             isDueAgain = true;

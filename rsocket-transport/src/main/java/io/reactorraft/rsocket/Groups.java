@@ -35,11 +35,6 @@ final class Groups {
 
     private static final Logger LOG = LoggerFactory.getLogger(Groups.class);
 
-    /** So many groups need no {@link #pauseMillis}. */
-    static final int FEW = 10;
-
-    private static final int GROUPS_A_MILLISECOND = 2;
-
     private final Map<String, Receiver> receivers = new ConcurrentHashMap<>();
 
     /** Of the groups that have rejoined. An id stays until the group's next receiver, since a node that has left may still send. */
@@ -123,14 +118,6 @@ final class Groups {
                 LOG.error("group '{}' threw when {}", groupId, occasion, e);
             }
         }
-    }
-
-    /**
-     * The pause after a greeting or a probe, before the next one that a group has asked for: half a millisecond for each group beyond a few. Both
-     * cover all groups, so without the pause a thousand groups that start would keep the connection's thread from all other work.
-     */
-    long pauseMillis() {
-        return Math.max(0, receivers.size() - FEW) / GROUPS_A_MILLISECOND;
     }
 
     /** Those that have joined. */

@@ -6,6 +6,7 @@ import io.reactorraft.proto.Standing;
 import io.reactorraft.rsocket.internal.frames.Lane;
 import io.reactorraft.rsocket.internal.frames.LateErrors;
 import io.reactorraft.rsocket.internal.frames.RequestRoute;
+import io.reactorraft.rsocket.internal.standings.SweepPause;
 import io.reactorraft.spi.Metric;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -36,9 +37,10 @@ final class Prober {
     private final PeerHealth health;
     private final Set<String> groups;
 
-    // These two belong to the control loop.
+    // These three belong to the control loop.
+    private final SweepPause pause = new SweepPause();
     private @Nullable WelcomedConnection asked;
-    private boolean isWantedAgain;
+    private int waitingGroups;
 
     // These two are guarded by this.
     private int unmeasured;
@@ -59,12 +61,12 @@ final class Prober {
     /** Asks now, or after the question that is under way. One question serves all groups that wait. On the control loop. */
     void askSoon(WelcomedConnection session) {
         if (asked != null && asked.connection().equals(session.connection())) {
-            isWantedAgain = true;
+            waitingGroups++;
             return;
         }
         asked = session;
-        isWantedAgain = false;
-        long pauseMillis = wiring.groups().pauseMillis();
+        waitingGroups = 0;
+        long pauseMillis = pause.millis(wiring.groups().joined().size());
         Runnable later = () -> wiring.loops().schedule(() -> askAgainIfWanted(session), pauseMillis);
         ask(session).subscribe(null, lost -> later.run(), later);
     }
@@ -72,7 +74,8 @@ final class Prober {
     private void askAgainIfWanted(WelcomedConnection session) {
         if (asked != null && asked.connection().equals(session.connection())) {
             asked = null;
-            if (isWantedAgain && !session.connection().isDisposed()) {
+            pause.ended(waitingGroups);
+            if (waitingGroups > 0 && !session.connection().isDisposed()) {
                 askSoon(session);
             }
         }
@@ -118,7 +121,7 @@ final class Prober {
     /** All groups get the same values. So among many groups, those without news get them only now and then, or when a clock has moved. */
     private synchronized Collection<String> toBeMeasured(ProbeReply reply, Duration skew) {
         boolean areAllDue = !reply.getIsPartial()
-                || groups.size() <= Groups.FEW
+                || groups.size() <= SweepPause.FEW_GROUPS
                 || ++unmeasured >= ANSWERS_A_MEASUREMENT
                 || skew.minus(measuredSkew).abs().compareTo(SKEW_STEP) >= 0;
         if (areAllDue) {

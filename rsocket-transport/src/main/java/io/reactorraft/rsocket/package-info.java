@@ -42,8 +42,8 @@
  * <li><b>Groups.</b> Groups in one process share its connections. Each group judges peers for itself, and has its own
  *     generation. If one group refuses a peer, or has yet to read its log, the connection goes on for the other groups.
  *     The connection closes once no group is left. When a group changes its verdict, the members greet each other again
- *     on the same connection. Greetings and probes cover all groups, so each is followed by a pause of half a millisecond
- *     for each group beyond ten. A group is shown only its own standing.
+ *     on the same connection. Greetings and probes cover all groups, so each is followed by a {@code SweepPause}.
+ *     A group is shown only its own standing.
  * <li><b>Two lanes.</b> Appends have one queue. Heartbeats, votes and answers have another queue, which is sent first.
  *     Order is kept within a lane.
  * <li><b>Requests</b> wait in a {@code RequestQueue} while the socket is full, and take turns with appends. Forwarded

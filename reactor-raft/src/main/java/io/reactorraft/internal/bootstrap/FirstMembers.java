@@ -11,7 +11,9 @@ import io.reactorraft.internal.directory.Advice;
 import io.reactorraft.internal.directory.Genesis;
 import io.reactorraft.internal.directory.PeerVerdict;
 import io.reactorraft.internal.peers.Refusals;
+import io.reactorraft.internal.proposal.KnownRules;
 import io.reactorraft.internal.proposal.PeerCalls;
+import io.reactorraft.internal.state.Program;
 import io.reactorraft.proto.Beginning;
 import io.reactorraft.proto.Entry;
 import io.reactorraft.proto.ForwardReply;
@@ -33,6 +35,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -87,11 +90,12 @@ public final class FirstMembers {
     private final Disposable.Swap place = Disposables.swap();
     private volatile boolean isWriter;
     private volatile boolean isCalledByItsGroup;
-    private long rounds;
+    private final AtomicLong rounds = new AtomicLong();
+    private volatile long roundOfNews = Integer.MIN_VALUE;
     private String warned = "";
     private volatile List<Alarm> alarms = List.of();
 
-    public FirstMembers(NodeContext node, NodeRecovery start, Consumer<Member> met) {
+    public FirstMembers(NodeContext node, NodeRecovery start, Program program, Consumer<Member> met) {
         this.node = node;
         this.settings = node.settings();
         this.timers = node.threads().timers();
@@ -102,7 +106,7 @@ public final class FirstMembers {
         this.gate = new WaitingGate(
                 start,
                 own,
-                settings.leaderPriority(),
+                KnownRules.describe(program).setLeaderPriority(settings.leaderPriority()),
                 peer -> {
                     met.accept(PeerVerdict.inGroup(peer, settings.groupId()));
                     noteCaller(peer);
@@ -214,10 +218,12 @@ public final class FirstMembers {
 
     private Mono<Long> pause() {
         return Mono.firstWithSignal(
-                news.asMono().then(Mono.delay(Duration.ZERO, timers)), Mono.delay(searches.pause(PAUSE), timers));
+                news.asMono().then(Mono.delay(Duration.ZERO, timers)),
+                Mono.delay(searches.pause(PAUSE, rounds.get() - roundOfNews), timers));
     }
 
     private void askSoon() {
+        roundOfNews = rounds.get();
         news.tryEmitEmpty();
     }
 
@@ -246,10 +252,10 @@ public final class FirstMembers {
                     && shown.getHeldIndex() > start.firstIndex(); // so there was a leader: enough hold the first entry
             isCalledByItsGroup |= isItsGroup;
         }
-        boolean isLast = unmet.remove(peer.getId()) && unmet.isEmpty();
+        unmet.remove(peer.getId()); // Questions pass only after the handshakes of both directions, so each one is news.
         boolean hasBegun =
                 !PeerVerdict.shownBy(peer, settings.groupId()).getRole().isEmpty();
-        if (hasBegun || (isLast && isToWrite(awaited()))) {
+        if (hasBegun || (unmet.isEmpty() && isToWrite(awaited()))) {
             askSoon();
         }
     }
@@ -298,7 +304,7 @@ public final class FirstMembers {
 
     /** Empty: not yet. */
     private Mono<Optional<Entry>> decide(List<Answer> ofSeeds, List<Answer> ofOthers) {
-        rounds++;
+        rounds.incrementAndGet();
         for (Answer answer : ofOthers) {
             Entry first = answer.beginning().getFirst();
             if (first.getIndex() == start.firstIndex() && first.getTerm() == Genesis.TERM && isNamedBy(first)) {
@@ -465,7 +471,7 @@ public final class FirstMembers {
     }
 
     private void tellWhoIsMissing(List<String> reasons) {
-        if (rounds < patientRounds) {
+        if (rounds.get() < searches.patientRounds(patientRounds)) {
             return;
         }
         String message = "has found no group yet, and none is founded before all first members have answered."

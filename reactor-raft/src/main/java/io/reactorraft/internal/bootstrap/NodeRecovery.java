@@ -21,6 +21,7 @@ import io.reactorraft.proto.HardState;
 import io.reactorraft.proto.Member;
 import io.reactorraft.proto.SnapshotMetadata;
 import io.reactorraft.proto.TermStart;
+import io.reactorraft.replicated.Roster;
 import io.reactorraft.spi.LogStore;
 import io.reactorraft.spi.StartRefusedException;
 import io.reactorraft.spi.Transport;
@@ -207,6 +208,7 @@ public final class NodeRecovery {
     public Mono<Void> begin(Entry first) {
         String group = settings.groupId();
         isToJoin = false;
+        members.bootstraps(Roster.EMPTY.after(first));
         return services.log().append(group, Genesis.after(services.log().hardState(group), first), List.of(first));
     }
 

@@ -28,14 +28,16 @@ final class WaitingGate implements Transport.Receiver {
     private volatile boolean hasFound;
     private volatile boolean hasHeardAMessage;
 
-    /** {@code bootstrapped} runs when another member shows that it has the first entry. */
-    WaitingGate(NodeRecovery start, Beginning own, int priority, Consumer<Member> met, Runnable bootstrapped) {
+    /**
+     * @param program what the node tells of its program and its priority, which spares its peers a question for each group
+     * @param bootstrapped runs when another member shows that it has the first entry
+     */
+    WaitingGate(
+            NodeRecovery start, Beginning own, Standing.Builder program, Consumer<Member> met, Runnable bootstrapped) {
         this.bootstrapped = bootstrapped;
-        this.standing = Standing.newBuilder()
-                .setRunId(start.bootId())
+        this.standing = program.setRunId(start.bootId())
                 .setBegunAt(start.lastIndex())
                 .setGeneration(start.groupGeneration())
-                .setLeaderPriority(priority)
                 .build();
         this.id = start.self().getId();
         this.met = met;

@@ -16,14 +16,20 @@ import reactor.core.Disposables;
  */
 public final class Searches {
 
-    /** Each time that so many more nodes search, their pause grows by that of a single node. */
+    /** From so many searching nodes on, their pause grows. */
     static final int AT_FULL_PACE = 10;
+
+    /** For each {@link #AT_FULL_PACE} nodes, the pause grows by so many pauses of a single node. */
+    private static final int SLOWDOWN = 4;
+
+    /** The pause after news grows fourfold with each round. After so many rounds it is longer than any usual pause. */
+    private static final int EARLY_ROUNDS = 8;
 
     /**
      * Groups that a host bootstraps at a time. A group costs most before it has a leader. With a thousand such groups, the loop would be too
      * busy for any of them to elect one.
      */
-    static final int MAX_BOOTSTRAPS = 64;
+    static final int MAX_BOOTSTRAPS = 256;
 
     private final AtomicInteger count = new AtomicInteger();
     private final Set<Runnable> line = new LinkedHashSet<>();
@@ -42,7 +48,19 @@ public final class Searches {
 
     /** The pause between two questions of a node, if {@code alone} is that of a node that searches alone. */
     public Duration pause(Duration alone) {
-        return alone.multipliedBy(1 + count.get() / AT_FULL_PACE);
+        return alone.multipliedBy(1 + count.get() / AT_FULL_PACE * SLOWDOWN);
+    }
+
+    /** The same after so many rounds since the node had news. The round that the news began may have failed, and no further news need come. */
+    public Duration pause(Duration alone, long roundsSinceNews) {
+        Duration usual = pause(alone);
+        Duration early = alone.multipliedBy((long) SLOWDOWN << (2 * (int) Math.min(roundsSinceNews, EARLY_ROUNDS)));
+        return early.compareTo(usual) < 0 ? early : usual;
+    }
+
+    /** The rounds of questions after which a node says whom it waits for, if a node that searches alone does so after {@code alone}. */
+    public long patientRounds(long alone) {
+        return areMany() ? alone / SLOWDOWN : alone;
     }
 
     /** Runs {@code granted} once the node has a place to bootstrap its group. It keeps the place until the result is disposed of. */

@@ -7,14 +7,18 @@ import java.util.ServiceLoader;
 /** Supplies the advice in messages, in the words of the program that runs the node: see {@link Procedures}. */
 public final class Advice {
     private static volatile Procedures procedures = new Procedures() {};
+    private static volatile boolean isLoaded;
 
     private Advice() {}
 
-    /** Looks for the program's words. That reads the class path, so it happens when a node is built. */
+    /** Looks for the program's words. That reads the class path, so it happens when the first node is built. */
     public static void load() {
-        ServiceLoader.load(Procedures.class, Advice.class.getClassLoader())
-                .findFirst()
-                .ifPresent(found -> procedures = found);
+        if (!isLoaded) {
+            ServiceLoader.load(Procedures.class, Advice.class.getClassLoader())
+                    .findFirst()
+                    .ifPresent(found -> procedures = found);
+            isLoaded = true;
+        }
     }
 
     /** How to have a member back that was removed, at the address that it shows. */

@@ -27,6 +27,7 @@ public final class MemberDirectory {
     private final Map<String, Map<String, String>> tags = new ConcurrentHashMap<>();
     private final Map<String, ByteString> dataIds = new ConcurrentHashMap<>();
     private volatile Roster roster = Roster.EMPTY;
+    private volatile Roster first = Roster.EMPTY;
     private final String selfId;
     private volatile long generation = Transport.Identity.NO_GENERATION;
     private volatile ByteString rejoinedAs = ByteString.EMPTY;
@@ -47,6 +48,7 @@ public final class MemberDirectory {
             }
         }
         roster = now;
+        first = Roster.EMPTY;
     }
 
     /** Forgets what others than the members have told. For a self-managing group, whose log has each member's tags and disk. Loop only. */
@@ -110,13 +112,17 @@ public final class MemberDirectory {
         return isOfThisGeneration(now) && PeerVerdict.knows(now, peer);
     }
 
-    /** Whether what is applied so far names the peer as a member, by this very disk. Any thread. */
-    public boolean notes(Member peer) {
-        return notes(peer.getId(), peer.getDataId());
+    /** This node is writing the group's first entry, which has these members. They need not wait until the entry is applied. */
+    public void bootstraps(Roster ofFirstEntry) {
+        first = ofFirstEntry;
     }
 
-    private boolean notes(String id, ByteString dataId) {
-        Roster now = roster;
+    /** Whether what is applied so far, or the first entry that is about to be, names the peer as a member by this very disk. Any thread. */
+    public boolean notes(Member peer) {
+        return notes(first, peer.getId(), peer.getDataId()) || notes(roster, peer.getId(), peer.getDataId());
+    }
+
+    private boolean notes(Roster now, String id, ByteString dataId) {
         Member noted = now.members().get(id);
         return noted != null && !dataId.isEmpty() && noted.getDataId().equals(dataId) && isOfThisGeneration(now);
     }
@@ -148,7 +154,7 @@ public final class MemberDirectory {
 
     /** Whether its own log has recorded this node with its present data id. Any thread. */
     public boolean notesItself() {
-        return notes(selfId, ownDataId());
+        return notes(roster, selfId, ownDataId());
     }
 
     /** Members that the log knows only by id, with the disks that they told us. Any thread. */

@@ -106,10 +106,12 @@ final class NodeStart<C, R> implements Disposable {
 
     private Mono<Void> findGroup() {
         FirstElection election = parts.handover().firstElection();
-        FirstMembers others = new FirstMembers(node, recovery, peer -> {
-            parts.peers().met(peer);
-            election.met(peer);
-        });
+        FirstMembers others =
+                new FirstMembers(node, recovery, parts.applier().machines().program(), peer -> {
+                    parts.proposals().guard().met(peer);
+                    parts.peers().met(peer);
+                    election.met(peer);
+                });
         Mono<Void> found = others.find(waitingGate)
                 .flatMap(first -> first.map(entry -> recovery.begin(entry).doFirst(election::bootstraps))
                         .orElse(Mono.empty()))

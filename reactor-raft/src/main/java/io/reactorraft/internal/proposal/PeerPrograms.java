@@ -3,6 +3,7 @@ package io.reactorraft.internal.proposal;
 import com.google.protobuf.ByteString;
 import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.directory.MemberDirectory;
+import io.reactorraft.internal.directory.PeerVerdict;
 import io.reactorraft.internal.state.AppliedView;
 import io.reactorraft.internal.state.Program;
 import io.reactorraft.proto.Member;
@@ -135,7 +136,7 @@ final class PeerPrograms {
         if (contacts.size() >= ids.size() + MAX_STRANGERS) {
             contacts.keySet().retainAll(ids);
         }
-        Standing said = standingOf(peer);
+        Standing said = PeerVerdict.shownBy(peer, node.groupId());
         contacts.put(peer.getId(), new Contact(peer.getId(), said.getRunId(), releaseOf(said)));
         hasNews = true;
     }
@@ -149,7 +150,7 @@ final class PeerPrograms {
         if (known == null) {
             return;
         }
-        Standing standing = standingOf(peer);
+        Standing standing = PeerVerdict.shownBy(peer, node.groupId());
         if (standing.getRunId().equals(known.runId)) {
             return; // a transport may have each message judged
         }
@@ -159,21 +160,9 @@ final class PeerPrograms {
         }
     }
 
-    private Standing standingOf(Member peer) {
-        String groupId = node.groupId();
-        for (int i = 0; i < peer.getStandingsCount(); i++) {
-            String other = peer.getStandings(i).getGroupId();
-            // Each of a thousand groups searches the same list, whose names differ only at their ends.
-            if (other.hashCode() == groupId.hashCode() && other.equals(groupId)) {
-                return peer.getStandings(i);
-            }
-        }
-        return Standing.getDefaultInstance();
-    }
-
-    /** Without a role the member still starts. */
+    /** A member that still reads its disk tells neither a role nor its program. */
     private static @Nullable Release releaseOf(Standing said) {
-        return said.getRole().isEmpty() ? null : Release.of(said);
+        return said.getRole().isEmpty() && said.getRuntimeVersion() == 0 ? null : Release.of(said);
     }
 
     /** All other members. */

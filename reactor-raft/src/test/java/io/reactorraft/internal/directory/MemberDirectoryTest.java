@@ -12,6 +12,7 @@ import io.reactorraft.spi.Transport.Refusal;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -47,6 +48,23 @@ class MemberDirectoryTest {
         assertThat(directory.notes(member("n2", "disk a")))
                 .as("what is read so far is of an earlier generation")
                 .isFalse();
+    }
+
+    @Test
+    void theDisksOfTheFirstEntryCountBeforeItIsAppliedAndOnlyUntilThen() {
+        directory.bootstraps(new Roster(
+                ConfState.newBuilder().addVoters("n2").build(),
+                Map.of("n2", member("n2", "disk a")),
+                Map.of(),
+                Set.of(),
+                null,
+                Roster.Beginnings.NONE));
+        assertThat(directory.notes(member("n2", "disk a"))).isTrue();
+        assertThat(directory.notes(member("n2", "disk b"))).isFalse();
+
+        apply(List.of("n1"), member("n1", "disk 1"));
+
+        assertThat(directory.notes(member("n2", "disk a"))).isFalse();
     }
 
     @Test

@@ -92,6 +92,20 @@ class CommandGuardTest {
     }
 
     @Test
+    void firstMembersLearnEachOthersReleasesFromTheHandshakesOfTheirSearch() {
+        List<String> ids = List.of("n1", "n2", "n3");
+        ids.forEach(id -> group.start(id, new Seats(id.equals("n3") ? 1 : 2), Map.of()));
+        group.pass(group.config.heartbeatInterval().minusMillis(1));
+        group.forgetRequests();
+
+        group.pass(WAIT);
+
+        assertThat(ids)
+                .allSatisfy(id -> assertThat(group.requests(id, CallCase.PING)).isEmpty());
+        assertThat(group.refusal("n1", "refund")).contains("the member n3 ");
+    }
+
+    @Test
     void equalProgramsAskNothing() {
         group.started(() -> new Seats(2)).write("n2", "buy");
         group.restart("n3", new Seats(2));

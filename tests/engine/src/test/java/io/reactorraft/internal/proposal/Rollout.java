@@ -220,7 +220,8 @@ final class Rollout {
             if (Set.of("met", "judge").contains(method.getName()) && deaf.contains(id)) {
                 var peer = ((io.reactorraft.proto.Member) arguments[0]).toBuilder();
                 peer.getStandingsBuilderList()
-                        .forEach(standing -> standing.clearRole().clearShapes());
+                        .forEach(standing ->
+                                standing.clearRole().clearRuntimeVersion().clearShapes());
                 arguments[0] = peer.build();
             }
             Object result = method.invoke(node, arguments);
