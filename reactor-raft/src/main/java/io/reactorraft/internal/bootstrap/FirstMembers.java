@@ -471,7 +471,7 @@ public final class FirstMembers {
     }
 
     private void tellWhoIsMissing(List<String> reasons) {
-        if (rounds.get() < searches.patientRounds(patientRounds)) {
+        if (searches.isEarly(rounds.get(), rounds.get() - roundOfNews, patientRounds)) {
             return;
         }
         String message = "has found no group yet, and none is founded before all first members have answered."

@@ -58,9 +58,12 @@ public final class Searches {
         return early.compareTo(usual) < 0 ? early : usual;
     }
 
-    /** The rounds of questions after which a node says whom it waits for, if a node that searches alone does so after {@code alone}. */
-    public long patientRounds(long alone) {
-        return areMany() ? alone / SLOWDOWN : alone;
+    /**
+     * Whether it is too early for a node to say whom it waits for. A node that searches alone waits for {@code patientRounds}. Among many
+     * nodes the pauses are longer, and the quick rounds after news do not count.
+     */
+    public boolean isEarly(long rounds, long roundsSinceNews, long patientRounds) {
+        return areMany() ? Math.min(rounds, roundsSinceNews) < patientRounds / SLOWDOWN : rounds < patientRounds;
     }
 
     /** Runs {@code granted} once the node has a place to bootstrap its group. It keeps the place until the result is disposed of. */

@@ -37,12 +37,14 @@ class SearchesTest {
         Duration alone = Duration.ofMillis(100);
         IntStream.range(1, Searches.AT_FULL_PACE).forEach(node -> searches.begin());
         assertThat(searches.pause(alone)).isEqualTo(alone);
-        assertThat(searches.patientRounds(20)).isEqualTo(20);
+        assertThat(searches.isEarly(19, 19, 20)).isTrue();
+        assertThat(searches.isEarly(20, 1, 20)).isFalse();
 
         searches.begin();
 
         assertThat(searches.pause(alone)).isEqualTo(Duration.ofMillis(500));
-        assertThat(searches.patientRounds(20)).isEqualTo(5);
+        assertThat(searches.isEarly(5, 5, 20)).isFalse();
+        assertThat(searches.isEarly(20, 4, 20)).isTrue();
     }
 
     @Test
