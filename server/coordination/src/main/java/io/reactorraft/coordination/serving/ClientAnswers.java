@@ -11,6 +11,7 @@ import io.reactorraft.coordination.proto.Result;
 import io.reactorraft.coordination.serving.ClientSessions.Answer;
 import io.reactorraft.coordination.serving.ClientSessions.Outcome;
 import io.reactorraft.coordination.serving.ClientSessions.Session;
+import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
@@ -53,7 +54,8 @@ final class ClientAnswers {
         if (session == null) {
             return null;
         }
-        return new Session(session.instance(), session.caller(), requests(state, id));
+        return new Session(
+                session.instance(), session.caller(), Duration.ofMillis(session.millis()), requests(state, id));
     }
 
     /** How many names the session holds or waits for. */

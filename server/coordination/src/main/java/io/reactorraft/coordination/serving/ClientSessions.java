@@ -123,9 +123,10 @@ public interface ClientSessions {
      *
      * @param client what it calls itself
      * @param caller who opened it; 0: not known
+     * @param time without a heartbeat until the session ends
      * @param requests how many names it holds or waits for
      */
-    record Session(String client, long caller, int requests) {}
+    record Session(String client, long caller, Duration time, int requests) {}
 
     /**
      * The result of a request.

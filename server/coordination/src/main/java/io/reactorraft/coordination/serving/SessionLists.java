@@ -6,16 +6,24 @@ import io.reactorraft.coordination.serving.ClientSessions.Kind;
 import io.reactorraft.coordination.serving.ClientSessions.Owner;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.BiPredicate;
+import java.util.function.Predicate;
 import reactor.core.publisher.Mono;
 
 /** Shows operators the sessions, locks and leaderships, a page at a time. Thread-safe. Errors: as {@link RaftNode#read}. */
 public interface SessionLists {
 
-    /** The sessions above the number {@code after} whose client's name begins with the prefix, oldest first. */
-    Mono<Page<ListedSession>> sessions(String prefix, long after, int limit, Consistency consistency);
+    /**
+     * The visible sessions above the number {@code after} whose client's name begins with the prefix, oldest first.
+     *
+     * @param visible is given the client's name and the caller of each session
+     */
+    Mono<Page<ListedSession>> sessions(
+            BiPredicate<String, Long> visible, String prefix, long after, int limit, Consistency consistency);
 
-    /** The held names behind the name {@code after} that begin with the prefix, in their order. */
-    Mono<Page<HeldName>> names(Kind kind, String prefix, String after, int limit, Consistency consistency);
+    /** The visible held names behind the name {@code after} that begin with the prefix, in their order. */
+    Mono<Page<HeldName>> names(
+            Predicate<String> visible, Kind kind, String prefix, String after, int limit, Consistency consistency);
 
     /** Counts what this replica has now. */
     Mono<Usage> count();
@@ -32,7 +40,7 @@ public interface SessionLists {
     /**
      * A part of a list.
      *
-     * @param total how many there are under all prefixes
+     * @param total how many are visible under all prefixes
      * @param more whether the list goes on behind this page
      */
     record Page<T>(List<T> items, int total, boolean more) {}

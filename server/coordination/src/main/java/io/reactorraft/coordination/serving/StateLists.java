@@ -5,10 +5,13 @@ import io.reactorraft.coordination.internal.replica.Group;
 import io.reactorraft.coordination.internal.rules.Limits;
 import io.reactorraft.coordination.internal.rules.Rules;
 import io.reactorraft.coordination.internal.state.LockTable;
+import io.reactorraft.coordination.internal.state.OwnerSession;
 import io.reactorraft.coordination.proto.Kind;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiPredicate;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import reactor.core.publisher.Mono;
 
@@ -22,9 +25,13 @@ final class StateLists implements SessionLists {
     }
 
     @Override
-    public Mono<Page<ListedSession>> sessions(String prefix, long after, int limit, Consistency consistency) {
+    public Mono<Page<ListedSession>> sessions(
+            BiPredicate<String, Long> visible, String prefix, long after, int limit, Consistency consistency) {
         return group.read(consistency, state -> {
-            Stream<ListedSession> sessions = state.sessions().values().stream()
+            List<OwnerSession> all = state.sessions().values().stream()
+                    .filter(session -> visible.test(session.instance(), session.caller()))
+                    .toList();
+            Stream<ListedSession> sessions = all.stream()
                     .filter(session ->
                             session.id() > after && session.instance().startsWith(prefix))
                     .map(session -> new ListedSession(
@@ -32,17 +39,24 @@ final class StateLists implements SessionLists {
                             session.instance(),
                             Duration.ofMillis(session.millis()),
                             ClientAnswers.requests(state, session.id())));
-            return page(sessions, state.sessions().size(), limit);
+            return page(sessions, all.size(), limit);
         });
     }
 
     @Override
     public Mono<Page<HeldName>> names(
-            ClientSessions.Kind kind, String prefix, String after, int limit, Consistency consistency) {
+            Predicate<String> visible,
+            ClientSessions.Kind kind,
+            String prefix,
+            String after,
+            int limit,
+            Consistency consistency) {
         return group.read(consistency, state -> {
-            Map<String, LockTable.Holding> all =
-                    state.names(ClientRequests.kind(kind)).all();
-            Stream<HeldName> names = all.entrySet().stream()
+            List<Map.Entry<String, LockTable.Holding>> all =
+                    state.names(ClientRequests.kind(kind)).all().entrySet().stream()
+                            .filter(held -> visible.test(held.getKey()))
+                            .toList();
+            Stream<HeldName> names = all.stream()
                     .filter(held ->
                             held.getKey().startsWith(prefix) && held.getKey().compareTo(after) > 0)
                     .map(held -> new HeldName(

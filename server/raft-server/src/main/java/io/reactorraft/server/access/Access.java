@@ -78,6 +78,7 @@ public final class Access {
                 if (!read.weakLines().isEmpty()) {
                     LOG.warn("{}: tokens that are this short can be guessed, in lines {}", file, read.weakLines());
                 }
+                read.warnings().forEach(warning -> LOG.warn("{}", warning));
                 if (read.knowsCertificates() && !certificates) {
                     LOG.warn("{}: lines of cert: let nobody in without --http-tls-client-ca", file);
                 }
@@ -120,6 +121,11 @@ public final class Access {
 
     boolean hasTokens() {
         return tokens != null;
+    }
+
+    /** Whether the file of tokens has prefixes at this moment. */
+    public boolean usesPrefixes() {
+        return tokens != null && tokens.now().hasPrefixes();
     }
 
     boolean keepsSessionsApart() {

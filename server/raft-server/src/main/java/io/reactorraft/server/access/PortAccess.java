@@ -9,7 +9,7 @@ import io.reactorraft.server.text.SettingText;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import reactor.core.publisher.Mono;
+import reactor.core.publisher.Flux;
 
 /**
  * One port for clients: encrypts its channels, and lets callers in. Those it refuses learn nothing that would help them to guess;
@@ -18,6 +18,8 @@ import reactor.core.publisher.Mono;
 public final class PortAccess {
 
     private static final Logger LOG = LoggerFactory.getLogger(PortAccess.class);
+
+    private static final int MAX_SHOWN_NAME = 120;
 
     private final String port;
     private final @Nullable ServerTls tls;
@@ -46,31 +48,38 @@ public final class PortAccess {
     }
 
     /**
-     * Who this is, if it may do what it asks for.
+     * Lets a request into its route, or throws a {@link Problem}.
      *
      * @param asked for the log
-     * @throws Problem where it may not
      */
-    public Caller admit(ClientCredentials claim, Role needed, String asked) {
+    public Permit admit(ClientCredentials claim, Role needed, Reach reach, String asked) {
         Caller caller = identify(claim, asked);
-        if (!caller.role().allows(needed)) {
+        Permit permit = new Permit(this, claim, asked, caller);
+        if (reach == Reach.EVERYTHING || !caller.role().allows(needed)) {
+            permit.require(needed, Rights.EVERYTHING);
+        }
+        return permit;
+    }
+
+    /** Counts and logs that the caller lacks a right, and returns the refusal. */
+    Problem refuse(Caller caller, ClientCredentials claim, Need need, String asked) {
+        String needed = EnumNames.of(need.role());
+        if (!caller.role().allows(need.role())) {
             access.refused(
                     port,
                     "forbidden",
                     claim.from(),
-                    caller.name() + " has " + EnumNames.of(caller.role()) + ", and needs " + EnumNames.of(needed)
-                            + " for " + asked);
-            throw Problem.of(ProblemType.FORBIDDEN, "this caller may not do that");
+                    caller.name() + " has " + EnumNames.of(caller.role()) + ", and needs " + needed + " for " + asked);
+            return Problem.of(ProblemType.FORBIDDEN, "this caller may not do that");
         }
-        return caller;
+        String lack = " has no prefix that gives it the role " + needed + " for "
+                + (need.name().isEmpty() ? "everything" : "'" + SettingText.excerpt(need.name(), MAX_SHOWN_NAME) + "'");
+        access.refused(port, "forbidden", claim.from(), caller.name() + lack + ", in " + asked);
+        return Problem.of(ProblemType.FORBIDDEN, "this caller" + lack);
     }
 
-    /**
-     * Fails with a {@link Problem} once {@link #admit} would refuse this caller, whose token was removed for instance. For requests
-     * without an end: the caller is checked every ten seconds. Never completes.
-     */
-    public Mono<Void> dismissal(ClientCredentials claim, Role needed, String asked) {
-        return access.checks().doOnNext(now -> admit(claim, needed, asked)).then();
+    Flux<Long> checks() {
+        return access.checks();
     }
 
     /** Whether callers can be told apart. */
@@ -79,17 +88,20 @@ public final class PortAccess {
     }
 
     /** Whether only administrators may use a session that another caller has opened. */
-    public boolean keepsSessionsApart() {
+    boolean keepsSessionsApart() {
         return access.keepsSessionsApart();
     }
 
     /** Counts and logs that the caller has asked for another caller's session, and gives its answer. */
-    public Problem refuseSession(Caller caller, ClientCredentials claim, String session) {
-        access.refused(port, "forbidden", claim.from(), caller.name() + " needs admin for another caller's " + session);
+    Problem refuseSession(Caller caller, ClientCredentials claim, String session) {
+        access.refused(port, "forbidden", claim.from(), caller.name() + " may not use another caller's " + session);
         return Problem.at(
                 ProblemType.FORBIDDEN,
                 "session",
-                "another caller has opened the session: only the role admin may use it");
+                "another caller has opened the session: "
+                        + (caller.rights().allowEverywhere(Role.WRITE)
+                                ? "only the role admin may use it"
+                                : "a caller with prefixes has only its own sessions"));
     }
 
     /** Whether {@link #identify} would answer. */
@@ -116,8 +128,7 @@ public final class PortAccess {
                 : "its certificate's name '" + claim.certificate() + "' has no line in the file of --http-tokens";
     }
 
-    /** Writes down who changed something that administrators alone may change, or that may cost another client its lock. */
-    public static void changed(Caller caller, ClientCredentials claim, String what, String outcome) {
+    static void changed(Caller caller, ClientCredentials claim, String what, String outcome) {
         LOG.info("{} by {} from {}: {}", SettingText.shown(what), caller.name(), claim.from(), outcome);
     }
 }

@@ -2,11 +2,11 @@ package io.reactorraft.server.access;
 
 /** The permissions of a caller. Each role includes the roles before it. */
 public enum Role {
-    /** Reads and watches everything, metrics too. */
+    /** Reads and watches. Without a prefix, it also reads metrics and backups. */
     READ,
     /** Changes keys. */
     WRITE,
-    /** Changes members, settings and leadership. */
+    /** Frees locks. Without a prefix, it also changes members, settings and leadership. */
     ADMIN;
 
     public boolean allows(Role needed) {

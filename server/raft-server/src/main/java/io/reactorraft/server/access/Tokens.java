@@ -1,6 +1,5 @@
 package io.reactorraft.server.access;
 
-import io.reactorraft.server.text.EnumNames;
 import io.reactorraft.server.text.SavedText;
 import io.reactorraft.server.text.SettingText;
 import java.nio.charset.StandardCharsets;
@@ -13,13 +12,15 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The callers that a token file admits. Each line is {@code TOKEN|sha256:HEX|cert:CN ROLE [NAME]}. The class keeps
- * tokens only as hashes, and always compares all of them in constant time. It is immutable.
+ * The callers that a token file admits. Each line is {@code TOKEN|sha256:HEX|cert:CN ROLE [NAME]}, where the role may have
+ * {@linkplain RightsText prefixes}. The class keeps tokens only as hashes, and always compares all of them in constant time.
+ * It is immutable.
  */
 public final class Tokens {
 
@@ -45,6 +46,8 @@ public final class Tokens {
     private final List<Entry> entries = new ArrayList<>();
     private final Map<String, Caller> certificates = new HashMap<>();
     private final List<Integer> weakLines = new ArrayList<>();
+    private final List<String> warnings = new ArrayList<>();
+    private boolean hasPrefixes;
 
     @SuppressWarnings("ArrayRecordComponent") // never compared as a record
     private record Entry(byte[] hash, Caller caller) {}
@@ -72,10 +75,10 @@ public final class Tokens {
 
     private void add(int number, String text) {
         Matcher parts = LINE.matcher(text);
-        Role role = parts.matches() ? EnumNames.find(Role.class, SettingText.word(parts.group(2))) : null;
-        if (role == null) {
+        if (!parts.matches()) {
             throw wrong(number, "the second word must be a role, read, write or admin");
         }
+        Rights rights = rights(number, parts);
         String written = parts.group(1).replace("\"", "");
         String shown = cleaned(written);
         String name = parts.group(3);
@@ -84,7 +87,7 @@ public final class Tokens {
             if (commonName.isBlank()) {
                 throw wrong(number, "cert: is followed by the common name of a certificate");
             }
-            if (certificates.putIfAbsent(commonName, new Caller(name == null ? commonName : name, role)) != null) {
+            if (certificates.putIfAbsent(commonName, new Caller(name == null ? commonName : name, rights)) != null) {
                 throw wrong(number, "the certificate has a line already");
             }
             return;
@@ -104,11 +107,23 @@ public final class Tokens {
         if (shown.length() < SHORTEST_GOOD_TOKEN) {
             weakLines.add(number);
         }
-        Caller caller = name == null ? Caller.unnamed(role, number, hash) : new Caller(name, role);
+        Caller caller = name == null ? Caller.unnamed(rights, number, hash) : new Caller(name, rights);
         entries.add(new Entry(hash, caller));
         // Earlier versions took single quotes for a part of the token, and clients may send them.
         if (!hashed && !written.equals(shown)) {
             entries.add(new Entry(sha256(written), caller));
+        }
+    }
+
+    private Rights rights(int number, Matcher parts) {
+        hasPrefixes |= RightsText.role(parts.group(2)) == null;
+        try {
+            return RightsText.read(
+                    parts.group(2),
+                    Objects.toString(parts.group(3), ""),
+                    warning -> warnings.add(file + ":" + number + ": " + warning));
+        } catch (IllegalArgumentException mistake) {
+            throw wrong(number, String.valueOf(mistake.getMessage()));
         }
     }
 
@@ -161,6 +176,16 @@ public final class Tokens {
 
     boolean knowsCertificates() {
         return !certificates.isEmpty();
+    }
+
+    /** Whether a line has prefixes, so that releases up to 0.6 refuse the file. */
+    boolean hasPrefixes() {
+        return hasPrefixes;
+    }
+
+    /** Says which lines may grant more than their author meant. */
+    List<String> warnings() {
+        return List.copyOf(warnings);
     }
 
     /** Lines whose tokens are so short that they can be guessed. */

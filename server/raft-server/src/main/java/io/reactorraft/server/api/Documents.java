@@ -217,8 +217,12 @@ public final class Documents {
         return duration.toSeconds() % 60 == 0 ? duration.toMinutes() + "m" : duration.toSeconds() + "s";
     }
 
-    /** The node at this moment, as it sees itself and its peers. */
-    public static ObjectNode status(Replica replica, String version) {
+    /**
+     * The node at this moment, as it sees itself and its peers.
+     *
+     * @param withMessages whether the caller may read the messages of alarms, which can quote any error and so any key
+     */
+    public static ObjectNode status(Replica replica, String version, boolean withMessages) {
         RaftStatus status = replica.node().status();
         ObjectNode body = Json.object();
         body.put("id", replica.node().id());
@@ -243,7 +247,11 @@ public final class Documents {
                     .put("message", alarm.message());
         }
         divergence(alarms, replica.divergence());
-        shortages(alarms, replica);
+        serverAlarms(alarms, replica);
+        if (!withMessages) {
+            alarms.forEach(
+                    alarm -> ((ObjectNode) alarm).put("message", "a token without prefixes can read the details"));
+        }
         ArrayNode members = body.putArray("members");
         boolean leads = status.leadership().role() == Role.LEADER;
         status.peers().forEach(peer -> member(members.addObject(), peer, leads));
@@ -284,12 +292,12 @@ public final class Documents {
         part.heldUpBy().forEach(missing::add);
     }
 
-    private static void shortages(ArrayNode alarms, Replica replica) {
-        for (Shortage shortage : Shortage.values()) {
-            String message = shortage.message(replica);
+    private static void serverAlarms(ArrayNode alarms, Replica replica) {
+        for (ServerAlarm alarm : ServerAlarm.values()) {
+            String message = alarm.message(replica);
             if (message != null) {
                 alarms.addObject()
-                        .put("kind", EnumNames.of(shortage))
+                        .put("kind", EnumNames.of(alarm))
                         .put("node", replica.node().id())
                         .put("message", message);
             }

@@ -10,6 +10,7 @@ import io.reactorraft.coordination.store.proto.Command;
 import io.reactorraft.coordination.store.proto.Result;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -17,16 +18,28 @@ import org.jspecify.annotations.Nullable;
  * The objects that the routes work with: a node, the store that it replicates, and the locks beside it.
  *
  * @param store whatever does not say that any thread may ask it is asked through {@link RaftNode#read}
+ * @param usesPrefixes whether this member's file of tokens has prefixes
  */
 public record Replica(
         RaftNode<Command, Result> node,
         KeyValueStore store,
         Watches watches,
         ClientSessions sessions,
-        String clusterId) {
+        String clusterId,
+        BooleanSupplier usesPrefixes) {
 
     /** A lock of ShedLock takes less. */
     private static final long SMALL_ENTRY_BYTES = 1 << 10;
+
+    /** A replica of a member whose tokens have no prefixes. */
+    public Replica(
+            RaftNode<Command, Result> node,
+            KeyValueStore store,
+            Watches watches,
+            ClientSessions sessions,
+            String clusterId) {
+        this(node, store, watches, sessions, clusterId, () -> false);
+    }
 
     /** Whether the store has no room for a small entry. Any thread. */
     public boolean isStoreFull() {

@@ -48,14 +48,18 @@ final class BackupRoute {
         }
         return Operations.backup(replica, consistency, System.currentTimeMillis(), exchange.remaining())
                 .map(backup -> new ByteStream(backup.subscribeOn(RaftSchedulers.blocking()), patience))
-                .map(stream -> (response, headersOnly) -> Mono.defer(() -> write(stream, response, headersOnly)));
+                .map(stream ->
+                        (response, headersOnly) -> Mono.defer(() -> write(exchange, stream, response, headersOnly)));
     }
 
     /** Those who asked at the same moment are told apart here. */
-    private Mono<Void> write(ByteStream stream, HttpServerResponse response, boolean headersOnly) {
+    private Mono<Void> write(Exchange exchange, ByteStream stream, HttpServerResponse response, boolean headersOnly) {
         if (running.incrementAndGet() > MAX_BACKUPS) {
             running.decrementAndGet();
             return Answer.problem(tooMany()).writeTo(response, headersOnly);
+        }
+        if (!headersOnly) { // The line comes first, because a client that reads only a part has learned that part.
+            exchange.permit().log("Taking a backup", "begun");
         }
         return Mono.defer(() -> stream.writeTo(response, headersOnly)) // whatever it throws, the place is free again
                 .doOnError(ByteStream.StalledException.class, stalled -> metrics.backupStalled())

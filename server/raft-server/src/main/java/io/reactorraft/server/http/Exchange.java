@@ -5,8 +5,8 @@ import io.netty.channel.Channel;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.reactorraft.coordination.store.ClientBytes;
-import io.reactorraft.server.access.Caller;
 import io.reactorraft.server.access.ClientCredentials;
+import io.reactorraft.server.access.Permit;
 import io.reactorraft.server.access.PortAccess;
 import io.reactorraft.server.access.Role;
 import io.reactorraft.server.api.ConnectionLimit;
@@ -49,7 +49,7 @@ final class Exchange {
     private final String path;
     private final String rawQuery;
     private String route = "none";
-    private @Nullable Caller caller;
+    private @Nullable Permit permit;
     private boolean needsAdministrator;
     private boolean bodyTaken;
     private boolean bodyRead;
@@ -118,20 +118,19 @@ final class Exchange {
     }
 
     /** This caller was let in, for a request that needs this role. */
-    void setCaller(Caller admitted, Role needed) {
-        caller = admitted;
+    void setPermit(Permit admitted, Role needed) {
+        permit = admitted;
         needsAdministrator = needed == Role.ADMIN;
     }
 
-    /** Who asks, on a route that is not open to everybody. */
-    Caller caller() {
-        return Objects.requireNonNull(caller);
+    /** What the request may do, on a route that is not open to everybody. */
+    Permit permit() {
+        return Objects.requireNonNull(permit);
     }
 
-    /** Which administrator makes a change; null: it is none that only they may make. */
-    @Nullable
-    Caller administrator() {
-        return needsAdministrator ? caller : null;
+    /** Whether the request was admitted, and is a change that only administrators may make. */
+    boolean isAdministration() {
+        return needsAdministrator;
     }
 
     /** Why its connection, which is one too many, gets nothing but urgent requests; null where there is room for it. */

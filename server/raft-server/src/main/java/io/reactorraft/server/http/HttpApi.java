@@ -49,11 +49,13 @@ public final class HttpApi {
     private final HttpSettings settings;
     private final Opened opened;
     private final DisposableServer server;
+    private final Router router;
 
-    private HttpApi(HttpSettings settings, Opened opened, DisposableServer server) {
+    private HttpApi(HttpSettings settings, Opened opened, DisposableServer server, Router router) {
         this.settings = settings;
         this.opened = opened;
         this.server = server;
+        this.router = router;
     }
 
     private record Opened(
@@ -108,7 +110,7 @@ public final class HttpApi {
             return server(settings, gate.connections(), portAccess, opened)
                     .handle(router::handle)
                     .bind()
-                    .<HttpApi>map(server -> new HttpApi(settings, opened, server))
+                    .<HttpApi>map(server -> new HttpApi(settings, opened, server, router))
                     .onErrorResume(error -> release(opened.loops).then(Mono.error(error)));
         });
     }
@@ -140,6 +142,10 @@ public final class HttpApi {
     /** Where it listens, with the port that was bound. */
     public HostPort address() {
         return settings.listen().withPort(server.port());
+    }
+
+    List<Route> routes() {
+        return router.routes();
     }
 
     /** How many requests, streams included, are being answered. */

@@ -10,6 +10,7 @@ import io.reactorraft.coordination.store.proto.Command;
 import io.reactorraft.coordination.store.proto.Condition;
 import io.reactorraft.coordination.store.proto.Result;
 import io.reactorraft.server.access.PortAccess;
+import io.reactorraft.server.access.Role;
 import io.reactorraft.server.api.Documents;
 import io.reactorraft.server.api.Fields;
 import io.reactorraft.server.api.Json;
@@ -39,14 +40,18 @@ record KeyValueRoutes(RequestGate gate, PortAccess portAccess) {
         return List.of(
                 new Route(PREFIX, Map.of("GET", this::get, "PUT", this::put, "DELETE", this::delete))
                         .with(Route.Trait.HEEDS_CONDITIONS)
+                        .with(Route.Trait.BY_PREFIX)
                         .with(Route.Trait.KEYS),
-                new Route("/v1/transactions", Map.of("POST", this::transact)).with(Route.Trait.KEYS),
+                new Route("/v1/transactions", Map.of("POST", this::transact))
+                        .with(Route.Trait.BY_PREFIX)
+                        .with(Route.Trait.KEYS),
                 new Route("/v1/compact", Map.of("POST", this::compact)));
     }
 
     private Mono<Answer> get(Exchange exchange) {
         Replica replica = gate.pass();
         Key key = key(exchange);
+        exchange.permit().require(Role.READ, key.toString());
         Query query = exchange.query();
         query.only(Set.of("consistency", "revision"));
         Operations.At at =
@@ -158,6 +163,10 @@ record KeyValueRoutes(RequestGate gate, PortAccess portAccess) {
     }
 
     private Mono<Result> change(Replica replica, Command command, Exchange exchange) {
+        return exchange.permit().change(command, allowed -> propose(replica, allowed, exchange));
+    }
+
+    private Mono<Result> propose(Replica replica, Command command, Exchange exchange) {
         return gate.afterFirstElection(exchange.remaining())
                 .then(Operations.checkSession(
                         command,

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.reactorraft.Consistency;
 import io.reactorraft.coordination.serving.ClientSessions.Kind;
+import io.reactorraft.coordination.serving.ClientSessions.Session;
 import io.reactorraft.coordination.serving.SessionLists;
 import io.reactorraft.coordination.serving.SessionLists.HeldName;
 import io.reactorraft.coordination.serving.SessionLists.ListedSession;
@@ -13,6 +14,7 @@ import io.reactorraft.server.api.Json;
 import io.reactorraft.server.api.LockAnswers;
 import io.reactorraft.server.api.Operations;
 import io.reactorraft.server.api.Problem;
+import io.reactorraft.server.api.ProblemType;
 import io.reactorraft.server.api.RequestGate;
 import io.reactorraft.server.text.Durations;
 import java.util.Objects;
@@ -31,23 +33,38 @@ record ListRoutes(RequestGate gate) {
         SessionLists lists = gate.pass().sessions().lists();
         Query query = query(exchange);
         long after = Objects.requireNonNullElse(query.number("after", 0), 0L);
-        Mono<Page<ListedSession>> page =
-                lists.sessions(query.one("prefix", ""), after, limit(query), consistency(query));
-        return answer(
-                exchange,
-                page,
-                "sessions",
-                (item, session) -> item.put("session", session.id())
-                        .put("client", session.client())
-                        .put("time", Durations.text(session.time()))
-                        .put("requests", session.requests()));
+        Mono<Page<ListedSession>> page = lists.sessions(
+                exchange.permit()::seesSession, query.one("prefix", ""), after, limit(query), consistency(query));
+        return answer(exchange, page, "sessions", ListRoutes::describe);
+    }
+
+    Mono<Answer> session(Exchange exchange, long id) {
+        Mono<Session> read = exchange.pass(gate).sessions().session(id, Consistency.LINEARIZABLE);
+        return LockAnswers.within(exchange.remaining(), read, "the read")
+                .switchIfEmpty(
+                        Mono.error(() -> Problem.at(ProblemType.SESSION_ENDED, "session", "the session is not open")))
+                .map(found -> {
+                    if (!exchange.permit().seesSession(found.client(), found.caller())) {
+                        throw exchange.permit().refuseSession("session " + id);
+                    }
+                    return Answer.json(describe(
+                            Json.object(), new ListedSession(id, found.client(), found.time(), found.requests())));
+                });
+    }
+
+    private static ObjectNode describe(ObjectNode item, ListedSession session) {
+        return item.put("session", session.id())
+                .put("client", session.client())
+                .put("time", Durations.text(session.time()))
+                .put("requests", session.requests());
     }
 
     Mono<Answer> names(Exchange exchange, Kind kind) {
         SessionLists lists = gate.pass().sessions().lists();
         Query query = query(exchange);
         String prefix = query.one("prefix", "");
-        Mono<Page<HeldName>> page = lists.names(kind, prefix, query.one("after", ""), limit(query), consistency(query))
+        Mono<Page<HeldName>> page = lists.names(
+                        exchange.permit()::sees, kind, prefix, query.one("after", ""), limit(query), consistency(query))
                 .doOnNext(found -> {
                     if (found.total() == 0
                             && prefix.startsWith("/")) { // an earlier release may have granted such a name

@@ -6,13 +6,18 @@ import io.netty.handler.codec.http.HttpHeaderNames;
 import io.reactorraft.coordination.serving.ClientSessions;
 import io.reactorraft.coordination.serving.ClientSessions.Kind;
 import io.reactorraft.coordination.serving.ClientSessions.Request;
+import io.reactorraft.server.access.Need;
+import io.reactorraft.server.access.Permit;
 import io.reactorraft.server.access.PortAccess;
+import io.reactorraft.server.access.Role;
 import io.reactorraft.server.api.Documents;
 import io.reactorraft.server.api.LockAnswers;
 import io.reactorraft.server.api.LockNames;
 import io.reactorraft.server.api.Problem;
 import io.reactorraft.server.api.ProblemType;
+import io.reactorraft.server.api.Replica;
 import io.reactorraft.server.api.RequestGate;
+import io.reactorraft.server.api.RulesInForce;
 import io.reactorraft.server.text.Durations;
 import java.time.Duration;
 import java.util.List;
@@ -42,9 +47,19 @@ record LockRoutes(RequestGate gate, PortAccess portAccess) {
         ListRoutes lists = new ListRoutes(gate);
         return List.of(
                 keys("/v1/sessions", Map.of("GET", lists::sessions, "POST", this::open)),
-                new Route("/v1/locks", Map.of("GET", exchange -> lists.names(exchange, Kind.LOCK))),
-                new Route("/v1/leaderships", Map.of("GET", exchange -> lists.names(exchange, Kind.LEADERSHIP))),
-                keys(SESSIONS, Map.of("PUT", this::heartbeat, "DELETE", this::end))
+                new Route("/v1/locks", Map.of("GET", exchange -> lists.names(exchange, Kind.LOCK)))
+                        .with(Route.Trait.BY_PREFIX),
+                new Route("/v1/leaderships", Map.of("GET", exchange -> lists.names(exchange, Kind.LEADERSHIP)))
+                        .with(Route.Trait.BY_PREFIX),
+                keys(
+                                SESSIONS,
+                                Map.of(
+                                        "GET",
+                                        exchange -> lists.session(exchange, session(exchange)),
+                                        "PUT",
+                                        this::heartbeat,
+                                        "DELETE",
+                                        this::end))
                         .with(Route.Trait.HEARTBEATS)
                         .with(Route.Trait.GIVES_BACK),
                 names("/v1/locks/", Kind.LOCK),
@@ -62,14 +77,23 @@ record LockRoutes(RequestGate gate, PortAccess portAccess) {
     }
 
     private static Route keys(String path, Map<String, Route.Handler> handlers) {
-        return new Route(path, handlers).with(Route.Trait.KEYS);
+        return new Route(path, handlers).with(Route.Trait.KEYS).with(Route.Trait.BY_PREFIX);
     }
 
     private Mono<Answer> open(Exchange exchange) {
-        ClientSessions sessions = gate.pass().sessions();
+        Replica replica = gate.pass();
+        ClientSessions sessions = replica.sessions();
         JsonBody.refuseOtherPages(exchange);
-        long caller = exchange.caller().id();
+        Permit permit = exchange.permit();
+        long caller = permit.caller().id();
+        // The first version of the rules does not remember who has opened a session.
+        Mono<Void> remembersCaller = permit.writesByPrefix()
+                ? RulesInForce.require(
+                        replica, "sessions of callers with prefixes", ProblemType.NOT_READY, exchange.remaining())
+                : Mono.empty();
         return SessionParameters.read(exchange)
+                .doOnNext(asked -> permit.require(Need.ofClientName(asked.client())))
+                .delayUntil(asked -> remembersCaller)
                 .flatMap(asked -> LockAnswers.within(
                                 exchange.remaining(),
                                 valid("time", () -> sessions.open(asked.client(), asked.time(), caller)))
@@ -118,7 +142,7 @@ record LockRoutes(RequestGate gate, PortAccess portAccess) {
 
     private Mono<Answer> get(Exchange exchange, Kind kind, String path) {
         ClientSessions sessions = exchange.pass(gate).sessions();
-        String name = name(exchange, path);
+        String name = allowedName(exchange, path);
         return LockAnswers.within(exchange.remaining(), sessions.holder(kind, name), "the read")
                 .map(holder -> Answer.json(Documents.holder(holder)))
                 .switchIfEmpty(Mono.error(() -> Problem.of(ProblemType.NOT_FOUND, "nobody has '" + name + "'")));
@@ -153,7 +177,7 @@ record LockRoutes(RequestGate gate, PortAccess portAccess) {
     private static Request request(Exchange exchange, Kind kind, String path) {
         long session = required(exchange, "session");
         long number = required(exchange, "request");
-        String name = name(exchange, path);
+        String name = allowedName(exchange, path);
         return valid("name", () -> new Request(kind, name, session, number));
     }
 
@@ -165,11 +189,12 @@ record LockRoutes(RequestGate gate, PortAccess portAccess) {
         return number;
     }
 
-    private static String name(Exchange exchange, String path) {
+    private static String allowedName(Exchange exchange, String path) {
         ByteString name = PercentEncoding.decodePath("name", exchange.path().substring(path.length()));
         if (!name.isValidUtf8()) {
             throw Problem.invalid("name", "must be UTF-8");
         }
+        exchange.permit().require(exchange.isRead() ? Role.READ : Role.WRITE, name.toStringUtf8());
         return name.toStringUtf8();
     }
 

@@ -30,7 +30,8 @@ record MembersRoutes(RequestGate gate) {
 
     List<Route> routes() {
         return List.of(
-                new Route("/v1/members", Map.of("GET", this::get, "POST", this::add, "PUT", this::reconcile)),
+                new Route("/v1/members", Map.of("GET", this::get, "POST", this::add, "PUT", this::reconcile))
+                        .with(Route.Trait.BY_PREFIX),
                 new Route(ONE, Map.of("DELETE", this::remove, "POST", this::promoteOrReplace)),
                 new Route("/v1/leadership/transfer", Map.of("POST", this::transfer)));
     }

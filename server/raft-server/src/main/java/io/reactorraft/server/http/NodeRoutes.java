@@ -1,7 +1,11 @@
 package io.reactorraft.server.http;
 
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.reactorraft.Leadership;
+import io.reactorraft.server.access.Caller;
+import io.reactorraft.server.access.Rights;
 import io.reactorraft.server.api.Documents;
 import io.reactorraft.server.api.Json;
 import io.reactorraft.server.api.Operations;
@@ -9,30 +13,46 @@ import io.reactorraft.server.api.Problem;
 import io.reactorraft.server.api.ProblemType;
 import io.reactorraft.server.api.Replica;
 import io.reactorraft.server.api.RequestGate;
+import io.reactorraft.server.text.EnumNames;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
-/** The routes that concern one node: its status, its view of the leadership, and the request for a snapshot. */
+/** The routes that concern one node: its status, its view of the leadership, the rights that it gives a caller, and the request for a snapshot. */
 final class NodeRoutes {
 
     private NodeRoutes() {}
 
     static List<Route> all(RequestGate gate, String version, EventStream.Settings streams) {
         return List.of(
-                new Route("/v1/leadership", Map.of("GET", exchange -> leadership(gate, streams, exchange))),
+                new Route("/v1/leadership", Map.of("GET", exchange -> leadership(gate, streams, exchange)))
+                        .with(Route.Trait.BY_PREFIX),
+                new Route("/v1/access", Map.of("GET", NodeRoutes::access)).with(Route.Trait.BY_PREFIX),
                 new Route("/v1/status", Map.of("GET", exchange -> {
-                    Replica replica = exchange.pass(gate);
-                    return Mono.just(Answer.json(Documents.status(replica, version)));
-                })),
+                            Replica replica = exchange.pass(gate);
+                            return Mono.just(Answer.json(Documents.status(
+                                    replica, version, exchange.permit().seesEverything())));
+                        }))
+                        .with(Route.Trait.BY_PREFIX),
                 new Route("/v1/snapshot", Map.of("POST", exchange -> {
                     Replica replica = exchange.pass(gate);
                     JsonBody.refuseOtherPages(exchange);
                     return Operations.snapshot(replica, exchange.remaining())
                             .map(snapshot -> Answer.json(Documents.snapshot(snapshot)));
                 })));
+    }
+
+    private static Mono<Answer> access(Exchange exchange) {
+        exchange.query().only(Set.of());
+        Caller caller = exchange.permit().caller();
+        ObjectNode body = Json.object().put("name", caller.name()).put("role", EnumNames.of(caller.role()));
+        ArrayNode prefixes = body.putArray("prefixes");
+        for (Rights.Grant grant : caller.rights().grants()) {
+            prefixes.addObject().put("prefix", grant.prefix()).put("role", EnumNames.of(grant.role()));
+        }
+        return Mono.just(Answer.json(body));
     }
 
     /** As it changes, or once where JSON is asked for. */

@@ -26,13 +26,13 @@ final class RangeRoute {
     private RangeRoute() {}
 
     static Route of(RequestGate gate) {
-        return new Route("/v1/kv", Map.of("GET", exchange -> get(gate.pass(), exchange)));
+        return new Route("/v1/kv", Map.of("GET", exchange -> get(gate.pass(), exchange))).with(Route.Trait.BY_PREFIX);
     }
 
     private static Mono<Answer> get(Replica replica, Exchange exchange) {
         Query query = exchange.query();
         query.only(Set.of("prefix", "limit", "after", "revision", "consistency", "fold"));
-        ByteString prefix = Operations.prefix(query.one("prefix"));
+        ByteString prefix = exchange.permit().range(Operations.prefix(query.one("prefix")));
         String after = query.one("after");
         int limit = Operations.pageLimit(query.number("limit", 1));
         Operations.At at =

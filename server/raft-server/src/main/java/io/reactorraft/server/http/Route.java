@@ -1,5 +1,6 @@
 package io.reactorraft.server.http;
 
+import io.reactorraft.server.access.Reach;
 import io.reactorraft.server.access.Role;
 import java.util.EnumSet;
 import java.util.Map;
@@ -21,6 +22,9 @@ record Route(String path, Map<String, Handler> handlers, Set<Trait> traits) {
         HEEDS_CONDITIONS,
         /** Its changes are those of keys or locks, for which the role write is enough. */
         KEYS,
+        /** Its reads, and with {@link #KEYS} its changes, have the reach {@link Reach#BY_PREFIX}. */
+        BY_PREFIX,
+
         /** Everybody may read it, without a token: probes, and the page itself, which asks for the token. */
         OPEN,
         /** It is answered however many connections are open: an orchestrator must not take a busy member for a dead one. */
@@ -54,6 +58,10 @@ record Route(String path, Map<String, Handler> handlers, Set<Trait> traits) {
             return has(Trait.OPEN) ? null : Role.READ;
         }
         return has(Trait.KEYS) ? Role.WRITE : Role.ADMIN;
+    }
+
+    Reach reach(Role needed) {
+        return has(Trait.BY_PREFIX) && needed != Role.ADMIN ? Reach.BY_PREFIX : Reach.EVERYTHING;
     }
 
     /** Whether the request is answered on a connection beyond the limit. */

@@ -3,8 +3,8 @@ package io.reactorraft.server.http;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpVersion;
 import io.reactorraft.coordination.store.ClientBytes;
-import io.reactorraft.server.access.Caller;
 import io.reactorraft.server.access.PortAccess;
+import io.reactorraft.server.access.Reach;
 import io.reactorraft.server.access.Role;
 import io.reactorraft.server.api.Problem;
 import io.reactorraft.server.api.Problems;
@@ -14,7 +14,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Mono;
@@ -63,6 +62,10 @@ final class Router {
         this.metrics = metrics;
     }
 
+    List<Route> routes() {
+        return routes;
+    }
+
     /** Answers one request; called on an event loop. Never fails: what cannot be answered is closed. */
     Mono<Void> handle(HttpServerRequest request, HttpServerResponse response) {
         return Mono.using(
@@ -107,7 +110,10 @@ final class Router {
             if (route.matches(exchange.path())) {
                 exchange.took(route);
                 refuseBeyondLimit(exchange, route);
-                admit(exchange, route.needs(exchange));
+                Role needed = route.needs(exchange);
+                if (needed != null) {
+                    admit(exchange, needed, route.reach(needed));
+                }
                 Route.Handler handler = route.handler(exchange);
                 if (handler == null) {
                     throw Problem.methodNotAllowed(exchange.method(), route.allowed());
@@ -118,16 +124,13 @@ final class Router {
                 return handler;
             }
         }
-        admit(exchange, Role.READ); // strangers do not learn what there is
+        admit(exchange, Role.READ, Reach.BY_PREFIX); // strangers do not learn what there is
         throw exchange.notFound();
     }
 
-    private void admit(Exchange exchange, @Nullable Role needed) {
-        if (needed != null) {
-            Caller caller =
-                    portAccess.admit(exchange.credentials(), needed, exchange.method() + " " + exchange.route());
-            exchange.setCaller(caller, needed);
-        }
+    private void admit(Exchange exchange, Role needed, Reach reach) {
+        String asked = exchange.method() + " " + exchange.route();
+        exchange.setPermit(portAccess.admit(exchange.credentials(), needed, reach, asked), needed);
     }
 
     private static void refuseBeyondLimit(Exchange exchange, Route route) {
@@ -146,28 +149,22 @@ final class Router {
         }
         if (reply instanceof EventStream<?> stream) {
             return stream.writeTo(response, exchange.isHead())
-                    .takeUntilOther(dismissal(exchange).onErrorComplete(Problem.class));
+                    .takeUntilOther(exchange.permit().dismissal().onErrorComplete(Problem.class));
         }
         if (!(reply instanceof Answer answer)) {
             // The error breaks the connection: the client must not take a part for the whole.
-            return reply.writeTo(response, exchange.isHead()).takeUntilOther(dismissal(exchange));
+            return reply.writeTo(response, exchange.isHead())
+                    .takeUntilOther(exchange.permit().dismissal());
         }
         metrics.answered(exchange.route(), answer.status(), exchange.nanos());
-        Caller administrator = exchange.administrator();
-        if (administrator != null) {
-            String what = exchange.method() + " " + exchange.path();
-            PortAccess.changed(administrator, exchange.credentials(), what, "answered " + answer.status());
+        if (exchange.isAdministration()) {
+            exchange.permit().log(exchange.method() + " " + exchange.path(), "answered " + answer.status());
         }
         boolean unread = exchange.hasBody() && !exchange.bodyRead();
         Mono<Void> written = unread
                 ? answer.writeAndHold(response, exchange.isHead(), drain(exchange))
                 : answer.writeTo(response, exchange.isHead());
         return written.timeout(timeout.plus(LINGER)); // a client that does not read must not hold the value for ever
-    }
-
-    /** Fails once the client may read no more. */
-    private Mono<Void> dismissal(Exchange exchange) {
-        return portAccess.dismissal(exchange.credentials(), Role.READ, exchange.method() + " " + exchange.route());
     }
 
     /** Throws away what the client still sends, for a moment. */

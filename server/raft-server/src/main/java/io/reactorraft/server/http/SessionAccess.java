@@ -5,9 +5,7 @@ import io.reactorraft.coordination.serving.ClientSessions;
 import io.reactorraft.coordination.serving.ClientSessions.Answer;
 import io.reactorraft.coordination.serving.ClientSessions.Outcome;
 import io.reactorraft.coordination.serving.ClientSessions.Session;
-import io.reactorraft.server.access.Caller;
 import io.reactorraft.server.access.PortAccess;
-import io.reactorraft.server.access.Role;
 import io.reactorraft.server.text.EnumNames;
 import java.time.Duration;
 import java.util.Optional;
@@ -15,8 +13,8 @@ import java.util.function.Function;
 import reactor.core.publisher.Mono;
 
 /**
- * Checks the access of one request to the session that it names. With {@code --http-own-sessions}, it refuses another
- * caller's session to everybody but administrators. It logs whatever may take a lock from somebody else.
+ * Looks up the session that a request names, so that the request's permit can decide about it.
+ * It logs whatever may take a lock from somebody else.
  *
  * <p>The caller of a session never changes, so it may be looked up before the change is proposed.
  */
@@ -55,11 +53,12 @@ record SessionAccess(PortAccess portAccess, Exchange exchange, ClientSessions se
     }
 
     private boolean isRestricted() {
-        return portAccess.keepsSessionsApart() && !exchange.caller().role().allows(Role.ADMIN);
+        return !exchange.permit().mayUseEverySession();
     }
 
     private boolean isForeign(Session found) {
-        return found.caller() != 0 && found.caller() != exchange.caller().id();
+        return found.caller() != 0
+                && found.caller() != exchange.permit().caller().id();
     }
 
     private Mono<Answer> admitted(Function<Optional<Session>, Mono<Answer>> change) {
@@ -71,10 +70,9 @@ record SessionAccess(PortAccess portAccess, Exchange exchange, ClientSessions se
                     .flatMap(change);
         }
         return here.switchIfEmpty(sessions.session(session, Consistency.LINEARIZABLE)) // this member may lag
-                .flatMap(found -> isForeign(found)
-                        ? Mono.error(
-                                portAccess.refuseSession(exchange.caller(), exchange.credentials(), describe(found)))
-                        : change.apply(Optional.of(found)))
+                .flatMap(found -> exchange.permit().mayUseSession(found.caller())
+                        ? change.apply(Optional.of(found))
+                        : Mono.error(exchange.permit().refuseSession(describe(found))))
                 .defaultIfEmpty(new Answer(Outcome.ENDED, 0));
     }
 
@@ -82,22 +80,21 @@ record SessionAccess(PortAccess portAccess, Exchange exchange, ClientSessions se
     private Mono<Answer> logged(Optional<Session> found, Mono<Answer> change) {
         String what = exchange.method() + " " + exchange.path() + " ("
                 + found.map(this::describe).orElse("session " + session) + ")";
-        Caller caller = exchange.caller();
         return Mono.usingWhen(
                 Mono.just(what),
                 asked -> change.doOnNext(answer -> {
                     if (answer.outcome() != Outcome.ENDED) {
-                        PortAccess.changed(caller, exchange.credentials(), asked, EnumNames.of(answer.outcome()));
+                        exchange.permit().log(asked, EnumNames.of(answer.outcome()));
                     }
                 }),
                 asked -> Mono.empty(),
                 (asked, error) ->
-                        log(caller, asked, "not confirmed: " + error.getClass().getSimpleName()),
-                asked -> log(caller, asked, "not confirmed: the request ended first"));
+                        log(asked, "not confirmed: " + error.getClass().getSimpleName()),
+                asked -> log(asked, "not confirmed: the request ended first"));
     }
 
-    private Mono<Void> log(Caller caller, String what, String outcome) {
-        return Mono.fromRunnable(() -> PortAccess.changed(caller, exchange.credentials(), what, outcome));
+    private Mono<Void> log(String what, String outcome) {
+        return Mono.fromRunnable(() -> exchange.permit().log(what, outcome));
     }
 
     private String describe(Session found) {

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.reactorraft.coordination.store.Change;
 import io.reactorraft.coordination.store.WatchEvent;
+import io.reactorraft.server.access.Role;
 import io.reactorraft.server.api.Documents;
 import io.reactorraft.server.api.Json;
 import io.reactorraft.server.api.Operations;
@@ -38,13 +39,14 @@ final class WatchRoute {
     }
 
     Route route() {
-        return new Route("/v1/watch", Map.of("GET", this::get));
+        return new Route("/v1/watch", Map.of("GET", this::get)).with(Route.Trait.BY_PREFIX);
     }
 
     private Mono<? extends Reply> get(Exchange exchange) {
         Query query = exchange.query();
         query.only(Set.of("prefix", "from"));
         ByteString prefix = Operations.prefix(query.one("prefix"));
+        exchange.permit().require(Role.READ, prefix.toStringUtf8());
         Long asked = query.number("from", 1);
         Long last = lastEventId(exchange);
         long from = last != null ? last + 1 : asked != null ? asked : 0;

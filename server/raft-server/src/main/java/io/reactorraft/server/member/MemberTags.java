@@ -1,6 +1,7 @@
 package io.reactorraft.server.member;
 
 import io.reactorraft.Member;
+import io.reactorraft.server.api.ServerAlarm;
 import io.reactorraft.server.backup.Predecessor;
 import io.reactorraft.spi.HostPort;
 import java.util.Map;
@@ -20,6 +21,7 @@ final class MemberTags {
     /** The two addresses have the ports that were bound. */
     static Map<String, String> of(ServerConfig config, HostPort http, @Nullable HostPort rsocket) {
         Map<String, String> tags = new TreeMap<>(Map.of("reactor-raft.exclusive", NOT_FOR_APPLICATIONS));
+        tags.put(ServerAlarm.KNOWS_PREFIXES, "true");
         HostPort httpAddress = config.httpAdvertise() == null ? http : config.httpAdvertise();
         if (!httpAddress.isWildcard()) {
             tags.put("http", (config.ports().security().clients() == null ? "http://" : "https://") + httpAddress);

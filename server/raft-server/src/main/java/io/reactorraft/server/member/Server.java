@@ -129,7 +129,7 @@ public final class Server {
                     node.set(created);
                     ClientSessions sessions = locks.clientSessions(created);
                     return created.start().then(Mono.fromSupplier(() -> {
-                        run(new Replica(created, store, watches, sessions, config.clusterId()));
+                        run(new Replica(created, store, watches, sessions, config.clusterId(), access::usesPrefixes));
                         return new Ready(config.id(), opened.address(), config.peerListen());
                     }));
                 });
@@ -154,7 +154,7 @@ public final class Server {
         checks.add(new WatchCheck(replica.node().readIndex(Consistency.LINEARIZABLE), watches, background)
                 .run()
                 .subscribe());
-        checks.add(ShortageCheck.run(replica, background).subscribe());
+        checks.add(AlarmCheck.run(replica, background).subscribe());
         checks.add(MemoryCheck.run(store, background).subscribe());
         checks.add(CertificateExpiry.watch(config.ports().security(), metrics.security()::expires)
                 .subscribe());

@@ -20,6 +20,7 @@ import io.reactorraft.RaftStatus;
 import io.reactorraft.Role;
 import io.reactorraft.coordination.serving.SessionLists;
 import io.reactorraft.server.api.Replica;
+import io.reactorraft.server.api.ServerAlarm;
 import io.reactorraft.server.api.Shortage;
 import io.reactorraft.server.text.EnumNames;
 import io.reactorraft.spi.RaftMetrics;
@@ -149,7 +150,7 @@ public final class ServerMetrics implements AutoCloseable {
         gauge("raft.lock.sessions.limit", group, replica, Shortage.SESSIONS_NEARLY_FULL::limit);
         gauge("raft.lock.requests", group, replica, each -> lists.counted().requests());
         gauge("raft.lock.requests.limit", group, replica, Shortage.LOCKS_NEARLY_FULL::limit);
-        for (Shortage kind : Shortage.values()) {
+        for (ServerAlarm kind : ServerAlarm.values()) {
             gauge(
                     "raft.alarm",
                     group.and("kind", EnumNames.of(kind)),

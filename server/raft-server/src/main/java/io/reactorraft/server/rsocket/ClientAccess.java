@@ -2,9 +2,10 @@ package io.reactorraft.server.rsocket;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
-import io.reactorraft.server.access.Caller;
 import io.reactorraft.server.access.ClientCredentials;
+import io.reactorraft.server.access.Permit;
 import io.reactorraft.server.access.PortAccess;
+import io.reactorraft.server.access.Reach;
 import io.reactorraft.server.access.Role;
 import io.reactorraft.server.api.Problem;
 import io.rsocket.ConnectionSetupPayload;
@@ -12,7 +13,6 @@ import io.rsocket.metadata.AuthMetadataCodec;
 import io.rsocket.metadata.WellKnownAuthType;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
-import reactor.core.publisher.Mono;
 
 /**
  * Authenticates and authorizes the client of one connection. A bearer token stands in the metadata of its SETUP frame,
@@ -37,18 +37,8 @@ record ClientAccess(
     }
 
     /** Refuses the request where its sender may not make it. */
-    Caller require(String route, Role needed, @Nullable String token) {
-        return portAccess.admit(credentials(token), needed, route);
-    }
-
-    /** The same for what may cost another client its lock. The log names the sender. */
-    void requireAdministrator(String what, @Nullable String token) {
-        PortAccess.changed(require(what, Role.ADMIN, token), credentials(token), what, "requested");
-    }
-
-    /** Fails once the sender of this request, a stream, may read no more. */
-    Mono<Void> dismissal(String route, @Nullable String token) {
-        return portAccess.dismissal(credentials(token), Role.READ, route);
+    Permit admit(String route, Role needed, Reach reach, @Nullable String token) {
+        return portAccess.admit(credentials(token), needed, reach, route);
     }
 
     private ClientCredentials credentials(@Nullable String token) {

@@ -2,6 +2,7 @@ package io.reactorraft.server.rsocket;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.reactorraft.Leadership;
+import io.reactorraft.server.access.Reach;
 import io.reactorraft.server.access.Role;
 import io.reactorraft.server.api.Documents;
 import io.reactorraft.server.api.Replica;
@@ -37,9 +38,9 @@ final class ClusterRoutes {
     List<Route> routes() {
         DataFormat data = client.data();
         return List.of(
-                Route.stream("leadership", data, this::leadership),
-                Route.stream("cluster", data, this::cluster),
-                Route.single("status", Role.READ, data, this::status));
+                Route.stream("leadership", Reach.BY_PREFIX, data, this::leadership),
+                Route.stream("cluster", Reach.BY_PREFIX, data, this::cluster),
+                Route.single("status", Role.READ, Reach.BY_PREFIX, data, this::status));
     }
 
     private Flux<ObjectNode> leadership(Request request) {
@@ -69,6 +70,7 @@ final class ClusterRoutes {
     }
 
     private Mono<ObjectNode> status(Request request) {
-        return Mono.fromSupplier(() -> Documents.status(gate.pass(), version));
+        return Mono.fromSupplier(
+                () -> Documents.status(gate.pass(), version, request.permit().seesEverything()));
     }
 }

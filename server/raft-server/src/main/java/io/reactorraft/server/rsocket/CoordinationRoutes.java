@@ -10,6 +10,8 @@ import io.reactorraft.coordination.proto.Query;
 import io.reactorraft.coordination.proto.Question;
 import io.reactorraft.coordination.proto.SessionNews;
 import io.reactorraft.coordination.serving.ClientSessions;
+import io.reactorraft.server.access.Need;
+import io.reactorraft.server.access.Reach;
 import io.reactorraft.server.access.Role;
 import io.reactorraft.server.api.LockAnswers;
 import io.reactorraft.server.api.Operations;
@@ -50,21 +52,20 @@ record CoordinationRoutes(RequestGate gate, Duration timeout, Routes.Client clie
     List<Route> routes() {
         AtomicReference<ClientCommands.@Nullable Proof> proven = new AtomicReference<>();
         return List.of(
-                new Route.Single("coordination.propose", Role.WRITE, call -> propose(call, proven)),
-                new Route.Single("coordination.ask", Role.READ, this::ask),
-                new Route.Stream("coordination.follow", this::follow),
-                new Route.Stream("coordination.news", this::news));
+                new Route.Single("coordination.propose", Role.WRITE, Reach.BY_PREFIX, call -> propose(call, proven)),
+                new Route.Single("coordination.ask", Role.READ, Reach.BY_PREFIX, this::ask),
+                new Route.Stream("coordination.follow", Reach.BY_PREFIX, this::follow),
+                new Route.Stream("coordination.news", Reach.BY_PREFIX, this::news));
     }
 
     private Mono<byte[]> propose(Call call, AtomicReference<ClientCommands.@Nullable Proof> proven) {
         Proposal proposal = ClientMessages.read(Proposal.parser(), call.data());
         SessionSecret secret = SessionSecret.of(proposal.getSecret());
         Command command = proposal.getCommand();
+        call.permit().require(Need.of(command));
         if (command.hasFree()) {
             String lock = SettingText.excerpt(command.getFree().getName(), ClientSessions.MAX_NAME);
-            client.access()
-                    .requireAdministrator(
-                            "freeing the lock '" + lock + "'", call.metadata().token());
+            call.permit().log("freeing the lock '" + lock + "'", "requested");
         }
         return single("the change", sessions -> new ClientCommands(sessions, secret, proven).propose(command));
     }
@@ -72,6 +73,7 @@ record CoordinationRoutes(RequestGate gate, Duration timeout, Routes.Client clie
     private Mono<byte[]> ask(Call call) {
         Question question = ClientMessages.read(Question.parser(), call.data());
         Query query = ClientMessages.read(Query.parser(), question.getQuery().toByteArray());
+        call.permit().require(Need.of(query));
         Consistency consistency =
                 Operations.consistency(question.getConsistency().isEmpty() ? null : question.getConsistency());
         return single("the read", sessions -> sessions.backend().ask(query, consistency));
@@ -79,6 +81,7 @@ record CoordinationRoutes(RequestGate gate, Duration timeout, Routes.Client clie
 
     private Flux<byte[]> follow(Call call) {
         Query query = ClientMessages.read(Query.parser(), call.data());
+        call.permit().require(Need.of(query));
         return stream(sessions -> sessions.backend().follow(query));
     }
 

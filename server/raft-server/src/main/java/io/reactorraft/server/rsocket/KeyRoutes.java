@@ -10,6 +10,8 @@ import io.reactorraft.coordination.store.WatchEvent;
 import io.reactorraft.coordination.store.proto.Command;
 import io.reactorraft.coordination.store.proto.Condition;
 import io.reactorraft.coordination.store.proto.Result;
+import io.reactorraft.server.access.Permit;
+import io.reactorraft.server.access.Reach;
 import io.reactorraft.server.access.Role;
 import io.reactorraft.server.api.ConnectionLimit;
 import io.reactorraft.server.api.Documents;
@@ -35,6 +37,9 @@ record KeyRoutes(RequestGate gate, Duration timeout, Routes.Client client) {
     /** A page of a range has at most so many bytes of keys and values, or one entry. */
     static final long MAX_PAGE_BYTES = 256 << 10;
 
+    /** Java clients read this key to learn whether a member answers. It has no value for a caller who may not read it. */
+    private static final String PROBED_KEY = "reactor-raft/probe";
+
     private static final Set<String> OF_A_PUT =
             fieldsOfAWrite("key", "value", "ifMatch", "ifNoneMatch", "ttl", "session", "secret", "lock", "fence");
     private static final Set<String> OF_A_DELETE = fieldsOfAWrite("key", "ifMatch", "lock", "fence");
@@ -48,15 +53,15 @@ record KeyRoutes(RequestGate gate, Duration timeout, Routes.Client client) {
     List<Route> routes() {
         DataFormat data = client.data();
         return List.of(
-                Route.stream("watch", data, this::watch),
-                Route.single("kv.get", Role.READ, data, this::get),
-                Route.single("kv.put", Role.WRITE, data, this::put),
-                Route.single("kv.delete", Role.WRITE, data, this::delete),
-                Route.single("kv.range", Role.READ, data, this::range),
-                Route.single("kv.transaction", Role.WRITE, data, this::transact),
-                new Route.Single("kv.compact", Role.ADMIN, this::compact),
-                Route.single("writer.open", Role.WRITE, data, this::openWriter),
-                Route.single("writer.close", Role.WRITE, data, this::closeWriter));
+                Route.stream("watch", Reach.BY_PREFIX, data, this::watch),
+                Route.single("kv.get", Role.READ, Reach.BY_PREFIX, data, this::get),
+                Route.single("kv.put", Role.WRITE, Reach.BY_PREFIX, data, this::put),
+                Route.single("kv.delete", Role.WRITE, Reach.BY_PREFIX, data, this::delete),
+                Route.single("kv.range", Role.READ, Reach.BY_PREFIX, data, this::range),
+                Route.single("kv.transaction", Role.WRITE, Reach.BY_PREFIX, data, this::transact),
+                new Route.Single("kv.compact", Role.ADMIN, Reach.EVERYTHING, this::compact),
+                Route.single("writer.open", Role.WRITE, Reach.BY_PREFIX, data, this::openWriter),
+                Route.single("writer.close", Role.WRITE, Reach.BY_PREFIX, data, this::closeWriter));
     }
 
     private Flux<ObjectNode> watch(Request request) {
@@ -64,6 +69,7 @@ record KeyRoutes(RequestGate gate, Duration timeout, Routes.Client client) {
         Long asked = request.number("from", 1);
         long from = asked == null ? 0 : asked;
         ByteString bytes = Operations.prefix(request.text("prefix"));
+        request.permit().require(Role.READ, bytes.toStringUtf8());
         Object address = ConnectionLimit.client(client.connection().remoteAddress());
         Flux<WatchEvent> events = gate.openedForAWatch()
                 .flatMapMany(replica -> Operations.checkWatch(replica, from, address)
@@ -90,9 +96,12 @@ record KeyRoutes(RequestGate gate, Duration timeout, Routes.Client client) {
         Replica replica = gate.pass();
         request.only(Set.of("key", "consistency", "revision"));
         Key key = key(request);
+        if (!key.toString().equals(PROBED_KEY)) {
+            request.permit().require(Role.READ, key.toString());
+        }
         return paced(Operations.view(replica, at(request), timeout)).map(view -> {
             Versioned found = view.get(key);
-            if (found == null) {
+            if (found == null || !request.permit().sees(key.toString())) {
                 throw Operations.noValue(key);
             }
             return Documents.entry(key.bytes(), found);
@@ -111,8 +120,9 @@ record KeyRoutes(RequestGate gate, Duration timeout, Routes.Client client) {
     private Mono<ObjectNode> range(Request request) {
         Replica replica = gate.pass();
         request.only(Set.of("prefix", "after", "limit", "revision", "consistency"));
-        ByteString prefix =
-                asksForTheRevision(request) ? ByteString.copyFromUtf8("/") : Operations.prefix(request.text("prefix"));
+        ByteString prefix = asksForTheRevision(request)
+                ? Permit.NO_KEYS
+                : request.permit().range(Operations.prefix(request.text("prefix")));
         String last = request.text("after");
         ByteString after = last == null ? null : ByteString.copyFromUtf8(last);
         int limit = Operations.pageLimit(request.number("limit", 1));
@@ -156,7 +166,7 @@ record KeyRoutes(RequestGate gate, Duration timeout, Routes.Client client) {
         Replica replica = gate.pass();
         Request request = Request.of(call, client.data());
         request.only(Set.of("revision"));
-        client.access().requireAdministrator("kv.compact", call.metadata().token()); // for the line in the log
+        call.permit().log("kv.compact", "requested");
         return Operations.compact(replica, request.number("revision", 0), timeout)
                 .map(Documents::compacted)
                 .map(request.format()::bytes);
@@ -166,8 +176,15 @@ record KeyRoutes(RequestGate gate, Duration timeout, Routes.Client client) {
         return Operations.key(ByteString.copyFromUtf8(request.requiredText("key")));
     }
 
-    /** Only the client that has opened a session may tie keys to the session. */
     private Mono<Result> write(Replica replica, Request request, Command change) {
+        return request.permit()
+                .change(
+                        Operations.once(request.text("idempotencyKey"), change),
+                        allowed -> propose(replica, request, allowed));
+    }
+
+    /** Only the client that has opened a session may tie keys to the session. */
+    private Mono<Result> propose(Replica replica, Request request, Command change) {
         return Operations.checkSession(
                         change,
                         session -> SessionSecret.of(
@@ -179,12 +196,11 @@ record KeyRoutes(RequestGate gate, Duration timeout, Routes.Client client) {
 
     /** Makes the change once, if the request has a number or an idempotency key. */
     private Mono<Result> once(Replica replica, Request request, Command change) {
-        String idempotencyKey = request.text("idempotencyKey");
         Long settled = request.number("settled", 0);
         if (request.number("writer", 1) == null && request.number("number", 1) == null && settled == null) {
-            return Operations.change(replica, Operations.once(idempotencyKey, change), timeout);
+            return Operations.change(replica, change, timeout);
         }
-        if (idempotencyKey != null) {
+        if (!change.getIdempotencyKey().isEmpty()) {
             throw Problem.invalid("idempotencyKey", "a numbered write takes no idempotency key");
         }
         long writer = request.requiredNumber("writer", 1);

@@ -1,6 +1,7 @@
 package io.reactorraft.server.rsocket;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.reactorraft.server.access.Permit;
 import io.reactorraft.server.api.Fields;
 import io.reactorraft.server.api.Json;
 import io.reactorraft.server.api.Problem;
@@ -9,10 +10,16 @@ import java.io.IOException;
 /** The data of a request as a document, whose fields are all known or it is refused. */
 final class Request extends Fields {
     private final DataFormat format;
+    private final Permit permit;
 
-    private Request(JsonNode data, DataFormat format) {
+    private Request(JsonNode data, DataFormat format, Permit permit) {
         super(data);
+        this.permit = permit;
         this.format = format;
+    }
+
+    Permit permit() {
+        return permit;
     }
 
     /** The format of its data, and of its answer's data. */
@@ -29,7 +36,7 @@ final class Request extends Fields {
         }
         byte[] data = call.data();
         DataFormat written = isJson(data) ? DataFormat.JSON : format;
-        return new Request(data(data, written), written);
+        return new Request(data(data, written), written, call.permit());
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.reactorraft.server.rsocket;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.reactorraft.server.access.Reach;
 import io.reactorraft.server.access.Role;
 import java.util.function.Function;
 import reactor.core.publisher.Flux;
@@ -13,11 +14,13 @@ sealed interface Route {
 
     Role role();
 
+    Reach reach();
+
     /** A request-response. It needs at least the role write exactly if it may change something. */
-    record Single(String name, Role role, Function<Call, Mono<byte[]>> answer) implements Route {}
+    record Single(String name, Role role, Reach reach, Function<Call, Mono<byte[]>> answer) implements Route {}
 
     /** A request-stream, which never changes anything. */
-    record Stream(String name, Function<Call, Flux<byte[]>> answers) implements Route {
+    record Stream(String name, Reach reach, Function<Call, Flux<byte[]>> answers) implements Route {
         @Override
         public Role role() {
             return Role.READ;
@@ -25,16 +28,17 @@ sealed interface Route {
     }
 
     /** A request-response whose data are documents, by default in the format {@code usual}. */
-    static Route single(String name, Role role, DataFormat usual, Function<Request, Mono<ObjectNode>> answer) {
-        return new Single(name, role, call -> {
+    static Route single(
+            String name, Role role, Reach reach, DataFormat usual, Function<Request, Mono<ObjectNode>> answer) {
+        return new Single(name, role, reach, call -> {
             Request request = Request.of(call, usual);
             return answer.apply(request).map(request.format()::bytes);
         });
     }
 
     /** The same for a request-stream. */
-    static Route stream(String name, DataFormat usual, Function<Request, Flux<ObjectNode>> answers) {
-        return new Stream(name, call -> {
+    static Route stream(String name, Reach reach, DataFormat usual, Function<Request, Flux<ObjectNode>> answers) {
+        return new Stream(name, reach, call -> {
             Request request = Request.of(call, usual);
             return answers.apply(request).map(request.format()::bytes);
         });

@@ -1,6 +1,8 @@
 package io.reactorraft.server.rsocket;
 
 import io.netty.buffer.ByteBufUtil;
+import io.reactorraft.server.access.Permit;
+import io.reactorraft.server.access.Reach;
 import io.reactorraft.server.access.Role;
 import io.reactorraft.server.api.Problem;
 import io.reactorraft.server.api.ProblemType;
@@ -64,7 +66,9 @@ final class Routes implements RSocket {
             }
             Metadata metadata = client.metadata().read(payload.sliceMetadata());
             Route route = routes.get(metadata.route());
-            client.access().require(metadata.route(), route == null ? Role.READ : route.role(), metadata.token());
+            Permit permit = route == null
+                    ? client.access().admit(metadata.route(), Role.READ, Reach.BY_PREFIX, metadata.token())
+                    : client.access().admit(route.name(), route.role(), route.reach(), metadata.token());
             client.connection().setStranger(false);
             if (route == null) {
                 throw Problem.of(
@@ -72,7 +76,7 @@ final class Routes implements RSocket {
                         "there is no route '" + SettingText.excerpt(metadata.route(), MAX_SHOWN) + "': "
                                 + String.join(", ", routes.keySet()));
             }
-            return new Call(route, metadata, ByteBufUtil.getBytes(payload.data()));
+            return new Call(route, metadata, permit, ByteBufUtil.getBytes(payload.data()));
         } finally {
             payload.release();
         }
@@ -104,8 +108,7 @@ final class Routes implements RSocket {
                     return route.answers()
                             .apply(call)
                             .map(DefaultPayload::create)
-                            .takeUntilOther(client.access()
-                                    .dismissal(route.name(), call.metadata().token()));
+                            .takeUntilOther(call.permit().dismissal());
                 })
                 .onErrorMap(error -> failure(error, false))
                 .takeUntilOther(ending);

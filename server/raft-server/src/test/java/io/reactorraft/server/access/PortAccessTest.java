@@ -51,7 +51,8 @@ class PortAccessTest {
         PortAccess portAccess = access.portAccess("rsocket");
         for (String token : new String[] {"guess", "reads"}) {
             assertThatExceptionOfType(Problem.class)
-                    .isThrownBy(() -> portAccess.admit(new ClientCredentials(token, null, null), Role.WRITE, asked));
+                    .isThrownBy(() -> portAccess.admit(
+                            new ClientCredentials(token, null, null), Role.WRITE, Reach.EVERYTHING, asked));
         }
         assertThat(said.list)
                 .extracting(ILoggingEvent::getFormattedMessage)

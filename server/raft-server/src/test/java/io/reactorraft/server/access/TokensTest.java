@@ -34,12 +34,15 @@ class TokensTest {
         for (String saved : new String[] {FILE, FILE.replace("\n", "\r\n"), "\uFEFF" + FILE, FILE.strip()}) {
             Tokens tokens = read(saved);
 
-            assertThat(tokens.ofToken("first-token-of-this-file")).isEqualTo(new Caller("Grafana", Role.READ));
+            assertThat(tokens.ofToken("first-token-of-this-file"))
+                    .isEqualTo(new Caller("Grafana", Rights.everywhere(Role.READ)));
             assertThat(tokens.ofToken("short"))
                     .extracting(Caller::name, Caller::role)
                     .containsExactly("write of line 7", Role.WRITE);
-            assertThat(tokens.ofCertificate("alice")).isEqualTo(new Caller("Alice in the cellar", Role.ADMIN));
-            assertThat(tokens.ofCertificate("Bob Miller")).isEqualTo(new Caller("Bob Miller", Role.READ));
+            assertThat(tokens.ofCertificate("alice"))
+                    .isEqualTo(new Caller("Alice in the cellar", Rights.everywhere(Role.ADMIN)));
+            assertThat(tokens.ofCertificate("Bob Miller"))
+                    .isEqualTo(new Caller("Bob Miller", Rights.everywhere(Role.READ)));
             assertThat(tokens.weakLines()).containsExactly(7);
             for (String nobodys : new String[] {"", "first", "First-token-of-this-file", "cert:alice", "#", "alice"}) {
                 assertThat(tokens.ofToken(nobodys)).as(nobodys).isNull();
@@ -54,8 +57,9 @@ class TokensTest {
         Tokens tokens = read("Cert:backup-agent admin\nCERT:\"alice\" read");
 
         assertThat(tokens.ofToken("Cert:backup-agent")).isNull();
-        assertThat(tokens.ofCertificate("backup-agent")).isEqualTo(new Caller("backup-agent", Role.ADMIN));
-        assertThat(tokens.ofCertificate("alice")).isEqualTo(new Caller("alice", Role.READ));
+        assertThat(tokens.ofCertificate("backup-agent"))
+                .isEqualTo(new Caller("backup-agent", Rights.everywhere(Role.ADMIN)));
+        assertThat(tokens.ofCertificate("alice")).isEqualTo(new Caller("alice", Rights.everywhere(Role.READ)));
     }
 
     @ParameterizedTest
@@ -106,7 +110,7 @@ class TokensTest {
     void aHashedLineAcceptsItsTokenButNotTheHash() throws IOException {
         Tokens tokens = read(Tokens.hashed("open sesame!") + " admin Ali");
 
-        assertThat(tokens.ofToken("open sesame!")).isEqualTo(new Caller("Ali", Role.ADMIN));
+        assertThat(tokens.ofToken("open sesame!")).isEqualTo(new Caller("Ali", Rights.everywhere(Role.ADMIN)));
         assertThat(tokens.ofToken(Tokens.hashed("open sesame!")))
                 .as("the hash is no token: it may be seen by others")
                 .isNull();

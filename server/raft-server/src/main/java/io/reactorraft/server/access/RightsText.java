@@ -1,0 +1,114 @@
+package io.reactorraft.server.access;
+
+import io.reactorraft.coordination.store.PathRule;
+import io.reactorraft.server.text.EnumNames;
+import io.reactorraft.server.text.SettingText;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the second word of a line of tokens: a role, or a list such as {@code read:config/orders/,write:services/orders/}.
+ *
+ * <p>The prefixes stand in this word because releases up to 0.6 refuse any second word but a role. They would take a later word for the
+ * caller's name, and grant the role everywhere. Messages quote nothing of the line, since a misplaced word may be the token.
+ */
+final class RightsText {
+
+    /** Prefixes of one line. Each key of a request is compared with all of them. */
+    static final int MAX_PREFIXES = 100;
+
+    private static final String EXAMPLE = "as in read:config/orders/,write:services/orders/";
+    private static final Pattern COLON = Pattern.compile("[:\uFF1A]");
+    private static final Pattern COMMA = Pattern.compile("[,\uFF0C]");
+    private static final Pattern FURTHER_ROLE = Pattern.compile("(?<![\\w:-])(read|write|admin):");
+    private static final Pattern PART_OF_RIGHTS = Pattern.compile("^[:,]|^[^#]*(/|" + FURTHER_ROLE + ")");
+
+    private RightsText() {}
+
+    /** The role that the word names, or null if the word is no plain role. */
+    static @Nullable Role role(String word) {
+        return EnumNames.find(Role.class, SettingText.word(word));
+    }
+
+    /**
+     * Reads the word, or throws an {@link IllegalArgumentException} that says what is wrong.
+     *
+     * @param name the rest of the line
+     * @param warnings is told if the line is valid, but may grant more than its author meant
+     */
+    static Rights read(String word, String name, Consumer<String> warnings) {
+        boolean nameLooksLikeRights =
+                PART_OF_RIGHTS.matcher(SettingText.word(name)).find();
+        Role plain = role(word);
+        if (plain != null) {
+            if (nameLooksLikeRights) {
+                warnings.accept(
+                        "the role " + EnumNames.of(plain) + " holds for all keys, because the words after it are"
+                                + " only a name. To limit a role, join its prefix to it, " + EXAMPLE);
+            }
+            return Rights.everywhere(plain);
+        }
+        String[] parts = COMMA.split(SettingText.clean(word), -1);
+        if (role(COLON.split(SettingText.clean(parts[0]), 2)[0]) == null) {
+            throw new IllegalArgumentException(
+                    "the second word must be a role, read, write or admin, or roles with prefixes, " + EXAMPLE);
+        }
+        if (nameLooksLikeRights) { // A prefix that was cut at a blank would cover more than its author meant.
+            throw new IllegalArgumentException("the name after the prefixes looks like a further prefix or role."
+                    + " Choose a name without a slash, and write the prefixes without blanks, " + EXAMPLE);
+        }
+        if (parts.length > MAX_PREFIXES) {
+            throw new IllegalArgumentException("a line has at most " + MAX_PREFIXES + " prefixes");
+        }
+        List<Rights.Grant> grants = new ArrayList<>();
+        for (String part : parts) {
+            String place = "prefix " + (grants.size() + 1);
+            Rights.Grant grant = grant(place, SettingText.clean(part));
+            if (!grant.prefix().isEmpty() && !grant.prefix().endsWith("/")) {
+                warnings.accept(place + " does not end with a slash, so it also covers longer names,"
+                        + " as orders covers orders-archive");
+            }
+            grants.add(grant);
+        }
+        return new Rights(grants);
+    }
+
+    /** A role alone is refused: the author of {@code read,write:orders/} may not mean to let the client read everything. */
+    private static Rights.Grant grant(String place, String part) {
+        String[] halves = COLON.split(part, 2);
+        Role role = role(halves[0]);
+        if (role == null) {
+            throw new IllegalArgumentException("each comma must be followed by a role and its prefix, " + EXAMPLE);
+        }
+        String prefix = halves.length == 1 ? "" : SettingText.clean(halves[1]);
+        if (prefix.equals("*")) {
+            return new Rights.Grant(role, Rights.EVERYTHING);
+        }
+        String fault = faultOf(prefix);
+        if (fault != null) {
+            throw new IllegalArgumentException(place + " " + fault);
+        }
+        return new Rights.Grant(role, prefix);
+    }
+
+    private static @Nullable String faultOf(String prefix) {
+        if (prefix.isEmpty()) {
+            return "is missing. Give each role a prefix, or * for all keys, " + EXAMPLE;
+        }
+        if (prefix.contains("*")) {
+            return "has a *, but a prefix is no pattern. It covers all that begins with it, " + EXAMPLE;
+        }
+        if (FURTHER_ROLE.matcher(SettingText.word(prefix)).find()) {
+            return "has a further role in it. Separate the roles with commas, " + EXAMPLE;
+        }
+        String stray = SettingText.strayCharacter(prefix);
+        if (stray != null) {
+            return "has a stray character: " + stray;
+        }
+        String path = PathRule.faultOfBeginning(prefix);
+        return path == null ? null : "covers nothing: a key must not " + path;
+    }
+}
