@@ -25,8 +25,9 @@ record MembersRoutes(RequestGate gate) {
     private static final int MAX_BYTES = 64 << 10;
     private static final String ONE = "/v1/members/";
 
-    /** The last two are shown, and so may be sent back; they change nothing. */
-    private static final List<String> MEMBER_FIELDS = List.of("id", "address", "learner", "voter", "http", "dataId");
+    /** The last three are shown, and so may be sent back; they change nothing. */
+    private static final List<String> MEMBER_FIELDS =
+            List.of("id", "address", "learner", "voter", "http", "dataId", "leaderPriority");
 
     List<Route> routes() {
         return List.of(
