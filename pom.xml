@@ -103,6 +103,9 @@
     <java-diff-utils.version>4.16</java-diff-utils.version>
     <jmh.version>1.37</jmh.version>
     <blockhound.version>1.0.17.RELEASE</blockhound.version>
+    <!-- The line for Jackson 2. -->
+    <json-schema-validator.version>2.0.8</json-schema-validator.version>
+    <swagger-parser.version>2.1.49</swagger-parser.version>
     <sqlite-jdbc.version>3.53.4.0</sqlite-jdbc.version>
 
     <!-- Databases, as in Spring Boot 3.2.0. Users bring their own drivers and pools. The JDBC drivers of MariaDB (LGPL) and

@@ -82,6 +82,7 @@ public final class HttpApi {
             routes.addAll(new LockRoutes(gate, portAccess).routes());
             routes.addAll(new MembersRoutes(gate).routes());
             routes.addAll(NodeRoutes.all(gate, version, streams));
+            routes.add(OpenApiRoute.create());
             routes.addAll(PageRoutes.all());
             return new Router(routes, hosts, portAccess, settings, gate.clients(), opened.inFlight, metrics);
         });

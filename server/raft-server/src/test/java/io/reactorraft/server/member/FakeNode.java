@@ -64,6 +64,7 @@ public final class FakeNode implements RaftNode<Command, Result> {
     private volatile boolean leaseReads;
     private volatile Peer.@Nullable Contact contact;
     private volatile Peer.@Nullable Standing standing;
+    private volatile Peer.@Nullable Succession succession;
     private volatile List<Alarm> alarms = List.of();
     private volatile List<RaftStatus.CatchUp> catchUps = List.of();
     private volatile RaftStatus.Part part = new RaftStatus.Part("coordination", 2, List.of());
@@ -139,6 +140,11 @@ public final class FakeNode implements RaftNode<Command, Result> {
         standing = new Peer.Standing(Role.FOLLOWER, current.term(), null, current.leaderId());
     }
 
+    /** The other member's priority from now on, and whether it could lead. */
+    public void succession(Peer.Succession now) {
+        succession = now;
+    }
+
     /** What is wrong with it from now on. */
     public void alarms(Alarm... now) {
         alarms = List.of(now);
@@ -197,7 +203,8 @@ public final class FakeNode implements RaftNode<Command, Result> {
                                 leads ? new Peer.Progress(4, 5, "probe") : null,
                                 null,
                                 contact,
-                                standing)),
+                                standing,
+                                succession)),
                 alarms,
                 new RaftStatus.Timers(Duration.ofMillis(1_500), leads ? Duration.ofMillis(100) : null),
                 List.of(part),

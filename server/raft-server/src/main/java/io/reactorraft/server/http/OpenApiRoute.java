@@ -1,0 +1,44 @@
+package io.reactorraft.server.http;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.reactorraft.spi.RaftSchedulers;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.yaml.snakeyaml.LoaderOptions;
+import org.yaml.snakeyaml.Yaml;
+import org.yaml.snakeyaml.constructor.SafeConstructor;
+import reactor.core.publisher.Mono;
+
+/** {@code GET /v1/openapi.json}: the description of all routes. People maintain it as YAML, and tools get it as JSON. */
+final class OpenApiRoute {
+
+    private static final String FILE = "openapi.yaml";
+
+    private OpenApiRoute() {}
+
+    /** The first request reads the document, so that the start of a member does not pay for it. */
+    static Route create() {
+        Mono<Answer> document = Mono.defer(
+                        () -> Mono.fromCallable(OpenApiRoute::read).subscribeOn(RaftSchedulers.blocking()))
+                .map(Answer::json)
+                .cache();
+        return new Route("/v1/openapi.json", Map.of("GET", exchange -> {
+                    exchange.query().only(Set.of());
+                    return document;
+                }))
+                .with(Route.Trait.BY_PREFIX);
+    }
+
+    private static ObjectNode read() throws IOException {
+        LoaderOptions options = new LoaderOptions();
+        options.setAllowDuplicateKeys(false);
+        try (InputStream yaml = Objects.requireNonNull(OpenApiRoute.class.getResourceAsStream(FILE), FILE)) {
+            Object document = new Yaml(new SafeConstructor(options)).load(yaml);
+            return new ObjectMapper().valueToTree(document);
+        }
+    }
+}
