@@ -4,6 +4,7 @@ import io.reactorraft.rsocket.Credentials;
 import io.reactorraft.rsocket.TlsFiles;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -40,8 +41,12 @@ public record SecurityFiles(
     /** Everything is open, as it may be on loopback. */
     public static final SecurityFiles NONE = new SecurityFiles(null, null, null, Set.of());
 
-    /** Reads all files as a server would; may block. An error where it, or those that connect to it, would not accept them. */
-    public void check() throws IOException {
+    /**
+     * Reads all files as a server would, and may block. Fails if the server, or those that connect to it, would not accept the files.
+     *
+     * @return warnings about lines of tokens that may grant more than their author meant
+     */
+    public List<String> check() throws IOException {
         if (peers != null) {
             Credentials.read(peers).requireValid();
         }
@@ -49,9 +54,7 @@ public record SecurityFiles(
             ServerTls.context(clients);
             clients.credentials().requireValid();
         }
-        if (tokens != null) {
-            Tokens.read(tokens);
-        }
+        return tokens == null ? List.of() : Tokens.read(tokens).warnings();
     }
 
     /**

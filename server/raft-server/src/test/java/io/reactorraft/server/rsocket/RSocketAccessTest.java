@@ -215,7 +215,7 @@ class RSocketAccessTest {
                 .block(SOON));
     }
 
-    private static ByteBuf metadata(@Nullable String route, @Nullable String token) {
+    static ByteBuf metadata(@Nullable String route, @Nullable String token) {
         ByteBufAllocator heap = ByteBufAllocator.DEFAULT;
         CompositeByteBuf metadata = heap.compositeBuffer();
         if (route != null) {

@@ -56,7 +56,8 @@ public final class SecurityOptions {
     @Option(
             names = "--http-tokens",
             paramLabel = "FILE",
-            description = "Who may come in: lines of TOKEN|sha256:HEX|cert:NAME read|write|admin [NAME].")
+            description = "Who may come in: lines of TOKEN|sha256:HEX|cert:NAME read|write|admin [NAME]."
+                    + " Roles may have prefixes: read:config/,write:services/orders/.")
     public @Nullable Path tokens;
 
     @Option(

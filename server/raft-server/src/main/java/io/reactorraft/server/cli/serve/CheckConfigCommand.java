@@ -24,7 +24,7 @@ public final class CheckConfigCommand extends Subcommand implements Callable<Int
     public Integer call() {
         try {
             ServerConfig config = ServeSettings.check(options, ignored -> {});
-            config.ports().security().check();
+            config.ports().security().check().forEach(warning -> root.err.println("warning: " + warning));
             root.out.println("ok: " + config.id() + " of cluster " + config.clusterId() + " in " + config.dataDir());
             return ExitCode.DONE;
         } catch (IllegalArgumentException | IOException wrong) {

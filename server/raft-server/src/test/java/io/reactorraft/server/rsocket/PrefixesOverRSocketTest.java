@@ -1,0 +1,224 @@
+package io.reactorraft.server.rsocket;
+
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.TextFormat;
+import io.netty.buffer.Unpooled;
+import io.reactorraft.coordination.proto.Command;
+import io.reactorraft.coordination.proto.Listening;
+import io.reactorraft.coordination.proto.Proposal;
+import io.reactorraft.coordination.proto.Query;
+import io.reactorraft.coordination.proto.Question;
+import io.reactorraft.coordination.proto.Result;
+import io.reactorraft.server.http.TwoTeams;
+import io.rsocket.Payload;
+import io.rsocket.RSocket;
+import io.rsocket.core.RSocketConnector;
+import io.rsocket.transport.netty.client.TcpClientTransport;
+import io.rsocket.util.DefaultPayload;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Set;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+import reactor.test.StepVerifier;
+
+/** A token with prefixes learns nothing outside them, and changes nothing there. */
+class PrefixesOverRSocketTest {
+
+    private static final Duration SOON = Duration.ofSeconds(60);
+    private static final ByteString PROOF = ByteString.copyFromUtf8("0123456789abcdef");
+    private static final Set<String> STREAMS =
+            Set.of("watch", "leadership", "cluster", "coordination.follow", "coordination.news");
+
+    /** The outcome for orders, the route and the data. Each route, kind of command and kind of query needs a line. */
+    private static final String WALK = """
+            done status {}
+            done leadership {}
+            done cluster {}
+            done kv.get {'key':'config/a'}
+            not-found kv.get {'key':'reactor-raft/probe'}
+            forbidden kv.get {'key':'billing/known'}
+            forbidden kv.get {'key':'billing/absent','revision':2}
+            done kv.range {'prefix':'orders/','after':'a'}
+            done kv.range {'prefix':'reactor-raft/probe/'}
+            done kv.range {'prefix':'/','limit':1000}
+            forbidden kv.range {}
+            forbidden kv.range {'prefix':'orders','revision':5}
+            done watch {'prefix':'orders/','from':1}
+            forbidden watch {}
+            forbidden watch {'prefix':'billing/','from':1}
+            done writer.open {}
+            done kv.put {'key':'orders/b','value':'MQ==','writer':WRITER,'number':1}
+            forbidden kv.put {'key':'billing/known','value':'MQ==','writer':WRITER,'number':2}
+            forbidden kv.put {'key':'config/a','value':'MQ=='}
+            forbidden kv.put {'key':'orders/b','value':'MQ==','lock':'billing/known','fence':2}
+            forbidden kv.put {'key':'orders/b','value':'MQ==','session':THEIRS,'secret':'MDEyMzQ1Njc4OWFiY2RlZg=='}
+            done writer.close {'writer':WRITER}
+            done kv.delete {'key':'orders/b'}
+            forbidden kv.delete {'key':'billing/known'}
+            done kv.transaction {'then':[{'deletePrefix':'orders/'}]}
+            forbidden kv.transaction {'then':[{'deletePrefix':'orders'}]}
+            forbidden kv.transaction {'if':[{'key':'billing/known','exists':true}],'then':[]}
+            forbidden kv.compact {}
+            forbidden coordination.propose open {instance:'billing/i1' session_millis:60000}
+            done coordination.propose beat {session:OWN}
+            forbidden coordination.propose beat {session:THEIRS}
+            done coordination.propose acquire {session:OWN request:1 name:'orders/a'}
+            forbidden coordination.propose acquire {session:OWN request:2 name:'billing/known'}
+            forbidden coordination.propose acquire {session:OWN request:2 name:'config/a'}
+            forbidden coordination.propose batch {commands {acquire {session:OWN request:2 name:'billing/new'}}}
+            done coordination.news session:OWN
+            forbidden coordination.news session:THEIRS
+            forbidden coordination.propose release {session:OWN request:1 name:'billing/known'}
+            forbidden coordination.propose release {session:THEIRS request:2 name:'orders/a'}
+            done coordination.propose batch {commands {release {session:OWN request:1 name:'orders/a'}}}
+            done coordination.propose free {name:'orders/a' fence:1}
+            forbidden coordination.propose free {name:'billing/known' fence:2}
+            forbidden coordination.propose put {key:'orders/a'}
+            invalid coordination.propose beat {} keys {wanted:true}
+            done coordination.propose job {}
+            done coordination.propose job {id:'orders/job' instance:'orders/i1' define {schedule:'daily' next:1}}
+            forbidden coordination.propose job {id:'orders/job' instance:'billing/i1' look {owns:true}}
+            forbidden coordination.propose job {id:'billing/job'}
+            forbidden coordination.propose job {id:'billing/job' pause:true}
+            forbidden coordination.propose job {pause:true}
+            done coordination.ask session:OWN
+            done coordination.ask freed:1
+            done coordination.ask holder {name:'orders/a'}
+            forbidden coordination.ask holder {name:'billing/known'}
+            done coordination.ask instances {clients:true prefix:'orders/'}
+            forbidden coordination.ask instances {clients:true}
+            done coordination.ask job:'orders/job'
+            forbidden coordination.ask job:'billing/job'
+            forbidden coordination.ask surplus:'billing/known'
+            done coordination.ask list {subject:SESSIONS prefix:'orders/'}
+            done coordination.ask list {subject:LOCKS prefix:'orders/'}
+            forbidden coordination.ask list {subject:SESSIONS}
+            forbidden coordination.ask list {subject:JOBS prefix:'billing/'}
+            done coordination.follow holder {kind:LEADERSHIP name:'orders/a'}
+            forbidden coordination.follow holder {kind:LEADERSHIP name:'billing/known'}
+            forbidden coordination.follow instances {clients:true}
+            forbidden coordination.propose end {session:THEIRS}
+            done coordination.propose end {session:OWN}
+            """;
+
+    private TwoTeams teams;
+    private RSocketApi api;
+    private RSocket client;
+
+    @BeforeEach
+    void connect(@TempDir Path directory) throws IOException {
+        teams = new TwoTeams(directory);
+        api = teams.openRSocket();
+        client = requireNonNull(RSocketConnector.connectWith(
+                        TcpClientTransport.create("127.0.0.1", api.address().port()))
+                .block(SOON));
+    }
+
+    @AfterEach
+    void close() {
+        client.dispose();
+        api.close().block(SOON);
+        teams.close();
+    }
+
+    @Test
+    void everyRouteKeepsToThePrefixes() throws IOException {
+        String before = teams.stateOfOthers();
+        long session = Result.parseFrom(
+                        send("coordination.propose", "open {instance:'orders/i1' session_millis:600000}")
+                                .blockFirst(SOON))
+                .getNumber();
+        String walk = WALK.replace("OWN", Long.toString(session))
+                .replace("THEIRS", Long.toString(teams.billingsSession()))
+                .replace("WRITER", outcome("writer.open", "{}").replaceAll(".*\"writer\":(\\d+).*", "$1"));
+
+        for (String line : walk.lines().toList()) {
+            String[] words = line.split(" ", 3);
+            assertThat(outcome(words[1], words[2]))
+                    .as(line)
+                    .contains(words[0].equals("done") ? "done: " : "problem:" + words[0])
+                    .doesNotContain(TwoTeams.SECRETS);
+        }
+
+        assertThat(teams.stateOfOthers()).isEqualTo(before);
+        assertThat(teams.auditLog()).anyMatch(line -> line.startsWith("Deleting the prefix 'orders/' by orders"));
+    }
+
+    @Test
+    void theWalkLeavesOutNoRouteCommandOrQuery() throws IOException {
+        String routes = outcome("none", "{}").replaceAll(".*there is no route 'none': ([^\"]*).*", "$1");
+
+        assertThat(WALK.lines().map(line -> line.split(" ", 3)[1])).containsOnly(routes.split(", ", -1));
+        Command.getDescriptor()
+                .getFields()
+                .forEach(kind -> assertThat(WALK).containsPattern("propose.* " + kind.getName() + " \\{"));
+        Query.getDescriptor()
+                .getFields()
+                .forEach(kind -> assertThat(WALK).containsPattern("ask " + kind.getName() + "\\b"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"watch {'prefix':'config/'}", "coordination.follow holder {name:'config/a'}"})
+    void aStreamEndsOnceItsPrefixIsTakenAway(String request) throws IOException {
+        String[] words = request.split(" ", 2);
+
+        StepVerifier.create(send(words[0], words[1]))
+                .expectNextCount(1)
+                .then(teams::takeConfigFromOrders)
+                .thenConsumeWhile(event -> true)
+                .expectErrorSatisfies(error -> assertThat(error).hasMessageContainingAll("forbidden", "config/"))
+                .verify(SOON);
+    }
+
+    private String outcome(String route, String data) throws IOException {
+        return requireNonNull(send(route, data)
+                .map(answer -> "done: " + answer.toStringUtf8())
+                .defaultIfEmpty("done: ")
+                .onErrorResume(error -> Mono.just(String.valueOf(error.getMessage())))
+                .blockFirst(SOON));
+    }
+
+    private Flux<ByteString> send(String route, String data) throws IOException {
+        Payload request = DefaultPayload.create(
+                Unpooled.wrappedBuffer(encode(route, data)), RSocketAccessTest.metadata(route, "orders"));
+        Flux<Payload> answers = STREAMS.contains(route)
+                ? client.requestStream(request)
+                : client.requestResponse(request).flux();
+        return answers.map(answer -> ByteString.copyFrom(answer.getData()));
+    }
+
+    private static byte[] encode(String route, String data) throws IOException {
+        return switch (route) {
+            case "coordination.propose" ->
+                Proposal.newBuilder()
+                        .setCommand(TextFormat.parse(data, Command.class))
+                        .setSecret(PROOF)
+                        .build()
+                        .toByteArray();
+            case "coordination.ask" ->
+                Question.newBuilder()
+                        .setQuery(TextFormat.parse(data, Query.class).toByteString())
+                        .build()
+                        .toByteArray();
+            case "coordination.follow" -> TextFormat.parse(data, Query.class).toByteArray();
+            case "coordination.news" ->
+                TextFormat.parse(data, Listening.class).toBuilder()
+                        .setSecret(PROOF)
+                        .build()
+                        .toByteArray();
+            default -> data.replace('\'', '"').getBytes(StandardCharsets.UTF_8);
+        };
+    }
+}
