@@ -40,10 +40,10 @@ public record Need(Role role, String name) {
     public static List<Need> of(Command command) {
         return switch (command.getChangeCase()) {
             case OPEN -> ofClientName(command.getOpen().getInstance());
-            case BEAT, END -> List.of();
+            // A client that has lost a prefix must still be able to release its locks.
+case BEAT, END, RELEASE -> List.of();
             case ACQUIRE -> one(Role.WRITE, command.getAcquire().getName());
-            case RELEASE -> one(Role.WRITE, command.getRelease().getName());
-            case FREE -> one(Role.ADMIN, command.getFree().getName());
+            case FREE -> one(Role.ADMIN, Rights.EVERYTHING); // it ends the holder's whole session
             case JOB -> of(command.getJob());
             case BATCH ->
                 command.getBatch().getCommandsList().stream()

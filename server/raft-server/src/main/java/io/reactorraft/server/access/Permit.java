@@ -110,8 +110,8 @@ public final class Permit {
     }
 
     /**
-     * Makes a change of keys if the caller may write each key, and may read all that the conditions name. Logs each prefix that the change
-     * deletes.
+     * Makes a change of keys if the caller may write each key, and may read all that the conditions name. Logs the change's
+     * {@link Deletions}.
      *
      * @param proposal is given the command that belongs into the log
      */
@@ -121,10 +121,7 @@ public final class Permit {
             require(Need.ofKeys(command));
         }
         Mono<Result> change = proposal.apply(isLimited ? withOwnIdempotencyKey(command) : command);
-        List<String> deletions = command.getTransaction().getStepsList().stream()
-                .filter(step -> step.getKind() == Step.Kind.DELETE_PREFIX)
-                .map(step -> "Deleting the prefix '" + step.getKey().toStringUtf8() + "'")
-                .toList();
+        List<String> deletions = Deletions.of(command.getTransaction());
         return deletions.isEmpty() ? change : logged(deletions, change);
     }
 

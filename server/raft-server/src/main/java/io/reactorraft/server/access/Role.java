@@ -6,7 +6,7 @@ public enum Role {
     READ,
     /** Changes keys. */
     WRITE,
-    /** Frees locks. Without a prefix, it also changes members, settings and leadership. */
+    /** Changes members, settings and leadership, and frees locks. It takes no prefix. */
     ADMIN;
 
     public boolean allows(Role needed) {

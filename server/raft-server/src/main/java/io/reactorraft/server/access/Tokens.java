@@ -36,7 +36,8 @@ public final class Tokens {
             "(\"[^\"]+\"|[%1$s]cert:[^%1$s]+[%1$s]|\\S+)\\s+(\\S+)(?:\\s+(.+))?".formatted(QUOTES),
             Pattern.UNICODE_CHARACTER_CLASS | Pattern.CASE_INSENSITIVE);
 
-    private static final Pattern INVISIBLE = Pattern.compile("\\p{Cf}");
+    private static final Pattern COMMENT = Pattern.compile("(^|\\h+)#");
+private static final Pattern INVISIBLE = Pattern.compile("\\p{Cf}");
     private static final Pattern TYPOGRAPHIC_QUOTE = Pattern.compile("[\u00AB\u00BB\u2018-\u201F]");
 
     /** A header has bytes, which are read as Latin-1, and no control characters. */
@@ -81,7 +82,7 @@ public final class Tokens {
         Rights rights = rights(number, parts);
         String written = parts.group(1).replace("\"", "");
         String shown = cleaned(written);
-        String name = parts.group(3);
+        String name = name(parts);
         if (shown.toLowerCase(Locale.ROOT).startsWith(CERTIFICATE)) { // else it would be a token that anybody can guess
             String commonName = SettingText.clean(shown.substring(CERTIFICATE.length()));
             if (commonName.isBlank()) {
@@ -115,12 +116,20 @@ public final class Tokens {
         }
     }
 
-    private Rights rights(int number, Matcher parts) {
+    /** The name says whose sessions a token may use, so a comment is no part of it. Lines without prefixes keep the names that they had. */
+private static @Nullable String name(Matcher parts) {
+String rest = parts.group(3);
+if (rest == null || RightsText.role(parts.group(2)) != null) { return rest; }
+String name = COMMENT.split(rest, 2)[0];
+return name.isEmpty() ? null : name;
+}
+
+private Rights rights(int number, Matcher parts) {
         hasPrefixes |= RightsText.role(parts.group(2)) == null;
         try {
             return RightsText.read(
                     parts.group(2),
-                    Objects.toString(parts.group(3), ""),
+                    Objects.toString(name(parts), ""),
                     warning -> warnings.add(file + ":" + number + ": " + warning));
         } catch (IllegalArgumentException mistake) {
             throw wrong(number, String.valueOf(mistake.getMessage()));

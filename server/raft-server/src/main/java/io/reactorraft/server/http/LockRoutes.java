@@ -142,7 +142,8 @@ record LockRoutes(RequestGate gate, PortAccess portAccess) {
 
     private Mono<Answer> get(Exchange exchange, Kind kind, String path) {
         ClientSessions sessions = exchange.pass(gate).sessions();
-        String name = allowedName(exchange, path);
+        String name = name(exchange, path);
+exchange.permit().require(Role.READ, name);
         return LockAnswers.within(exchange.remaining(), sessions.holder(kind, name), "the read")
                 .map(holder -> Answer.json(Documents.holder(holder)))
                 .switchIfEmpty(Mono.error(() -> Problem.of(ProblemType.NOT_FOUND, "nobody has '" + name + "'")));
@@ -154,7 +155,8 @@ record LockRoutes(RequestGate gate, PortAccess portAccess) {
         query.only(Set.of("session", "request", "wait"));
         Request request = request(exchange, kind, path);
         valid("name", () -> LockNames.check(request.name())); // not for a release: an older member may have granted it
-        Duration wait = valid("wait", () -> Durations.parseOrZero(query.one("wait", "0s")));
+        exchange.permit().require(Role.WRITE, request.name()); // a release needs only the session
+Duration wait = valid("wait", () -> Durations.parseOrZero(query.one("wait", "0s")));
         if (wait.compareTo(MAX_WAIT) > 0) {
             throw Problem.invalid("wait", "is at most " + MAX_WAIT.toHours() + "h: ask again after that");
         }
@@ -177,7 +179,7 @@ record LockRoutes(RequestGate gate, PortAccess portAccess) {
     private static Request request(Exchange exchange, Kind kind, String path) {
         long session = required(exchange, "session");
         long number = required(exchange, "request");
-        String name = allowedName(exchange, path);
+        String name = name(exchange, path);
         return valid("name", () -> new Request(kind, name, session, number));
     }
 
@@ -189,12 +191,11 @@ record LockRoutes(RequestGate gate, PortAccess portAccess) {
         return number;
     }
 
-    private static String allowedName(Exchange exchange, String path) {
+    private static String name(Exchange exchange, String path) {
         ByteString name = PercentEncoding.decodePath("name", exchange.path().substring(path.length()));
         if (!name.isValidUtf8()) {
             throw Problem.invalid("name", "must be UTF-8");
         }
-        exchange.permit().require(exchange.isRead() ? Role.READ : Role.WRITE, name.toStringUtf8());
         return name.toStringUtf8();
     }
 

@@ -22,7 +22,7 @@ record Route(String path, Map<String, Handler> handlers, Set<Trait> traits) {
         HEEDS_CONDITIONS,
         /** Its changes are those of keys or locks, for which the role write is enough. */
         KEYS,
-        /** Its reads, and with {@link #KEYS} its changes, have the reach {@link Reach#BY_PREFIX}. */
+        /** It has the reach {@link Reach#BY_PREFIX}. */
         BY_PREFIX,
 
         /** Everybody may read it, without a token: probes, and the page itself, which asks for the token. */
@@ -60,8 +60,8 @@ record Route(String path, Map<String, Handler> handlers, Set<Trait> traits) {
         return has(Trait.KEYS) ? Role.WRITE : Role.ADMIN;
     }
 
-    Reach reach(Role needed) {
-        return has(Trait.BY_PREFIX) && needed != Role.ADMIN ? Reach.BY_PREFIX : Reach.EVERYTHING;
+    Reach reach() {
+        return has(Trait.BY_PREFIX)  ? Reach.BY_PREFIX : Reach.EVERYTHING;
     }
 
     /** Whether the request is answered on a connection beyond the limit. */

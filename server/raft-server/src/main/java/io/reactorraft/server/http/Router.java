@@ -112,7 +112,7 @@ final class Router {
                 refuseBeyondLimit(exchange, route);
                 Role needed = route.needs(exchange);
                 if (needed != null) {
-                    admit(exchange, needed, route.reach(needed));
+                    admit(exchange, needed, route.reach());
                 }
                 Route.Handler handler = route.handler(exchange);
                 if (handler == null) {

@@ -1,5 +1,6 @@
 package io.reactorraft.server.http;
 
+import java.util.stream.IntStream;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -88,6 +89,7 @@ class PrefixesOverHttpTest {
             200 GET /v1/locks
             200 GET /v1/locks?prefix=billing/
             200 DELETE /v1/locks/orders/a?session=OWN&request=1
+            200 DELETE /v1/locks/billing/known?session=OWN&request=1
             403 GET /v1/locks/billing/known
             403 PUT /v1/locks/billing/known?session=OWN&request=9
             403 PUT /v1/locks/config/a?session=OWN&request=9
@@ -158,7 +160,27 @@ class PrefixesOverHttpTest {
     }
 
     @Test
-    void listsShowAndCountOnlyWhatTheCallerMaySee() {
+void theRightToReadEverythingWidensNoRightToWrite() {
+teams.succeed("deployer", "GET", "/v1/kv", "");
+teams.succeed("deployer", "PUT", "/v1/kv/config/a", "2");
+
+for (String path : List.of("/v1/kv/billing/known", "/v1/sessions/" + teams.billingsSession())) {
+teams.send("deployer", "DELETE", path, "").isProblem(403, "forbidden", "no");
+}
+}
+
+@Test
+void theLogNamesWhoDeletedManyKeysByTheirNames() {
+for (int count : List.of(99, 100)) {
+List<String> steps = IntStream.range(100, 100 + count).mapToObj("{'delete':'orders/%d'}"::formatted).toList();
+teams.succeed("orders", "POST", "/v1/transactions", "{'then':" + steps + "}");
+}
+
+assertThat(teams.auditLog()).singleElement().asString().startsWith("Deleting keys from 'orders/100' to 'orders/199' by orders");
+}
+
+@Test
+void listsShowAndCountOnlyWhatTheCallerMaySee() {
         long session = teams.openSession("orders", "script");
         teams.succeed("orders", "PUT", "/v1/locks/orders/a?request=1&session=" + session, "");
 

@@ -1,5 +1,7 @@
 package io.reactorraft.server.http;
 
+import com.google.protobuf.TextFormat;
+import io.reactorraft.coordination.proto.Command;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -22,7 +24,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
 
-/** A server on which the team "billing" has keys, locks and sessions, and the team "orders" has a token with prefixes. */
+/** A server on which the team "billing" has keys, locks, a session and a job, and the team "orders" has a token with prefixes. */
 public final class TwoTeams implements AutoCloseable {
 
     /** Stands in billing's keys, values and names, as text and in base64. No request of a test has it, so no answer may. */
@@ -31,7 +33,8 @@ public final class TwoTeams implements AutoCloseable {
     private static final String TOKENS = """
             root admin Ada
             billing write:billing/ billing
-            orders read:config/,admin:orders/ orders
+            orders read:config/,write:orders/ orders
+            deployer read:*,write:config/ deployer
             """;
 
     final HttpFixture http;
@@ -64,7 +67,9 @@ public final class TwoTeams implements AutoCloseable {
             request++;
             succeed("billing", "PUT", "/v1/" + name + "?session=" + billingsSession + "&request=" + request, "");
         }
-        logged.start();
+        Command job = TextFormat.parse("job {id:'billing/SECRET' instance:'billing/i1' define {schedule:'daily' next:1}}", Command.class);
+assertThat(http.sessions.backend().propose(job).block(HttpFixture.SOON)).asString().contains("SECRET");
+logged.start();
         audit.addAppender(logged);
         audit.setLevel(Level.INFO);
     }

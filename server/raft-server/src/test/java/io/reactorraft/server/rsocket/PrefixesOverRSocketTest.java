@@ -80,10 +80,10 @@ class PrefixesOverRSocketTest {
             forbidden coordination.propose batch {commands {acquire {session:OWN request:2 name:'billing/new'}}}
             done coordination.news session:OWN
             forbidden coordination.news session:THEIRS
-            forbidden coordination.propose release {session:OWN request:1 name:'billing/known'}
+            done coordination.propose release {session:OWN request:1 name:'billing/known'}
             forbidden coordination.propose release {session:THEIRS request:2 name:'orders/a'}
             done coordination.propose batch {commands {release {session:OWN request:1 name:'orders/a'}}}
-            done coordination.propose free {name:'orders/a' fence:1}
+            forbidden coordination.propose free {name:'orders/a' fence:1}
             forbidden coordination.propose free {name:'billing/known' fence:2}
             forbidden coordination.propose put {key:'orders/a'}
             invalid coordination.propose beat {} keys {wanted:true}
@@ -103,6 +103,8 @@ class PrefixesOverRSocketTest {
             forbidden coordination.ask job:'billing/job'
             forbidden coordination.ask surplus:'billing/known'
             done coordination.ask list {subject:SESSIONS prefix:'orders/'}
+            done coordination.ask list {subject:JOBS prefix:'orders/'}
+            done coordination.ask list {subject:LEADERSHIPS prefix:'orders/'}
             done coordination.ask list {subject:LOCKS prefix:'orders/'}
             forbidden coordination.ask list {subject:SESSIONS}
             forbidden coordination.ask list {subject:JOBS prefix:'billing/'}
