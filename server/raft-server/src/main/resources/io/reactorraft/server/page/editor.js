@@ -1,11 +1,15 @@
 // Shows one key and changes it. A change holds only if nobody else changed the key meanwhile.
 
+import { clientsOf } from './clients.js';
+import * as lifetimes from './lifetimes.js';
+import * as rights from './rights.js';
 import { ask } from './server.js';
-import { byId, lifetime, say, size, visible, whole } from './text.js';
+import { byId, say, size, visible, whole } from './text.js';
 import { editable, encoded, hex } from './values.js';
 
 // revision: of the value that is shown, 0 for a key that is to be made. lineEnd: what its lines end with. Each key that is opened has an
 // object of its own, so that a late answer is not taken for one about the next key. hasLifetime: whether the key ends by itself.
+// fixedBytes: a value that cannot be edited, and is sent back as it is when its lifetime changes.
 let shown = { key: null, revision: 0, lineEnd: '\n' };
 
 // What the fields had before anybody typed.
@@ -25,16 +29,23 @@ function idempotencyKey() {
   return digits.replace(/^(.{8})(.{4})(.{4})(.{4})(.{12})$/, '$1-$2-$3-$4-$5');
 }
 
+function allowChanges(isAllowed) {
+  byId('value').readOnly = !isAllowed;
+  byId('lifetime-field').hidden = !isAllowed;
+  byId('save').hidden = !isAllowed;
+  byId('delete').hidden = !isAllowed || shown.revision === 0;
+}
+
 function fill(key, about, text) {
   byId('editor-title').replaceChildren(key === null ? 'New key' : visible(key));
   byId('key-field').hidden = key !== null;
   byId('key').value = '';
-  say(byId('about-value'), about);
+  byId('about-value').replaceChildren(...about);
   byId('value-field').hidden = text === null;
   byId('value').value = text ?? '';
   byId('bytes').hidden = true;
-  byId('save').hidden = text === null;
-  byId('delete').hidden = true;
+  lifetimes.offer(shown.hasLifetime);
+  allowChanges(key === null || (shown.revision > 0 && rights.mayWrite(key)));
   byId('delete').textContent = 'Delete';
   byId('close').textContent = 'Close';
   say(byId('editor-note'), '');
@@ -43,7 +54,8 @@ function fill(key, about, text) {
 
 // Whether closing would drop what somebody has typed. If so, the editor says that.
 export function holdsAnEdit() {
-  const isEdited = byId('editor').open && (byId('key').value !== untouched.key || byId('value').value !== untouched.value);
+  const isEdited = byId('editor').open
+    && (byId('key').value !== untouched.key || byId('value').value !== untouched.value || lifetimes.isEdited());
   if (isEdited) {
     say(byId('editor-note'), 'Your change is not saved. Save it, or discard it.');
     byId('close').textContent = 'Discard the change';
@@ -61,28 +73,34 @@ export function show(key) {
   }
 }
 
-export function create(folder) {
+export function create(beginning) {
   open(null);
-  byId('key').value = folder;
-  untouched.key = folder;
+  byId('key').value = beginning;
+  untouched.key = beginning;
 }
 
 async function open(key) {
   const mine = { key, revision: 0, lineEnd: '\n' };
   shown = mine;
-  fill(key, '', key === null ? '' : null);
+  fill(key, [], key === null ? '' : null);
   if (key === null) {
     appear('key');
     return;
   }
   // The editor appears with the answer. Before, it would cover the question for a token.
   try {
+    await rights.whenKnown();
     requireAddress(key);
+    if (!rights.mayRead(key)) {
+      throw new Error('Your token gives no access to this key.');
+    }
     const response = await ask(`${path(key)}?consistency=stale`, { timeout: 30000 });
     const bytes = new Uint8Array(await response.arrayBuffer());
+    const session = Number(response.headers.get('Key-Session'));
+    const clients = await clientsOf(session ? [session] : []);
     if (shown === mine) {
       appear('close');
-      const ends = lifetime({ expiresAt: response.headers.get('Key-Expires-At'), session: response.headers.get('Key-Session') });
+      const ends = lifetimes.describe({ expiresAt: response.headers.get('Key-Expires-At'), session }, clients);
       showValue(key, Number(response.headers.get('ETag').replaceAll('"', '')), bytes, ends);
     }
   } catch (failure) {
@@ -107,13 +125,20 @@ function requireAddress(key) {
   }
 }
 
+function requireWritable(key) {
+  if (rights.areKnown() && !rights.mayWrite(key)) {
+    const prefixes = rights.writable().map(prefix => `“${prefix}”`).join(' or ');
+    throw new Error(prefixes ? `Your token may write only keys that begin with ${prefixes}.` : 'You may no longer change keys.');
+  }
+}
+
 function showValue(key, revision, bytes, ends) {
   const text = editable(bytes);
-  shown = { key, revision, lineEnd: text?.lineEnd ?? '\n', hasLifetime: ends !== null };
-  const life = ends === null ? '' : ` ${ends}${text === null ? '' : ', also if you change it'}.`;
-  const why = text === null ? ' It is no text, or too long to be edited here.' : '';
-  fill(key, `${size(bytes.length)}, revision ${whole(revision)}.${life}${why}`, text === null ? null : text.text);
-  byId('delete').hidden = false;
+  shown = { key, revision, lineEnd: text?.lineEnd ?? '\n', hasLifetime: ends.length > 0, fixedBytes: text === null ? bytes : null };
+  const life = shown.hasLifetime ? [' ', ...ends, '.'] : [];
+  const why = text === null ? ' The value is no text, or too long to be edited here.' : '';
+  const readOnly = rights.mayWrite(key) ? '' : ' You may only read this key.';
+  fill(key, [`${size(bytes.length)}, revision ${whole(revision)}.`, ...life, why, readOnly], text === null ? null : text.text);
   if (text === null) {
     byId('bytes').textContent = hex(bytes);
     byId('bytes').hidden = false;
@@ -143,8 +168,7 @@ function reason(failure) {
 async function change(method, key, body) {
   const condition = shown.revision === 0 ? { 'If-None-Match': '*' } : { 'If-Match': `"${shown.revision}"` };
   const headers = { ...condition, 'Idempotency-Key': idempotencyKey() };
-  // Only where it is needed: ttl=keep needs this release on all members, and its first use rules out a downgrade.
-  const query = method === 'PUT' && shown.hasLifetime ? '?ttl=keep' : '';
+  const query = method === 'PUT' ? lifetimes.query() : '';
   const mine = shown;
   say(byId('editor-note'), '');
   try {
@@ -164,13 +188,14 @@ byId('change').addEventListener('submit', submitted => {
   const key = shown.key ?? byId('key').value;
   try {
     requireAddress(key);
+    requireWritable(key);
   } catch (wrong) {
     say(byId('editor-note'), wrong.message);
     byId('key').focus();
     return;
   }
   if (!byId('save').hidden) {
-    change('PUT', key, encoded(byId('value').value, shown.lineEnd));
+    change('PUT', key, shown.fixedBytes ?? encoded(byId('value').value, shown.lineEnd));
   }
 });
 

@@ -61,19 +61,32 @@ export function storeOf(samples) {
   return bytes === null ? null : { bytes, quota: sum(samples, 'raft_kv_quota_bytes') };
 }
 
-// Each reading is { at, status, samples }, at in seconds; the first has none before it.
+export function clear() {
+  tiles.clear();
+  byId('figures').replaceChildren();
+}
+
+function showApplied(status) {
+  const waiting = status.commitIndex - status.appliedIndex;
+  show('Applied', whole(status.appliedIndex), waiting > 0 ? `${whole(waiting)} entries wait` : `revision ${whole(status.revision)}`);
+}
+
+// Each reading is { at, status, samples }, at in seconds; the first has none before it. A caller who may not read metrics has no samples.
 export function update(before, now) {
   const seconds = before ? now.at - before.at : 0;
   const { status, samples } = now;
   const committed = before ? status.commitIndex - before.status.commitIndex : null;
   rate('Entries', committed, seconds, 'committed by all');
+  if (samples.length === 0) {
+    showApplied(status);
+    return;
+  }
   const requests = growth(before?.samples, samples, REQUESTS, /route="\/v1\/kv/);
   const failed = growth(before?.samples, samples, REQUESTS, /route="\/v1\/kv.*status="5/);
   rate('Requests', requests, seconds, failed ? `${whole(failed)} failed just now` : 'for keys, none failed');
   time('Write time', mean(before?.samples, samples, 'raft_proposal_duration_seconds'), 'mean, until applied');
   time('Disk flush', mean(before?.samples, samples, 'raft_log_sync_duration_seconds'), 'mean');
-  const waiting = status.commitIndex - status.appliedIndex;
-  show('Applied', whole(status.appliedIndex), waiting > 0 ? `${whole(waiting)} entries wait` : `revision ${whole(status.revision)}`);
+  showApplied(status);
   const store = storeOf(samples);
   if (store) {
     show('Store', size(store.bytes), `of ${size(store.quota)}`);

@@ -2,9 +2,12 @@
 // passwords, so the list has none.
 
 import { addressOf, folderOf, place, showAddress } from './address.js';
+import { clientsOf } from './clients.js';
 import * as editor from './editor.js';
+import * as lifetimes from './lifetimes.js';
+import * as rights from './rights.js';
 import { ask, events, pause } from './server.js';
-import { byId, element, lifetime, say, size, visible, whole } from './text.js';
+import { byId, element, say, size, visible, whole } from './text.js';
 
 const PAGE = 50;
 const BETWEEN_LISTS = 1000;
@@ -17,6 +20,9 @@ const CURRENT_AFTER = 3000;
 
 let after = null;
 let listing = null;
+
+// Of the sessions of the keys that were listed last.
+let clients = new Map();
 
 function prefix() {
   return byId('prefix').value;
@@ -34,25 +40,39 @@ function nameOf(entry) {
   return entry.folder ?? entry.key;
 }
 
+function about(entry) {
+  if ('key' in entry) {
+    return `${size(entry.bytes)}, revision ${whole(entry.revision)}`;
+  }
+  const kind = entry.folder.endsWith('/') ? 'folder' : 'keys that begin like this';
+  if (!rights.hasPrefixes()) {
+    return kind;
+  }
+  if (rights.mayWrite(entry.folder)) {
+    return `${kind}, read and write`;
+  }
+  return `${kind}, ${rights.writable().some(each => each.startsWith(entry.folder)) ? 'partly read-only' : 'read-only'}`;
+}
+
 function item(entry) {
   const name = nameOf(entry);
   const isFolder = 'folder' in entry;
   const href = addressOf(isFolder ? { prefix: name } : { key: name });
-  const ends = lifetime(entry);
+  const ends = lifetimes.describe(entry, clients);
   return element(
     'li',
     {},
     element('a', { href, class: isFolder ? 'folder' : 'key', 'data-name': name }, visible(name.slice(folderOf(prefix()).length))),
-    element('span', { class: 'about' }, isFolder ? 'folder' : `${size(entry.bytes)}, revision ${whole(entry.revision)}`),
-    ...(ends === null ? [] : [element('span', { class: 'about lifetime' }, ends)]),
+    element('span', { class: 'about' }, about(entry)),
+    ...(ends.length === 0 ? [] : [element('span', { class: 'about lifetime' }, ...ends)]),
   );
 }
 
 function showFolders() {
   const parts = folderOf(prefix()).split('/').slice(0, -1);
   const links = parts.map((part, i) => element('a', { href: addressOf({ prefix: `${parts.slice(0, i + 1).join('/')}/` }) }, visible(`${part}/`)));
-  byId('folders').replaceChildren(element('a', { href: addressOf({}) }, 'All keys'), ...links);
-  byId('folders').hidden = parts.length === 0;
+  byId('folders').replaceChildren(element('a', { href: addressOf({}) }, rights.mayRead('') ? 'All keys' : 'Your folders'), ...links);
+  byId('folders').hidden = rights.mayRead('') ? parts.length === 0 : prefix() === '';
 }
 
 function show(page) {
@@ -65,6 +85,20 @@ function show(page) {
   byId('first-page').hidden = after === null;
   byId('next-page').hidden = !page.more;
   byId('next-page').onclick = () => go(nameOf(page.entries.at(-1)));
+}
+
+// The server lists nothing above or beside a token's prefixes, so the page shows the prefixes themselves there.
+function showOwnPrefixes() {
+  const entries = rights.readable().filter(each => each.startsWith(prefix())).map(folder => ({ folder }));
+  show({ entries, more: false });
+  say(byId('keys-note'), entries.length === 0 ? 'Your token gives no access to keys that begin like this.' : 'Your token gives access to:');
+  byId('keys-old').hidden = true;
+}
+
+// What the name of a new key begins with, or undefined if the caller may write none of the keys that are listed here.
+function beginningOfNewKey() {
+  const folder = folderOf(prefix());
+  return rights.mayWrite(folder) ? folder : rights.writable().find(each => prefix().startsWith(each) || each.startsWith(prefix()));
 }
 
 // Completes with the next change, or when the stream ends; the list is read anew then, which mends whatever was missed.
@@ -86,9 +120,11 @@ async function list(signal) {
     const began = performance.now();
     try {
       const page = await (await ask(`v1/kv?${query()}`, { signal })).json();
+      const found = await clientsOf(page.entries.flatMap(entry => entry.session ?? []), clients, signal);
       if (signal.aborted) {
         return;
       }
+      clients = found;
       show(page);
       const took = performance.now() - began;
       await changed(page.revision, signal);
@@ -110,10 +146,18 @@ async function list(signal) {
 
 function go(to) {
   after = to;
-  showFolders();
   listing?.abort();
-  listing = new AbortController();
-  list(listing.signal);
+  if (!rights.areKnown()) {
+    return;
+  }
+  showFolders();
+  byId('new-key').hidden = beginningOfNewKey() === undefined;
+  if (rights.mayRead(prefix())) {
+    listing = new AbortController();
+    list(listing.signal);
+  } else {
+    showOwnPrefixes();
+  }
 }
 
 function followAddress(wanted) {
@@ -134,12 +178,17 @@ function wantedPrefix(isFirst) {
   if (key === null) {
     return given;
   }
-  return !isFirst && key.startsWith(prefix()) ? prefix() : folderOf(key);
+  if (!isFirst && key.startsWith(prefix()) && rights.mayRead(prefix())) {
+    return prefix();
+  }
+  const folder = folderOf(key);
+  return rights.mayRead(folder) ? folder : rights.readable().find(each => key.startsWith(each)) ?? folder;
 }
 
 // Until the signal aborts.
 export function follow(signal) {
   signal.addEventListener('abort', () => listing?.abort());
+  rights.onChange(() => go(null), { signal });
   go(after);
 }
 
@@ -149,12 +198,13 @@ byId('prefix').addEventListener('input', () => {
   go(null);
 });
 byId('first-page').addEventListener('click', () => go(null));
-byId('new-key').addEventListener('click', () => editor.create(folderOf(prefix())));
+byId('new-key').addEventListener('click', () => editor.create(beginningOfNewKey()));
 byId('editor').addEventListener('close', () => {
   if (!byId('editor').open) {
     showAddress({ prefix: prefix() });
   }
 });
 addEventListener('hashchange', () => followAddress(wantedPrefix(false)));
-byId('prefix').value = wantedPrefix(true);
+rights.onChange(() => { byId('prefix').value = wantedPrefix(true); }, { once: true });
+rights.onChange(() => clients.clear());
 editor.show(place().key);

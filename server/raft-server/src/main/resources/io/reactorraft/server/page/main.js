@@ -8,6 +8,7 @@ import * as leadership from './leadership.js';
 import * as locks from './locks.js';
 import * as members from './members.js';
 import { parse } from './metrics.js';
+import * as rights from './rights.js';
 import { ask, events, onTokenNeeded, pause } from './server.js';
 import { byId, clock, element, say } from './text.js';
 
@@ -37,7 +38,8 @@ function tell({ level, verdict, reason, todo }) {
 }
 
 async function look() {
-  const metrics = ask('metrics', { timeout: PATIENCE }).then(response => response.text()).catch(() => null);
+  await rights.update(PATIENCE); // each time, since the file of tokens may change
+  const metrics = rights.hasPrefixes() ? '' : ask('metrics', { timeout: PATIENCE }).then(response => response.text()).catch(() => null);
   const status = await ask('v1/status', { timeout: PATIENCE }).then(response => response.json());
   members.show(status);
   say(byId('updated'), `as of ${clock(Date.now())}`);
@@ -72,6 +74,7 @@ async function keepLooking(signal) {
 
 async function followLocks(signal) {
   while (!signal.aborted) {
+    await rights.whenKnown();
     await locks.update(PATIENCE);
     await pause(BETWEEN_LOOKS);
   }
@@ -105,6 +108,13 @@ function followVisibility() {
   }
 }
 
-onTokenNeeded(askForToken);
+onTokenNeeded(refused => {
+  rights.forget(); // the next token may have other rights
+  return askForToken(refused);
+});
+rights.onChange(() => {
+  last = null;
+  figures.clear();
+});
 document.addEventListener('visibilitychange', followVisibility);
 followVisibility();

@@ -91,13 +91,3 @@ export function duration(seconds) {
 export function clock(time) {
   return new Date(time).toLocaleTimeString('en-GB');
 }
-
-const MOMENT = new Intl.DateTimeFormat('en-GB', { dateStyle: 'medium', timeStyle: 'long' });
-
-// When a key ends, or null for a key that stays. A countdown would depend on this machine's clock.
-export function lifetime({ expiresAt, session }) {
-  if (expiresAt) {
-    return `Expires on ${MOMENT.format(new Date(expiresAt))}`;
-  }
-  return session ? `Ends with session ${session}` : null;
-}

@@ -2,7 +2,17 @@ package io.reactorraft.server.http;
 
 import static java.util.Objects.requireNonNull;
 
+import io.reactorraft.Member;
+import io.reactorraft.server.access.SecurityFiles;
+import io.reactorraft.server.member.Server;
+import io.reactorraft.server.member.ServerConfig;
+import io.reactorraft.spi.HostPort;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -48,5 +58,61 @@ abstract class InBrowser {
     void close() {
         browser.open("about:blank");
         http.close();
+    }
+
+    void click(String selector) {
+        browser.evaluate("document.querySelector('" + selector + "').click()");
+    }
+
+    String value() {
+        return browser.evaluate("document.getElementById('value').value").asText();
+    }
+
+    /** With {@code -Draft.pictures=FOLDER}, a picture of the window is written there. */
+    void keepPicture(String name, int width) throws IOException {
+        String folder = System.getProperty("raft.pictures");
+        if (folder != null) {
+            browser.evaluate("document.getElementById('keys').scrollIntoView({block: 'center'})");
+            Files.write(Path.of(folder, name + "-" + width + ".png"), browser.picture());
+        }
+    }
+
+    static Server server(Member self, List<Member> members, Path data, SecurityFiles security) {
+        return new Server(
+                new ServerConfig(
+                        self.id(),
+                        data.resolve(self.id()),
+                        "shop",
+                        HostPort.parse(self.address()),
+                        null,
+                        new HostPort("127.0.0.1", 0),
+                        null,
+                        members,
+                        new ServerConfig.Timing(Duration.ofMillis(100), Duration.ofSeconds(1), Duration.ofSeconds(10)),
+                        new ServerConfig.Ports(null, null, null, Set.of(), security),
+                        ServerConfig.Snapshots.DEFAULTS,
+                        ServerConfig.Sync.BATCH,
+                        ServerConfig.Join.NONE,
+                        null,
+                        0,
+                        true),
+                "0.1.0");
+    }
+
+    boolean isShown(String id) {
+        return browser.evaluate("document.getElementById('" + id + "').getClientRects().length > 0")
+                .asBoolean();
+    }
+
+    void openKey(String key) {
+        browser.evaluate("location.hash = '#key=" + key + "'");
+        browser.await("#editor[open] #editor-title", key);
+    }
+
+    /** Clicks a button of the editor, and waits until the page has handled the closing, which rewrites its address. */
+    void closeWith(String button) {
+        browser.evaluate(
+                "new Promise(done => { document.getElementById('editor').addEventListener('close', () => done());"
+                        + " document.getElementById('" + button + "').click(); })");
     }
 }

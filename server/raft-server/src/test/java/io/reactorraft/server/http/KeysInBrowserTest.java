@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -21,14 +22,6 @@ import reactor.core.publisher.Flux;
 
 /** The keys of the page, as people use it. */
 class KeysInBrowserTest extends InBrowser {
-
-    private void click(String selector) {
-        browser.evaluate("document.querySelector('" + selector + "').click()");
-    }
-
-    private String value() {
-        return browser.evaluate("document.getElementById('value').value").asText();
-    }
 
     private boolean isEditorOpen() {
         return browser.evaluate("document.getElementById('editor').open").asBoolean();
@@ -61,14 +54,6 @@ class KeysInBrowserTest extends InBrowser {
         assertThat(browser.evaluate("document.documentElement.scrollWidth").asInt())
                 .isLessThanOrEqualTo(width);
         keepPicture("editor", width);
-    }
-
-    private void keepPicture(String name, int width) throws IOException {
-        String folder = System.getProperty("raft.pictures");
-        if (folder != null) {
-            browser.evaluate("document.getElementById('keys').scrollIntoView({block: 'center'})");
-            Files.write(Path.of(folder, name + "-" + width + ".png"), browser.picture());
-        }
     }
 
     @Test
@@ -208,14 +193,14 @@ class KeysInBrowserTest extends InBrowser {
     @Test
     void aLifetimeIsShownAndOutlastsAnEdit(@TempDir Path data) throws IOException {
         try (SingleServer server = new SingleServer(data)) {
-            long session = server.openSession();
+            long session = openSession(server, "%3Cimg%20src=x%20onerror=alert(1)%3E");
             server.ask("PUT", "/v1/kv/access-token?ttl=1h");
             server.ask("PUT", "/v1/kv/greeting");
             server.ask("PUT", "/v1/kv/orders-1?session=" + session);
             JsonNode before = server.ask("GET", "/v1/kv");
             browser.open(server.options.endpoints + "/");
             browser.await("#verdict", "n1 leads");
-            browser.await("#key-list .lifetime", "Ends with session " + session);
+            browser.await("#key-list .lifetime", "Ends with session " + session + " of " + MARKUP);
             assertThat(browser.text("#key-list .lifetime"))
                     .startsWith("Expires on ")
                     .hasLineCount(2);
@@ -225,10 +210,9 @@ class KeysInBrowserTest extends InBrowser {
             int revision = 3;
             for (String key : List.of("access-token", "orders-1")) {
                 click("[data-name=" + key + "]");
-                browser.await("#editor[open] #about-value", "also if you change it");
+                browser.await("#editor[open] #about-value", key.equals("orders-1") ? MARKUP : "Expires on ");
                 keepPicture(key, 375);
-                click("#save");
-                browser.await("#editor:not([open]) #editor-title", key);
+                closeWith("save");
                 browser.await("#key-list .about", "revision " + ++revision);
             }
 
@@ -237,6 +221,95 @@ class KeysInBrowserTest extends InBrowser {
             assertThat(after.findValues("session")).isEqualTo(before.findValues("session"));
             browser.open("about:blank");
         }
+    }
+
+    private static long openSession(SingleServer server, String client) throws IOException {
+        return server.ask("POST", "/v1/sessions?time=10m&client=" + client)
+                .path("session")
+                .asLong();
+    }
+
+    /** The page reads 100 sessions at once. */
+    @Test
+    void clientsAreFoundAmongManySessions(@TempDir Path data) throws IOException {
+        try (SingleServer server = new SingleServer(data)) {
+            server.ask("PUT", "/v1/kv/b?session=" + openSession(server, "oldest"));
+            for (int i = 0; i < 100; i++) {
+                server.openSession();
+            }
+            server.ask("PUT", "/v1/kv/a?session=" + openSession(server, "newest"));
+            browser.open(server.options.endpoints + "/");
+            browser.await("#key-list .client", "newest\noldest");
+            browser.open("about:blank");
+        }
+    }
+
+    @Test
+    void aLifetimeIsSetReplacedAndRemoved(@TempDir Path data) throws IOException {
+        try (SingleServer server = new SingleServer(data)) {
+            server.ask("PUT", "/v1/kv/b?session=" + server.openSession());
+            browser.resize(375, 800);
+            browser.open(server.options.endpoints + "/");
+            browser.await("#key-list .key", "b");
+            click("#new-key");
+            browser.type("a");
+            setTimeToLive("400", "d");
+            click("#save");
+            browser.await("#editor-note", "is not between 1s and 365d");
+            keepPicture("time-to-live", 375);
+            Instant before = Instant.now().minusSeconds(60);
+            setTimeToLive("1.5", "h");
+            closeWith("save");
+            Instant deadline = Instant.parse(
+                    server.ask("GET", "/v1/kv").at("/entries/0/expiresAt").asText());
+            assertThat(deadline.minus(Duration.ofMinutes(90)))
+                    .isBetween(before, Instant.now().plusSeconds(60));
+
+            openKey("a");
+            choose("lifetime", "none");
+            browser.press("Escape");
+            browser.await("#editor[open] #editor-note", "Your change is not saved");
+            closeWith("save");
+            openKey("b");
+            setTimeToLive("2", "d");
+            closeWith("save");
+
+            JsonNode entries = server.ask("GET", "/v1/kv").path("entries");
+            assertThat(entries).map(entry -> entry.has("expiresAt")).containsExactly(false, true);
+            assertThat(entries.findValues("session")).isEmpty();
+            browser.open("about:blank");
+        }
+    }
+
+    @Test
+    void aBinaryValueGetsALifetimeAndKeepsItsBytes(@TempDir Path data) throws IOException {
+        try (SingleServer server = new SingleServer(data)) {
+            server.ask("PUT", "/v1/kv/a?ttl=1h");
+            browser.open(server.options.endpoints + "/");
+            browser.await("#key-list .key", "a");
+            browser.evaluate("fetch('/v1/kv/a', {method: 'PUT', body: Uint8Array.of(0, 255, 13)}).then(r => r.status)");
+            openKey("a");
+            setTimeToLive("1", "d");
+            closeWith("save");
+
+            JsonNode entry = server.ask("GET", "/v1/kv").at("/entries/0");
+            assertThat(entry.has("expiresAt")).isTrue();
+            assertThat(entry.path("value").binaryValue()).containsExactly(0, 255, 13);
+            browser.open("about:blank");
+        }
+    }
+
+    private void setTimeToLive(String amount, String unit) {
+        choose("lifetime", "ttl");
+        choose("ttl-unit", unit);
+        browser.tabTo("ttl");
+        browser.evaluate("document.activeElement.select()");
+        browser.type(amount);
+    }
+
+    private void choose(String id, String option) {
+        browser.evaluate("Object.assign(document.getElementById('" + id + "'), {value: '" + option
+                + "'}).dispatchEvent(new Event('change'))");
     }
 
     @Test
@@ -267,9 +340,8 @@ class KeysInBrowserTest extends InBrowser {
             browser.await("#verdict", "n1 leads");
             browser.await("#key-list .key", "a");
             openFirstKey();
-            browser.tabTo("save");
-            browser.press("Enter");
-            browser.await("#editor-note", "Not changed: ");
+            browser.await("#about-value", "You may only read this key.");
+            assertThat(List.of("save", "delete", "lifetime", "new-key")).noneMatch(this::isShown);
             browser.open("about:blank");
         }
     }

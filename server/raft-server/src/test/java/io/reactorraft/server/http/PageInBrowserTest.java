@@ -12,8 +12,6 @@ import io.reactorraft.Role;
 import io.reactorraft.harness.FullCampaign;
 import io.reactorraft.server.access.SecurityFiles;
 import io.reactorraft.server.member.Server;
-import io.reactorraft.server.member.ServerConfig;
-import io.reactorraft.spi.HostPort;
 import io.reactorraft.testkit.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -21,7 +19,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -120,6 +117,21 @@ class PageInBrowserTest extends InBrowser {
                 .isLessThanOrEqualTo(width);
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {375, 768, 1024, 1280})
+    void theNameOfAPodStandsOnOneLine(int width) throws IOException {
+        String client = "orders-service-7d9f8c6b5d-x2k4q";
+        hold("jobs/orders/nightly-settlement-of-all-open-invoices", client);
+        browser.resize(width, 1400);
+        for (String name : List.of("#session-rows th bdi", "#lock-rows [data-label=Holder] bdi")) {
+            browser.await(name, client);
+            String lines = "{ const text = new Range(); text.selectNodeContents(document.querySelector('" + name
+                    + "')); text.getClientRects().length }";
+            assertThat(browser.evaluate(lines).asInt()).as(name).isOne();
+        }
+        keepPicture("names", width);
+    }
+
     /** People may be reading, selecting or about to press Enter. */
     @Test
     void whatDoesNotChangeStaysAsItIs() {
@@ -145,8 +157,9 @@ class PageInBrowserTest extends InBrowser {
         List<Member> members = Stream.of(0, 1, 2)
                 .map(i -> Member.voter("n" + (i + 1), "127.0.0.1:" + ports.get(i)))
                 .toList();
-        List<Server> servers =
-                members.stream().map(self -> server(self, members, data)).toList();
+        List<Server> servers = members.stream()
+                .map(self -> server(self, members, data, SecurityFiles.NONE))
+                .toList();
         try {
             List<Server.Ready> ready = requireNonNull(Flux.fromIterable(servers)
                     .flatMapSequential(Server::start)
@@ -179,34 +192,13 @@ class PageInBrowserTest extends InBrowser {
         }
     }
 
-    private static Server server(Member self, List<Member> members, Path data) {
-        return new Server(
-                new ServerConfig(
-                        self.id(),
-                        data.resolve(self.id()),
-                        "shop",
-                        HostPort.parse(self.address()),
-                        null,
-                        new HostPort("127.0.0.1", 0),
-                        null,
-                        members,
-                        new ServerConfig.Timing(Duration.ofMillis(100), Duration.ofSeconds(1), Duration.ofSeconds(10)),
-                        new ServerConfig.Ports(null, null, null, Set.of(), SecurityFiles.NONE),
-                        ServerConfig.Snapshots.DEFAULTS,
-                        ServerConfig.Sync.BATCH,
-                        ServerConfig.Join.NONE,
-                        null,
-                        0,
-                        true),
-                "0.1.0");
-    }
-
     /** What a screen reader would say of each control. */
     @Test
     void everyControlHasAName() {
         browser.await("#verdict", "n1 leads");
-        String unnamed = "[...document.querySelectorAll('button, input, textarea, a')].filter(e =>"
-                + " !(e.textContent.trim() || e.labels?.[0]?.textContent.trim())).map(e => e.outerHTML).join()";
+        String unnamed = "[...document.querySelectorAll('button, input, textarea, select, a')].filter(e =>"
+                + " !((!e.options && e.textContent.trim()) || e.ariaLabel"
+                + " || e.labels?.[0]?.textContent.trim())).map(e => e.outerHTML).join()";
         assertThat(browser.evaluate(unnamed).asText()).isEmpty();
     }
 }

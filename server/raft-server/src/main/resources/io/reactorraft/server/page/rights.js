@@ -1,0 +1,73 @@
+// What the caller may read and write. The server decides that, and logs and counts each refusal. So the page asks for nothing else.
+
+import { ask } from './server.js';
+
+const UNRESTRICTED = { prefixes: [{ prefix: '', role: 'write' }] };
+
+const changes = new EventTarget();
+
+// The answer of /v1/access. It is null before the first answer, and while the page waits for a token.
+let access = null;
+
+function set(next) {
+  if (JSON.stringify(next) !== JSON.stringify(access)) {
+    access = next;
+    changes.dispatchEvent(new Event('change'));
+  }
+}
+
+export async function update(timeout) {
+  try {
+    set(await (await ask('v1/access', { timeout })).json());
+  } catch (failure) {
+    if (failure.status !== 404) {
+      throw failure;
+    }
+    set(access ?? UNRESTRICTED); // behind a proxy, a member of 0.6 may answer, which knows no prefixes
+  }
+}
+
+export function forget() {
+  set(null);
+}
+
+// The options are those of addEventListener.
+export function onChange(listener, options) {
+  changes.addEventListener('change', listener, options);
+}
+
+export function areKnown() {
+  return access !== null;
+}
+
+export async function whenKnown() {
+  if (!areKnown()) {
+    await new Promise(resolve => onChange(resolve, { once: true }));
+  }
+}
+
+// Sorted, so a prefix stands before the longer prefixes that it covers.
+function prefixes(hasRole) {
+  return [...new Set((access?.prefixes ?? []).filter(each => hasRole(each.role)).map(each => each.prefix))].sort();
+}
+
+export function readable() {
+  return prefixes(() => true);
+}
+
+export function writable() {
+  return prefixes(role => role !== 'read');
+}
+
+export function hasPrefixes() {
+  return readable().some(prefix => prefix !== '');
+}
+
+// Both take a key, or the beginning of keys.
+export function mayRead(name) {
+  return readable().some(prefix => name.startsWith(prefix));
+}
+
+export function mayWrite(name) {
+  return writable().some(prefix => name.startsWith(prefix));
+}
