@@ -12,9 +12,9 @@ export async function clientsOf(sessions, earlier = new Map(), signal = null) {
   const clients = new Map([...earlier].filter(([session, client]) => client !== null && sessions.includes(session)));
   try {
     for (const session of [...sessions].sort((a, b) => a - b)) {
-      if (!clients.has(session) && !signal?.aborted) {
+      if (!clients.has(session)) {
         const path = `v1/sessions?after=${session - 1}&limit=${SESSIONS_AT_ONCE}&consistency=stale`;
-        const page = await (await ask(path, { timeout: PATIENCE })).json();
+        const page = await (await ask(path, { timeout: PATIENCE, signal })).json();
         const last = page.more ? page.sessions.at(-1)?.session ?? session : Infinity;
         for (const covered of sessions.filter(each => each >= session && each <= last)) {
           clients.set(covered, page.sessions.find(each => each.session === covered)?.client ?? null);

@@ -68,7 +68,7 @@ export function clear() {
 
 function showApplied(status) {
   const waiting = status.commitIndex - status.appliedIndex;
-  show('Applied', whole(status.appliedIndex), waiting > 0 ? `${whole(waiting)} entries wait` : `revision ${whole(status.revision)}`);
+  show('Applied', whole(status.appliedIndex), waiting > 0 ? `${whole(waiting)} waiting` : `revision ${whole(status.revision)}`);
 }
 
 // Each reading is { at, status, samples }, at in seconds; the first has none before it. A caller who may not read metrics has no samples.

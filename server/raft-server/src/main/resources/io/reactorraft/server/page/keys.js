@@ -71,8 +71,8 @@ function item(entry) {
 function showFolders() {
   const parts = folderOf(prefix()).split('/').slice(0, -1);
   const links = parts.map((part, i) => element('a', { href: addressOf({ prefix: `${parts.slice(0, i + 1).join('/')}/` }) }, visible(`${part}/`)));
-  byId('folders').replaceChildren(element('a', { href: addressOf({}) }, rights.mayRead('') ? 'All keys' : 'Your folders'), ...links);
-  byId('folders').hidden = rights.mayRead('') ? parts.length === 0 : prefix() === '';
+  byId('folders').replaceChildren(element('a', { href: addressOf({}) }, rights.mayReadAll() ? 'All keys' : 'Your folders'), ...links);
+  byId('folders').hidden = rights.mayReadAll() ? parts.length === 0 : prefix() === '';
 }
 
 function show(page) {

@@ -1,6 +1,6 @@
 // The first locks, leaderships and sessions, as this member has them, so also without a leader.
 
-import { hasPrefixes } from './rights.js';
+import { mayReadAll } from './rights.js';
 import { ask } from './server.js';
 import { byId, element, renew, say, visible, whole } from './text.js';
 
@@ -43,9 +43,9 @@ export async function update(timeout) {
     const leaderships = await list('leaderships');
     const sessions = await list('sessions');
     const names = [...locks.locks.map(held('lock')), ...leaderships.leaderships.map(held('leadership'))];
-    const [noLock, noSession] = hasPrefixes()
-      ? ['Nobody holds one that your token may see.', 'No session that your token may see is open.']
-      : ['Nobody holds one.', 'No session is open.'];
+    const [noLock, noSession] = mayReadAll()
+      ? ['Nobody holds one.', 'No session is open.']
+      : ['Nobody holds one that your token may see.', 'No session that your token may see is open.'];
     show('lock', names, locks.total + leaderships.total, noLock, 'raft-server locks, also with --leaderships');
     show('session', sessions.sessions.map(session), sessions.total, noSession, 'raft-server sessions');
   } catch (failure) {

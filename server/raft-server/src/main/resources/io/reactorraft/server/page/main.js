@@ -39,7 +39,9 @@ function tell({ level, verdict, reason, todo }) {
 
 async function look() {
   await rights.update(PATIENCE); // each time, since the file of tokens may change
-  const metrics = rights.hasPrefixes() ? '' : ask('metrics', { timeout: PATIENCE }).then(response => response.text()).catch(() => null);
+  const metrics = rights.mayReadAll()
+    ? ask('metrics', { timeout: PATIENCE, signal: rights.untilChange() }).then(response => response.text()).catch(() => null)
+    : '';
   const status = await ask('v1/status', { timeout: PATIENCE }).then(response => response.json());
   members.show(status);
   say(byId('updated'), `as of ${clock(Date.now())}`);
@@ -110,7 +112,7 @@ function followVisibility() {
 
 onTokenNeeded(refused => {
   rights.forget(); // the next token may have other rights
-  return askForToken(refused);
+  return askForToken(refused).finally(rights.forget); // a late answer may have brought the former rights back
 });
 rights.onChange(() => {
   last = null;

@@ -8,10 +8,13 @@ const changes = new EventTarget();
 
 // The answer of /v1/access. It is null before the first answer, and while the page waits for a token.
 let access = null;
+let validity = new AbortController();
 
 function set(next) {
   if (JSON.stringify(next) !== JSON.stringify(access)) {
     access = next;
+    validity.abort();
+    validity = new AbortController();
     changes.dispatchEvent(new Event('change'));
   }
 }
@@ -34,6 +37,11 @@ export function forget() {
 // The options are those of addEventListener.
 export function onChange(listener, options) {
   changes.addEventListener('change', listener, options);
+}
+
+// A signal for a request that the present rights allow, and that must not be repeated with the next token.
+export function untilChange() {
+  return validity.signal;
 }
 
 export function areKnown() {
@@ -61,6 +69,11 @@ export function writable() {
 
 export function hasPrefixes() {
   return readable().some(prefix => prefix !== '');
+}
+
+// That includes the metrics, and all locks and sessions.
+export function mayReadAll() {
+  return mayRead('');
 }
 
 // Both take a key, or the beginning of keys.

@@ -29,9 +29,11 @@ async function nextToken(refused) {
   asked = null;
 }
 
-// An answer other than 401; where the server wants a token, once it has one. A timeout counts for each attempt.
+// An answer other than 401; where the server wants a token, once it has one. A timeout counts for each attempt. Together with a
+// timeout, a signal only prevents further attempts.
 export async function send(path, { timeout, ...options } = {}) {
   for (;;) {
+    options.signal?.throwIfAborted();
     const used = token;
     const headers = new Headers(options.headers);
     if (used !== null) {

@@ -81,7 +81,7 @@ class PrefixesInBrowserTest extends InBrowser {
                 .containsExactly(
                         "folder, read-only", "keys that begin like this, read and write", "folder, read and write");
         browser.await("#session-note", "No session that your token may see is open.");
-        assertThat(browser.text("#figures dt")).isEqualTo("Entries\nApplied");
+        browser.await("#figures dt", "Entries\nApplied");
         keepPicture("own-folders", 1280);
 
         click(".folder");
@@ -132,8 +132,9 @@ class PrefixesInBrowserTest extends InBrowser {
     void thePageFollowsTheFileOfTokens() throws IOException {
         visit("");
         browser.await("#key-list a", FOLDERS);
-        tokens("orders write");
+        tokens("orders read:*,write:config/orders/");
         browser.await("#key-list a", "config/\nflags/");
+        browser.await("#key-list .about", "folder, partly read-only\nfolder, read-only");
         browser.await("#figures dt", "Memory");
 
         tokens("billing read:config/billing/");
@@ -177,9 +178,17 @@ class PrefixesInBrowserTest extends InBrowser {
         return session;
     }
 
+    /** Asks again while the new server is not ready. */
     private String fetch(String token, String method, String path) {
-        return browser.evaluate("fetch('%s', {method: '%s', headers: {Authorization: 'Bearer %s'}}).then(r => r.text())"
-                        .formatted(path, method, token))
-                .asText();
+        String script = """
+                (async () => {
+                  for (;;) {
+                    const response = await fetch('%s', {method: '%s', headers: {Authorization: 'Bearer %s'}});
+                    if (response.status !== 503) {
+                      return response.text();
+                    }
+                  }
+                })()""".formatted(path, method, token);
+        return browser.evaluate(script).asText();
     }
 }
