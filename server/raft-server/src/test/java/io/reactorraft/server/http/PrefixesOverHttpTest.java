@@ -31,6 +31,7 @@ class PrefixesOverHttpTest {
             200 GET /readyz
             200 GET /readyz/log
             200 GET /v1/access
+            200 GET /v1/openapi.json
             200 GET /v1/status
             200 GET /v1/leadership
             200 GET /v1/members
