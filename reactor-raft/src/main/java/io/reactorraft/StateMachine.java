@@ -129,6 +129,15 @@ public interface StateMachine<C, R> {
     }
 
     /**
+     * The version in which a group begins this {@linkplain RaftNodeBuilder#part part}, if all members know it and it is above {@link
+     * #wantedVersion}. A later rise needs an answer from every member, and a new part has no earlier version to roll back to. The answer
+     * has no effect on a group that already has the part, or on a node's own state machine.
+     */
+    default int firstVersion() {
+        return 1;
+    }
+
+    /**
      * Whether this is the program's first state machine: all versions before only elected a leader. Answer true if members may still run
      * such a version with release 0.1 or 0.2 of this library. These skip commands, and do not say that they have no
      * state machine. So a group without any command so far then takes none until all of them have been restarted. Later releases say it,

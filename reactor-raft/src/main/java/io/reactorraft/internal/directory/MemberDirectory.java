@@ -3,6 +3,7 @@ package io.reactorraft.internal.directory;
 import com.google.protobuf.ByteString;
 import io.reactorraft.proto.HelloReply.Verdict;
 import io.reactorraft.proto.Member;
+import io.reactorraft.proto.Part;
 import io.reactorraft.replicated.Roster;
 import io.reactorraft.spi.Transport;
 import io.reactorraft.spi.Transport.Refusal;
@@ -26,6 +27,7 @@ public final class MemberDirectory {
 
     private final Map<String, Map<String, String>> tags = new ConcurrentHashMap<>();
     private final Map<String, ByteString> dataIds = new ConcurrentHashMap<>();
+    private final Map<String, List<Part>> partsAtBootstrap = new ConcurrentHashMap<>();
     private volatile Roster roster = Roster.EMPTY;
     private volatile Roster first = Roster.EMPTY;
     private final String selfId;
@@ -71,6 +73,19 @@ public final class MemberDirectory {
             tags.put(id, Map.copyOf(peer.getTagsMap()));
             dataIds.put(id, peer.getDataId());
         }
+    }
+
+    /** A peer has said which parts its program has, while this node had no group yet. Any thread. */
+    public void metAtBootstrap(Member peer, String groupId) {
+        List<Part> parts = PeerVerdict.shownBy(peer, groupId).getPartsList();
+        if (!parts.isEmpty() && partsAtBootstrap.size() < MAX_TAGGED) {
+            partsAtBootstrap.put(peer.getId(), parts);
+        }
+    }
+
+    /** Those parts, each with the latest version that the peer knew; empty if it did not say. Any thread. */
+    public List<Part> partsAtBootstrap(String id) {
+        return partsAtBootstrap.getOrDefault(id, List.of());
     }
 
     /**

@@ -174,10 +174,15 @@ public final class FirstSnapshot {
                 instance.machines().program().wantedRules());
         GroupState.Builder group =
                 GroupState.newBuilder().setRulesVersion(rules).setTakesCommands(rules > 0);
-        for (Part own : instance.machines().program().wantedParts()) {
+        Program program = instance.machines().program();
+        // An earlier group in the store may have run an earlier release, to which a rollback must stay possible.
+        boolean isFirstGroup = inheritance == null || !inheritance.record().hasOrigin();
+        for (Part own : program.wantedParts()) {
             int version = knownToAll(note -> Program.versionOf(own.getName(), note.getPartsList()));
             if (version > 0) {
-                group.addParts(part(own.getName(), Math.min(version, own.getVersion())));
+                int first = program.firstVersions().getOrDefault(own.getName(), 0);
+                int aim = isFirstGroup && first <= version ? Math.max(first, own.getVersion()) : own.getVersion();
+                group.addParts(part(own.getName(), Math.min(version, aim)));
             }
         }
         return group;

@@ -110,6 +110,7 @@ final class NodeStart<C, R> implements Disposable {
                 new FirstMembers(node, recovery, parts.applier().machines().program(), peer -> {
                     parts.proposals().guard().met(peer);
                     parts.peers().met(peer);
+                    parts.directory().metAtBootstrap(peer, node.groupId());
                     election.met(peer);
                 });
         Mono<Void> found = others.find(waitingGate)

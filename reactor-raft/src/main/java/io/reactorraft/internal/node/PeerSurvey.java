@@ -97,7 +97,7 @@ final class PeerSurvey implements RunLoop.Turn {
         return isIdle ? IDLE_PAUSES * pauseNanos : pauseNanos;
     }
 
-    private void listen(RawNode core) {
+    void listen(RawNode core) {
         status.refresh(core);
         List<PeerStatus> told = node.services().transport().status(node.groupId());
         Roster roster = parts.directory().roster();

@@ -91,6 +91,9 @@ final class TickWork implements RunLoop.Turn {
         lostLeader.tick(core);
         tieBreaker.askIfDue(core);
         if (parts.leadership().latest().leading()) {
+            if (agreement.needsFreshClocks()) {
+                survey.listen(core);
+            }
             agreement.tick();
             checks.tick(core);
             parts.members().lead(core);

@@ -1,5 +1,6 @@
 package io.reactorraft.internal.proposal;
 
+import org.jspecify.annotations.Nullable;
 import io.reactorraft.RaftStatus;
 import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.directory.MemberDirectory;
@@ -46,6 +47,7 @@ public final class KnownRules {
     private final NodeContext node;
     private final MemberDirectory members;
     private final Supplier<AppliedView> applied;
+    private @Nullable Long waitsSinceNanos;
 
     public KnownRules(NodeContext node, MemberDirectory members, Supplier<AppliedView> applied) {
         this.node = node;
@@ -84,10 +86,41 @@ public final class KnownRules {
         if (wanted <= inForce && needed.length == 0) {
             return inForce; // as always, unless members are being upgraded: nobody need be asked
         }
-        int known = Math.min(applied.get().program().latest(part), leastOfOthers(each -> latest(part, each), id -> 0));
+        Program program = applied.get().program();
+        int first = inForce == 0 ? program.firstVersions().getOrDefault(part, 0) : 0;
+        int ifUntold = first > wanted && hasWaitedForProbes() && allKnewAtBootstrap(part, first) ? first : 0;
+        int known = Math.min(program.latest(part), leastOfOthers(each -> latest(part, each), id -> ifUntold));
+        int aim = first <= known ? Math.max(first, wanted) : wanted;
         // A version below the needed one would end the rollback, and the command would still be refused.
         int usable = IntStream.of(needed).filter(each -> each <= known).max().orElse(0);
-        return Math.max(inForce, Math.max(usable, Math.min(wanted, known)));
+        return Math.max(inForce, Math.max(usable, Math.min(aim, known)));
+    }
+
+    /** Whether a part has yet to begin, and would begin in its {@link io.reactorraft.StateMachine#firstVersion}. */
+    boolean awaitsFirstVersion() {
+        AppliedView now = applied.get();
+        for (Part part : now.program().parts()) {
+            String name = part.getName();
+            if (inForce(now, name) == 0 && now.program().firstVersions().getOrDefault(name, 0) > wanted(name)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Members that run get time to answer, because their answers also tell their clocks. The wait begins with the first call. */
+    private boolean hasWaitedForProbes() {
+        if (waitsSinceNanos == null) {
+            waitsSinceNanos = node.nanoTime();
+        }
+        return node.nanoTime() - waitsSinceNanos >= node.config().electionTimeout().toNanos() / 2;
+    }
+
+    /** A member may fail between the bootstrap and the entry that begins the part. What it said during the bootstrap then counts. */
+    private boolean allKnewAtBootstrap(String part, int version) {
+        return members.roster().members().keySet().stream()
+                .filter(id -> !id.equals(node.settings().id()))
+                .allMatch(id -> Program.versionOf(part, members.partsAtBootstrap(id)) >= version);
     }
 
     /** A backup does not say which version its state followed, and an earlier one might write snapshots that lack some of that state. */

@@ -45,6 +45,11 @@ public final class SettingsAgreement {
         this.commands = new FirstCommands(node, directory, applier::view);
     }
 
+    /** Whether the next tick may begin a part whose first commands set deadlines. A new log has no time that would expose a wrong clock. */
+    public boolean needsFreshClocks() {
+        return rules.awaitsFirstVersion();
+    }
+
     /** Once a tick, while this node leads. */
     public void tick() {
         AppliedView shared = applier.view();

@@ -49,6 +49,8 @@ public final class Machines<C, R> {
                 application.stateVersion(),
                 application.isFirstStateMachine(),
                 known,
+                this.parts.values().stream()
+                        .collect(Collectors.toUnmodifiableMap(PartState::name, PartState::firstVersion)),
                 name -> (name.isEmpty() ? application : part(name, 0)).wantedVersion(),
                 Collections.unmodifiableMap(shapes),
                 all().filter(part -> part.machine().versions() != null)

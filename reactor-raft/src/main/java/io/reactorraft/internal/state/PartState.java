@@ -81,6 +81,11 @@ public final class PartState {
         return knownVersion;
     }
 
+    /** See {@link StateMachine#firstVersion}. */
+    int firstVersion() {
+        return Math.min(knownVersion, machine.state().firstVersion());
+    }
+
     /** The version up to which this program takes its group now. */
     int wantedVersion() {
         if (isApplications() && machine.versions() == null) {

@@ -15,6 +15,7 @@ import java.util.function.ToIntFunction;
  * @param stateVersion the latest version that the application's state machine knows; 0: there is none
  * @param isFirst see {@link StateMachine#isFirstStateMachine}
  * @param parts in the order of their names, each with the latest version that it knows
+ * @param firstVersions see {@link StateMachine#firstVersion}; by the name of the part
  * @param wanted see {@link StateMachine#wantedVersion}; by the name of one of the parts, or the empty name for the application
  * @param shapes of the command codecs that are an {@link io.reactorraft.codec.EvolvingCodec}, by the same names. The node's start fills
  *     them in, before any peer is told
@@ -24,6 +25,7 @@ public record Program(
         int stateVersion,
         boolean isFirst,
         List<Part> parts,
+        Map<String, Integer> firstVersions,
         ToIntFunction<String> wanted,
         Map<String, Long> shapes,
         Set<String> versioned) {

@@ -17,18 +17,25 @@ final class ReleasedParts {
             return builder;
         }
         StateMachine<?, ?> state = Coordination.state();
-        return builder.part("coordination", released.hasFirstRulesOfLocks() ? atFirstRules(state) : state);
+        return builder.part(
+                "coordination",
+                released.hasTransactions() ? state : at(released.hasFirstRulesOfLocks() ? 1 : 2, state));
     }
 
     /**
-     * Keeps the group at version 1 of the rules, as a member that still runs the release would. A single member would
-     * otherwise go on to version 2 soon after its start, which closes the way back.
+     * Keeps the group at this version of the rules, as a member that still runs the release would. A single member would
+     * otherwise go on to a later version soon after its start, which closes the way back.
      */
-    private static <C, R> StateMachine<C, R> atFirstRules(StateMachine<C, R> state) {
+    private static <C, R> StateMachine<C, R> at(int version, StateMachine<C, R> state) {
         return new ForwardingMachine<>(state) {
             @Override
             public int wantedVersion() {
-                return 1;
+                return version;
+            }
+
+            @Override
+            public int firstVersion() {
+                return version;
             }
 
             @Override

@@ -53,8 +53,14 @@ class DatabaseRolloutTest {
             replicas.addJobs(FURTHER_JOBS);
             // The starts of processes take most of the time. So one instance of this build fills the table for the
             // release.
-            replicas.scaleTo(1);
-            beginWrites(replicas.running());
+            if (release.equals(ReleasedLibraries.latest())) {
+                replicas.scaleTo(1);
+                beginWrites(replicas.running());
+            } else { // this build would begin the group with rules that the release does not know
+                replicas.use(released.root(), released.givesTwoVotes());
+                replicas.scaleTo(1);
+                restartAll(replicas, TODAY, 1);
+            }
             awaitFurtherPieces(replicas);
             restartAll(replicas, released, size);
 

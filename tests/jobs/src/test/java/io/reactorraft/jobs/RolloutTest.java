@@ -28,10 +28,10 @@ class RolloutTest {
     }
 
     @Test
-    void membersBeginVersion3WithTheFirstJobThatHasRetries() {
+    void aNewGroupNeedsNoFurtherVersionForAJobThatHasRetries() {
         try (Deployment members = new Deployment(directory, Form.MEMBER)) {
             members.startAll(Form.TODAY);
-            addRetries(members);
+            addRetries(members, "5", "5");
         }
     }
 
@@ -45,7 +45,7 @@ class RolloutTest {
             clients.assertEachFiringRanOnce();
 
             clients.servers().rollTo(Form.TODAY);
-            addRetries(clients);
+            addRetries(clients, "2", "3");
         }
     }
 
@@ -57,7 +57,7 @@ class RolloutTest {
                 deployment.start(place, Form.TODAY);
             }
             deployment.assertEachFiringRanOnce();
-            assertThat(deployment.version()).isEqualTo("2");
+            assertThat(deployment.version()).isEqualTo(form == Form.MEMBER ? "2" : "5"); // the servers are new
 
             for (int place : Deployment.PLACES) {
                 deployment.stopAmidFirings(place);
@@ -67,13 +67,13 @@ class RolloutTest {
         }
     }
 
-    private static void addRetries(Deployment deployment) {
+    private static void addRetries(Deployment deployment, String versionBefore, String versionAfter) {
         deployment.awaitRuns();
         deployment.stopAmidFirings(1);
-        assertThat(deployment.version()).isEqualTo("2");
+        assertThat(deployment.version()).isEqualTo(versionBefore);
 
         deployment.start(1, Form.TODAY, FiveJobs.RETRIED);
-        Instance.await("version 3", () -> deployment.version().equals("3"));
+        Instance.await("version " + versionAfter, () -> deployment.version().equals(versionAfter));
         Instance.await(
                 "a second attempt",
                 () -> deployment.journal().last(FiveJobs.RETRIED).isPresent());

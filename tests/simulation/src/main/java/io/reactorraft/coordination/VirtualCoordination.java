@@ -1,8 +1,10 @@
 package io.reactorraft.coordination;
 
 import io.reactorraft.RaftNode;
+import io.reactorraft.StateMachine;
 import io.reactorraft.coordination.internal.replica.PartGroup;
 import io.reactorraft.coordination.internal.rules.Limits;
+import io.reactorraft.coordination.internal.state.CoordinationState;
 import io.reactorraft.coordination.internal.threads.Workers;
 import io.reactorraft.testkit.SimulatedProcess;
 import java.time.Duration;
@@ -20,5 +22,10 @@ public final class VirtualCoordination {
     public static Coordination of(RaftNode<?, ?> node, SimulatedProcess process, Duration sessionTime) {
         Workers workers = new Workers(process.newThread(), process.newThread(), process.newThread(), process::nanoTime);
         return new LocalCoordination(new PartGroup(node), workers, sessionTime).start();
+    }
+
+    /** The state of an upgraded group, which begins later versions of the rules at their first use. So faults hit those changes, too. */
+    public static StateMachine<?, ?> upgradedState() {
+        return new CoordinationState(2);
     }
 }

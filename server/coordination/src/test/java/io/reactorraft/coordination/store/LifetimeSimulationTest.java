@@ -49,6 +49,12 @@ class LifetimeSimulationTest {
         run(Long.getLong("lifetimes.first", 5), Long.getLong("lifetimes.seeds", Campaigns.share(150, 12)));
     }
 
+    /** The first leader's clock is a day behind, and a key with a time to live comes before the leader's second survey of the clocks. */
+    @Test
+    void theFirstKeyOfANewGroupGoesByTheClocksOfTheMajority() {
+        run(138, 1);
+    }
+
     @Test
     void aSeedGivesTheSameRunEachTime() {
         LifetimeSeed first = new LifetimeSeed(3);

@@ -33,13 +33,14 @@ class LifetimeTakeoverTest {
 
     private final class Instance {
         final SimulatedProcess process;
+        final RaftNode<?, ?> node;
         final SharedMap<String> map;
         final Set<String> everSeen = new TreeSet<>();
         Set<String> keys = Set.of();
 
         Instance(Duration clockError) {
             process = world.newProcess("10.0.0.1:7001", clockError.toMillis());
-            RaftNode<?, ?> node = VirtualInstance.create(
+            node = VirtualInstance.create(
                     process,
                     new VirtualInstance.Settings(
                             Discovery.inStore(database),
@@ -85,6 +86,14 @@ class LifetimeTakeoverTest {
         passUntilSecond(60);
         assertThat(first.keys).containsOnly("registered", "permanent", "short", "long");
         return first;
+    }
+
+    @Test
+    void theFirstGroupInADatabaseKnowsLifetimesBeforeTheirFirstUse() {
+        Instance first = new Instance(Duration.ZERO);
+        passUntilSecond(30);
+
+        assertThat(first.node.status().parts().get(0).version()).isEqualTo(5);
     }
 
     /** The next instance writes no key, so it has to agree on the rules for lifetimes by itself. */

@@ -335,4 +335,20 @@ class BootstrapTest {
                 .extracting(part -> part.version())
                 .containsExactly(2, 2);
     }
+
+    @Test
+    void aNewGroupBeginsAPartInItsFirstVersion() {
+        Deployment withPart = new Deployment();
+        withPart.parts = () -> {
+            Words part = new Words(3);
+            part.wanted = 2;
+            part.first = 3;
+            return Map.of("words", part);
+        };
+
+        assertThat(withPart.bootstrap(2))
+                .flatMap(pod -> pod.node.status().parts())
+                .extracting(part -> part.version())
+                .containsExactly(3, 3);
+    }
 }

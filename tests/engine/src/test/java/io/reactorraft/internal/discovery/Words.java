@@ -26,11 +26,17 @@ final class Words implements StateMachine<String, String> {
 
     Mono<Void> endOfRestore = Mono.empty();
     int wanted;
+    int first = 1;
     private final int version;
 
     Words(int version) {
         this.version = version;
         this.wanted = version;
+    }
+
+    @Override
+    public int firstVersion() {
+        return first;
     }
 
     @Override

@@ -8,7 +8,7 @@ import io.reactorraft.Leadership;
 import io.reactorraft.RaftNode;
 import io.reactorraft.RaftStatus;
 import io.reactorraft.StateMachine;
-import io.reactorraft.coordination.Coordination;
+import io.reactorraft.coordination.VirtualCoordination;
 import io.reactorraft.internal.context.NodeServices;
 import io.reactorraft.internal.node.LocalNode;
 import io.reactorraft.internal.state.Machines;
@@ -79,7 +79,10 @@ final class Shard implements StateMachine<Long, Long> {
                 process::nanoTime,
                 process.nextSeed());
         Machines<Long, Long> machines = new Machines<>(
-                this, group.kind == Group.Kind.COORDINATION ? Map.of("coordination", Coordination.state()) : Map.of());
+                this,
+                group.kind == Group.Kind.COORDINATION
+                        ? Map.of("coordination", VirtualCoordination.upgradedState())
+                        : Map.of());
         this.node = group.isOdd(host, Group.Kind.MEMBER_WITHOUT_A_HOST)
                 ? new LocalNode<>(group.settings(host), services, machines, threads)
                 : shared.nodes().create(group.settings(host), services, machines, threads);

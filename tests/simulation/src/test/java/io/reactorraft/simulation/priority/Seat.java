@@ -7,7 +7,7 @@ import io.reactorraft.RaftConfig;
 import io.reactorraft.RaftNode;
 import io.reactorraft.StateMachine;
 import io.reactorraft.VirtualNode;
-import io.reactorraft.coordination.Coordination;
+import io.reactorraft.coordination.VirtualCoordination;
 import io.reactorraft.testkit.InMemoryDisk;
 import io.reactorraft.testkit.InMemoryLogStore;
 import io.reactorraft.testkit.InMemorySnapshotStore;
@@ -64,7 +64,7 @@ final class Seat {
                         new InMemoryLogStore(disk),
                         new InMemorySnapshotStore(disk)),
                 new Count(),
-                Map.of("coordination", Coordination.state()),
+                Map.of("coordination", VirtualCoordination.upgradedState()),
                 new VirtualNode.Clockwork(
                         process.newThread(),
                         process.newThread(),

@@ -18,7 +18,7 @@ import reactor.core.publisher.Sinks;
 import reactor.util.retry.Retry;
 
 /**
- * Takes the group to version 5 of the rules when a transaction or a lifetime is first used. The wish goes through the log, because only
+ * Takes an upgraded group to version 5 of the rules when a transaction or a lifetime is first used. The wish goes through the log, because only
  * the leader can begin a version. It is made only once all members know the version. A wish beside an earlier release would close the
  * way back as soon as the last member is upgraded, although its request was refused. Thread-safe.
  */

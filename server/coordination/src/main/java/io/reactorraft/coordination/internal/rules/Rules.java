@@ -4,6 +4,8 @@ package io.reactorraft.coordination.internal.rules;
  * The versions of the rules of {@code CoordinationState}. Each entry says which version applies to it, so a replayed log gives the state
  * that it gave before.
  *
+ * <p>A new group begins with version 5 if all its members know that version. Only an upgraded group waits for the first use of a version.
+ *
  * <p>Whatever a version adds to the state is left out of snapshots and of the hash while it is empty, and it is empty under earlier
  * versions. Only the lifetimes of version 5 raise the format of a snapshot.
  */

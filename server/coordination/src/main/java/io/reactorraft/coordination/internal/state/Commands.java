@@ -1,5 +1,7 @@
 package io.reactorraft.coordination.internal.state;
 
+import io.reactorraft.RaftException;
+import io.reactorraft.coordination.internal.rules.Limits;
 import io.reactorraft.coordination.proto.Acquire;
 import io.reactorraft.coordination.proto.Beat;
 import io.reactorraft.coordination.proto.Command;
@@ -103,5 +105,21 @@ public final class Commands {
     /** Earlier releases take this command for a heartbeat of session 0, which changes nothing. */
     public static Command keys(KeyCommand.Builder command) {
         return beat(0).toBuilder().setKeys(command).build();
+    }
+
+    /** A replica of a later version would do what the command asks for, and the two would differ from here on. So this one halts. */
+    static RuntimeException unknown(Command command) {
+        return command.getUnknownFields().asMap().isEmpty()
+                ? new RaftException.Rejected("the command asks for nothing")
+                : new IllegalStateException(
+                        "the coordination has a command that this version does not know: run that of the"
+                                + " other members");
+    }
+
+    static void requireLength(String what, String text) {
+        if (text.isEmpty() || text.length() > Limits.MAX_NAME) {
+            throw new RaftException.Rejected(
+                    what + " has 1 to " + Limits.MAX_NAME + " characters, got " + text.length());
+        }
     }
 }

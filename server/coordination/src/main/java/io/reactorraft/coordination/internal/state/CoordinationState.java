@@ -65,10 +65,18 @@ public final class CoordinationState implements StateMachine<Command, Result>, C
     private final CopyOnWriteArrayList<StateListener> listeners = new CopyOnWriteArrayList<>();
     private final Owners owners = new LiveOwners(sessions, locks, leaderships);
     private final MapTable map = new MapTable(fences, host::nextNumber, owners, listeners);
+    private final int firstVersion;
     private long lastGrantIndex;
-
     private volatile boolean takesBatches;
     private volatile BooleanSupplier storeHasDeadlines = () -> false;
+
+    public CoordinationState() {
+        this(Rules.FIFTH_VERSION);
+    }
+
+    public CoordinationState(int firstVersion) {
+        this.firstVersion = firstVersion;
+    }
 
     /** Gives the lock tables and the memory of jobs access to the rest of the state. */
     private final class Host implements LockTable.Host, JobMemory.Host {
@@ -210,7 +218,12 @@ public final class CoordinationState implements StateMachine<Command, Result>, C
         storeHasDeadlines = hasDeadlines;
     }
 
-    /** Versions from 3 on are wanted only once a job or a key needs them. */
+    @Override
+    public int firstVersion() {
+        return firstVersion;
+    }
+
+    /** An upgraded group wants the versions from 3 on only once a job or a key needs them. */
     @Override
     public int wantedVersion() {
         return map.wantsFifthRules() || storeHasDeadlines.getAsBoolean() ? Rules.FIFTH_VERSION : jobs.wantedVersion();
@@ -249,21 +262,12 @@ public final class CoordinationState implements StateMachine<Command, Result>, C
             case JOB -> host.rules == Rules.FIRST ? Results.FIRST_RULES : jobs.apply(command.getJob(), host.rules);
             case FREE -> host.rules == Rules.FIRST ? Results.FIRST_RULES : free(command.getFree());
             case BATCH -> takesBatches ? Batches.apply(command.getBatch(), this::apply) : Results.FIRST_RULES;
-            case CHANGE_NOT_SET -> throw unknown(command);
+            case CHANGE_NOT_SET -> throw Commands.unknown(command);
         };
     }
 
-    /** A replica of a later version would do what the command asks for, and the two would differ from here on. So this one halts. */
-    private static RuntimeException unknown(Command command) {
-        return command.getUnknownFields().asMap().isEmpty()
-                ? new RaftException.Rejected("the command asks for nothing")
-                : new IllegalStateException(
-                        "the coordination has a command that this version does not know: run that of the"
-                                + " other members");
-    }
-
     private Result open(Open open) {
-        requireLength("the id of an instance", open.getInstance());
+        Commands.requireLength("the id of an instance", open.getInstance());
         int millis = open.getSessionMillis();
         if (millis < Limits.MIN_SESSION_MILLIS || millis > Limits.MAX_SESSION_MILLIS) {
             throw new RaftException.Rejected("a session lasts " + Limits.MIN_SESSION_MILLIS + " to "
@@ -332,7 +336,7 @@ public final class CoordinationState implements StateMachine<Command, Result>, C
     }
 
     private Result acquire(Acquire acquire) {
-        requireLength("the name of a " + word(acquire.getKind()), acquire.getName());
+        Commands.requireLength("the name of a " + word(acquire.getKind()), acquire.getName());
         OwnerSession session = sessions.get(acquire.getSession());
         if (session == null || session.isRevoked()) {
             return answer(Outcome.NO_SESSION, 0);
@@ -488,12 +492,5 @@ public final class CoordinationState implements StateMachine<Command, Result>, C
 
     static String word(Kind kind) {
         return kind == Kind.LEADERSHIP ? "leadership" : "lock";
-    }
-
-    static void requireLength(String what, String text) {
-        if (text.isEmpty() || text.length() > Limits.MAX_NAME) {
-            throw new RaftException.Rejected(
-                    what + " has 1 to " + Limits.MAX_NAME + " characters, got " + text.length());
-        }
     }
 }

@@ -132,7 +132,7 @@ public final class JobMemory {
         if (id.isEmpty() && command.getRevision() == Rules.THIRD_VERSION) {
             wanted.wantThird();
         }
-        CoordinationState.requireLength("the id of a job, with its namespace,", lockOf(id));
+        Commands.requireLength("the id of a job, with its namespace,", lockOf(id));
         requireText("the id of an instance", command.getInstance(), Limits.MAX_NAME);
         requireText("the description of a schedule", command.getDefine().getSchedule(), Limits.MAX_JOB_TEXT);
         requireText("the error of a run", command.getFinish().getError(), Limits.MAX_JOB_TEXT);

@@ -10,6 +10,7 @@ import io.reactorraft.coordination.CoordinationAdmin.SessionStatus;
 import io.reactorraft.coordination.Job;
 import io.reactorraft.coordination.JobEvent;
 import io.reactorraft.coordination.Schedule;
+import io.reactorraft.coordination.internal.state.CoordinationState;
 import io.reactorraft.testkit.TestRaft;
 import java.time.Duration;
 import java.util.List;
@@ -23,8 +24,8 @@ class JobOnANodeTest {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
     @Test
-    void versionThreeComesIntoForceOnlyOnceAJobAsksForIt() {
-        try (TestRaft raft = new TestRaft().part("coordination", Coordination::state)) {
+    void anUpgradedGroupBeginsVersionThreeOnlyOnceAJobAsksForIt() {
+        try (TestRaft raft = new TestRaft().part("coordination", () -> new CoordinationState(2))) {
             RaftNode<Void, Void> node = raft.node();
             Coordination coordination = Coordination.of(node);
             node.start().block(PATIENCE);

@@ -56,6 +56,11 @@ public abstract class ForwardingMachine<C, R> implements StateMachine<C, R>, Wra
     }
 
     @Override
+    public int firstVersion() {
+        return machine.firstVersion();
+    }
+
+    @Override
     public boolean isFirstStateMachine() {
         return machine.isFirstStateMachine();
     }
