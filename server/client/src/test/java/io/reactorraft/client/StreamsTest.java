@@ -17,6 +17,7 @@ import io.reactorraft.client.internal.coordination.RemoteMaps;
 import io.reactorraft.client.internal.keys.RemoteTransactions;
 import io.reactorraft.client.internal.keys.Writes;
 import io.reactorraft.client.internal.servers.Connections;
+import io.reactorraft.coordination.backend.KeyState;
 import io.reactorraft.coordination.backend.MapStore;
 import io.reactorraft.coordination.store.SortedTree;
 import io.reactorraft.spi.HostPort;
@@ -173,6 +174,33 @@ class StreamsTest {
 
         assertThat(sizes).endsWith(1, 2);
         assertThat(starts()).containsExactly(2L, 51L);
+    }
+
+    @Test
+    void aRegisteredKeyIsFollowedAcrossACompactionAndARefusalUnderItsOwnName() {
+        String delete = "{'event':'delete','key':'%s','revision':%d,'cause':'session-ended'}";
+        cluster.on("kv.range", sent -> Flux.just("{'revision':50,'entries':[{'key':'s/1','session':7}]}"));
+        cluster.on(
+                "watch",
+                List.of(
+                        refuse("compacted"),
+                        refuse("forbidden"),
+                        Flux.just(delete.formatted("s/10", 51), delete.formatted("s/1", 52))
+                                .concatWith(Flux.never())));
+        Connections connections = new Connections(cluster, List.of(HostPort.parse("s1:1")), SECOND);
+        Calls calls = new Calls(
+                connections, new Admission(cluster.loop(), Admission.UNDER_WAY, Admission.ALL), cluster, SECOND);
+        List<KeyState> states = new ArrayList<>();
+
+        new RemoteTransactions(new Writes(calls, cluster.loop()), "default/", RemoteBackend.newSecret())
+                .statesAfter("s/1", 3)
+                .subscribe(states::add);
+        cluster.pass(PATIENCE);
+
+        assertThat(states).containsExactly(KeyState.present(7), KeyState.ENDED);
+        assertThat(starts()).containsExactly(4L, 51L, 51L);
+        assertThat(Stream.concat(cluster.sent("watch").stream(), cluster.sent("kv.range").stream()))
+                .allMatch(sent -> sent.data().text("prefix").equals("s/1"));
     }
 
     @Test

@@ -51,6 +51,12 @@ public final class RemoteCoordination {
     /** As {@link SharedMap#register}, in the session of a coordination that {@link #over} has made. */
     public static <V> Flux<Long> register(
             Coordination coordination, KeyWriter writer, String key, V value, Codec<V> codec) {
-        return ((LocalCoordination) coordination).registrations().register(writer, key, value, codec);
+        return register(coordination, writer, key, value, codec, OnDelete.LEAVE);
+    }
+
+    /** The same, with a choice of what follows a delete. */
+    public static <V> Flux<Long> register(
+            Coordination coordination, KeyWriter writer, String key, V value, Codec<V> codec, OnDelete onDelete) {
+        return ((LocalCoordination) coordination).registrations().register(writer, key, value, codec, onDelete);
     }
 }

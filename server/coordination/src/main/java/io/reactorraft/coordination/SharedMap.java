@@ -59,14 +59,22 @@ public interface SharedMap<V> {
      * Keeps the key for as long as this subscription and this instance live. The key ends with the instance's session, and is put again in
      * each new session. A cancel deletes the key. An instance may register 1,000 keys.
      *
-     * <p>Give each instance a key of its own. If somebody else puts or deletes the key, this registration leaves the key alone until its
-     * next session.
+     * <p>Give each instance a key of its own. If another registration takes the key, this one logs a warning, and puts its value back
+     * once the other's value has ended or was deleted. After any other delete it logs a warning, and leaves the key alone until its next
+     * session.
      *
      * @return the revision of each put. It outlasts outages, fails if a put is {@link io.reactorraft.RaftException.Rejected}, and completes
      *     when this instance stops or registers the same key again
      */
     default Flux<Long> register(String key, V value) {
         return Flux.error(new UnsupportedOperationException(getClass().getName() + " cannot register keys"));
+    }
+
+    /** As {@link #register(String, Object)}, with a choice of what follows when somebody deletes the key. */
+    default Flux<Long> register(String key, V value, OnDelete onDelete) {
+        return onDelete == OnDelete.LEAVE
+                ? register(key, value)
+                : Flux.error(new UnsupportedOperationException(getClass().getName() + " cannot put deleted keys back"));
     }
 
     /**

@@ -13,6 +13,7 @@ import io.reactorraft.coordination.ChangeCause;
 import io.reactorraft.coordination.Coordination;
 import io.reactorraft.coordination.Entry;
 import io.reactorraft.coordination.MapChange;
+import io.reactorraft.coordination.OnDelete;
 import io.reactorraft.coordination.SharedMap;
 import io.reactorraft.coordination.TransactionResult;
 import java.nio.file.Path;
@@ -98,6 +99,35 @@ class ClientLifetimesTest {
         assertThat(http.read("restarted").body()).isEqualTo("new");
         successor.close().block(SOON);
         servers.members().await("end of the key", () -> http.read("restarted").status() == 404);
+    }
+
+    @Test
+    void aKeyComesBackAfterTheCancelAndAfterTheCloseOfASecondRegistration() {
+        Feed<Long> first = new Feed<>(client().keys(Codec.utf8()).register("twice", "first"));
+        long revision = first.next();
+        RaftClient second = client();
+        Flux<Long> again = second.keys(Codec.utf8()).register("twice", "second");
+
+        again.blockFirst(SOON);
+        assertThat(first.next()).isEqualTo(revision + 3);
+        new Feed<>(again).next();
+        second.close().block(SOON);
+
+        assertThat(first.next()).isEqualTo(revision + 6);
+        assertThat(http.read("twice").body()).isEqualTo("first");
+    }
+
+    @Test
+    void aDeletedEntryComesBackOnlyOnRequest() {
+        SharedMap<String> map = client().coordination().map("deleted", Codec.utf8());
+        new Feed<>(map.register("left", "1")).next();
+        Feed<Long> insisting = new Feed<>(map.register("back", "1", OnDelete.PUT_BACK));
+        insisting.next();
+
+        map.remove("left").then(map.remove("back")).block(SOON);
+        insisting.next();
+
+        assertThat(map.watch().blockFirst(SOON)).containsOnlyKeys("back");
     }
 
     @Test

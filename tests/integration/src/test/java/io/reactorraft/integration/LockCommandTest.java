@@ -330,6 +330,34 @@ class LockCommandTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"leave, is not registered again, false", "put-back, is being put back, true"})
+    void aRegistrationOutlastsASecondStartAndTellsOfADelete(String onDelete, String warning, boolean comesBack)
+            throws IOException {
+        String path = "/v1/kv/twice/" + onDelete;
+        try (ServerProcess first = run(register(onDelete, "sh", "-c", WORKER + onDelete))) {
+            worker(onDelete);
+            try (ServerProcess second = run(register(onDelete, "false"))) {
+                assertThat(second.awaitExit(SOON)).as(second.everything()).isOne();
+            }
+            await(() -> first.everything().contains("has ended with another session") && status(path) == 200);
+
+            delete(path);
+
+            await(() -> first.everything().contains("was deleted, and " + warning));
+            await(() -> status(path) == (comesBack ? 200 : 404));
+            Files.delete(directory.resolve(onDelete));
+            assertThat(first.awaitExit(SOON)).as(first.everything()).isZero();
+        }
+    }
+
+    private static List<String> register(String onDelete, String... command) {
+        List<String> words = lock("twice/" + onDelete, command);
+        words.set(words.indexOf("lock"), "register");
+        words.addAll(words.indexOf("--"), List.of("here", "--on-delete", onDelete));
+        return words;
+    }
+
     private static List<String> registeredSessions() throws IOException {
         return cluster.get("n1", "/v1/kv?prefix=services/").json().findValuesAsText("session");
     }
@@ -380,8 +408,12 @@ class LockCommandTest {
     }
 
     private static boolean isHeld(String lock) {
+        return status("/v1/locks/" + lock) != 404;
+    }
+
+    private static int status(String path) {
         try {
-            return cluster.get("n1", "/v1/locks/" + lock).status() != 404;
+            return cluster.get("n1", path).status();
         } catch (IOException failed) {
             throw new UncheckedIOException(failed);
         }
@@ -402,10 +434,14 @@ class LockCommandTest {
     }
 
     private static void endSession(String session) throws IOException {
+        delete("/v1/sessions/" + session);
+    }
+
+    private static void delete(String path) throws IOException {
         try {
             cluster.http()
                     .send(
-                            HttpRequest.newBuilder(cluster.uri("n1", "/v1/sessions/" + session))
+                            HttpRequest.newBuilder(cluster.uri("n1", path))
                                     .DELETE()
                                     .build(),
                             BodyHandlers.discarding());

@@ -168,6 +168,30 @@ class RecipesPageTest {
                 .containsExactly("WRITTEN 1=10.0.0.7:8080", "SESSION_ENDED 1=null");
     }
 
+    /** Before each round of the script, the check of the health plays another part. */
+    @Test
+    void curlOutlastsAnOutageASecondStartAndItsSessionButLeavesADeletedKeyAlone() throws IOException {
+        program("is-healthy.sh", """
+                echo >> rounds
+                case $(wc -l < rounds) in
+                  2) other=$(curl -fsS -X POST $raft/v1/sessions | tr -dc 0-9)
+                     curl -fsS -X PUT -d other "$raft/v1/kv/$key?session=$other"
+                     curl -fsS -X DELETE $raft/v1/sessions/$other; touch outage;;
+                  3) rm outage;;
+                  5) curl -fsS -X DELETE $raft/v1/sessions/$session;;
+                  7) curl -fsS -X DELETE $raft/v1/kv/$key;;
+                  10) exit 1;;
+                esac""");
+
+        assertThat(run("is-healthy.sh", true)).containsOnlyOnce("is not registered again");
+
+        String put = "WRITTEN 1=10.0.0.7:8080";
+        String ended = "SESSION_ENDED 1=null";
+        assertThat(commits("services/orders/").take(7).collectList().block(SOON))
+                .containsExactly(put, "WRITTEN 1=other", ended, put, ended, put, "WRITTEN 1=null");
+        assertThat(keys.revision().block(SOON)).isEqualTo(before + 7);
+    }
+
     @Test
     void javaRegistersAServiceUntilItIsCancelled() {
         Disposable listed = keys.register("services/orders/1", "10.0.0.7:8080")
@@ -194,7 +218,7 @@ class RecipesPageTest {
     /** Runs the script that has this text, without its pauses, and returns its output. The programs that it calls see its variables. */
     private static String run(String text, boolean succeeds) throws IOException {
         List<String> blocks = blocks("sh");
-        String script = "set -a; sleep() { :; }\n"
+        String script = "set -a; sleep() { :; }; curl() { [ ! -e outage ] || return 7; command curl \"$@\"; }\n"
                 + blocks.get(0)
                         .replace(
                                 "http://127.0.0.1:8001",

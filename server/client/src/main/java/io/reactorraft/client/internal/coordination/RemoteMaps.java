@@ -11,6 +11,7 @@ import io.reactorraft.client.internal.keys.RemoteKeys;
 import io.reactorraft.client.internal.keys.RemoteTransactions;
 import io.reactorraft.coordination.Coordination;
 import io.reactorraft.coordination.RemoteCoordination;
+import io.reactorraft.coordination.backend.KeyState;
 import io.reactorraft.coordination.backend.MapStore;
 import io.reactorraft.coordination.backend.MapUpdate;
 import io.reactorraft.coordination.store.Change;
@@ -100,6 +101,11 @@ public final class RemoteMaps implements MapStore {
             }
         }
         return transactions.commit(whole.build());
+    }
+
+    @Override
+    public Flux<KeyState> statesAfter(String key, long revision) {
+        return transactions.statesAfter(stored(key), revision);
     }
 
     @Override

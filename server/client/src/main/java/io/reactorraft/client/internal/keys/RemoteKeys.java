@@ -14,6 +14,7 @@ import io.reactorraft.client.internal.calls.Calls;
 import io.reactorraft.client.internal.connection.Document;
 import io.reactorraft.client.internal.connection.Failure;
 import io.reactorraft.coordination.Coordination;
+import io.reactorraft.coordination.OnDelete;
 import io.reactorraft.coordination.RemoteCoordination;
 import io.reactorraft.coordination.Transaction;
 import io.reactorraft.coordination.backend.MapStore;
@@ -136,6 +137,12 @@ public final class RemoteKeys<V> implements Keys<V> {
     @Override
     public Flux<Long> register(String key, V value) {
         return Flux.defer(() -> RemoteCoordination.register(coordination.get(), transactions, key, value, codec));
+    }
+
+    @Override
+    public Flux<Long> register(String key, V value, OnDelete onDelete) {
+        return Flux.defer(
+                () -> RemoteCoordination.register(coordination.get(), transactions, key, value, codec, onDelete));
     }
 
     @Override

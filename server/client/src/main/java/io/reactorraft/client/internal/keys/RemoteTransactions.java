@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.reactorraft.RaftException;
 import io.reactorraft.client.internal.connection.Document;
 import io.reactorraft.client.internal.connection.Failure;
+import io.reactorraft.coordination.backend.KeyState;
 import io.reactorraft.coordination.backend.KeyWriter;
 import io.reactorraft.coordination.store.Transactions;
 import io.reactorraft.coordination.store.proto.Check;
@@ -12,6 +13,7 @@ import io.reactorraft.coordination.store.proto.KeyTransaction;
 import io.reactorraft.coordination.store.proto.Result;
 import io.reactorraft.coordination.store.proto.Step;
 import java.time.Duration;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
@@ -35,6 +37,11 @@ public record RemoteTransactions(Writes writes, String lockPrefix, ByteString se
         }
         int bytes = (int) Transactions.bytes(transaction);
         return writes.send("kv.transaction", bytes, () -> request(transaction, bytes), RemoteTransactions::result);
+    }
+
+    @Override
+    public Flux<KeyState> statesAfter(String key, long revision) {
+        return Flux.defer(() -> new KeyStates(writes.calls(), key, revision).follow(writes.loop()));
     }
 
     private Document request(KeyTransaction transaction, int bytes) {

@@ -125,6 +125,14 @@ public final class Writes {
         this.loop = loop;
     }
 
+    Calls calls() {
+        return calls;
+    }
+
+    Scheduler loop() {
+        return loop;
+    }
+
     /**
      * Sends the write until it is answered.
      *

@@ -5,6 +5,7 @@ import io.reactorraft.Codec;
 import io.reactorraft.RaftException;
 import io.reactorraft.coordination.Entry;
 import io.reactorraft.coordination.MapChange;
+import io.reactorraft.coordination.OnDelete;
 import io.reactorraft.coordination.SharedMap;
 import io.reactorraft.coordination.Transaction;
 import io.reactorraft.coordination.TransactionResult;
@@ -127,7 +128,12 @@ public final class LocalMap<V> implements SharedMap<V> {
 
     @Override
     public Flux<Long> register(String key, V value) {
-        return registrations.register(new MapWriter(store, prefix), key, value, codec);
+        return register(key, value, OnDelete.LEAVE);
+    }
+
+    @Override
+    public Flux<Long> register(String key, V value, OnDelete onDelete) {
+        return registrations.register(new MapWriter(store, prefix), key, value, codec, onDelete);
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.reactorraft.coordination.internal.map;
 
 import io.reactorraft.RaftException;
+import io.reactorraft.coordination.backend.KeyState;
 import io.reactorraft.coordination.backend.KeyWriter;
 import io.reactorraft.coordination.backend.MapStore;
 import io.reactorraft.coordination.internal.rules.MapLimits;
@@ -8,6 +9,7 @@ import io.reactorraft.coordination.store.Transactions;
 import io.reactorraft.coordination.store.proto.KeyTransaction;
 import io.reactorraft.coordination.store.proto.Result;
 import io.reactorraft.coordination.store.proto.Step;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /** Commits transactions on the keys of one map, within the limits of maps. Two writers of the same map are equal. */
@@ -20,6 +22,11 @@ record MapWriter(MapStore store, String prefix) implements KeyWriter {
         KeyTransaction qualified = Transactions.renamed(transaction, this::qualify, this::qualify);
         String excess = Transactions.excess(qualified);
         return excess == null ? store.commit(qualified) : Mono.error(new RaftException.Rejected(excess));
+    }
+
+    @Override
+    public Flux<KeyState> statesAfter(String key, long revision) {
+        return store.statesAfter(prefix + key, revision);
     }
 
     private String qualify(String key) {

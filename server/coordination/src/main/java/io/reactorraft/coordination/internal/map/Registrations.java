@@ -3,7 +3,9 @@ package io.reactorraft.coordination.internal.map;
 import com.google.protobuf.ByteString;
 import io.reactorraft.Codec;
 import io.reactorraft.RaftException;
+import io.reactorraft.coordination.OnDelete;
 import io.reactorraft.coordination.backend.KeyWriter;
+import io.reactorraft.coordination.backend.RegisteredKey;
 import io.reactorraft.coordination.internal.threads.Workers;
 import io.reactorraft.coordination.store.Transactions;
 import io.reactorraft.coordination.store.proto.KeyTransaction;
@@ -16,6 +18,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import reactor.core.Disposable;
+import reactor.core.Disposables;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.FluxSink;
 import reactor.core.publisher.Mono;
@@ -35,7 +39,7 @@ public final class Registrations {
 
     private record Name(KeyWriter writer, ByteString key) {}
 
-    private record Subscriber(Step put, FluxSink<Long> sink) {}
+    private record Subscriber(Step put, OnDelete onDelete, FluxSink<Long> sink) {}
 
     /** @param ended completes when the node or the client has ended */
     public Registrations(Workers workers, Mono<Void> ended) {
@@ -44,12 +48,13 @@ public final class Registrations {
     }
 
     /** As {@link io.reactorraft.coordination.SharedMap#register}. On any thread. */
-    public <V> Flux<Long> register(KeyWriter writer, String key, V value, Codec<V> codec) {
+    public <V> Flux<Long> register(KeyWriter writer, String key, V value, Codec<V> codec, OnDelete onDelete) {
         return Flux.<Long>create(
                         sink -> {
                             Subscriber subscriber = new Subscriber(
                                     TransactionBuilder.encodePut(key, value, codec)
                                             .build(),
+                                    onDelete,
                                     sink);
                             Name name = new Name(writer, subscriber.put.getKey());
                             workers.owner().schedule(() -> enter(name, subscriber));
@@ -91,7 +96,10 @@ public final class Registrations {
     private final class Slot {
         private final Name name;
         private @Nullable Subscriber subscriber; // null: the key is to be deleted
+        private final Disposable.Swap watch = Disposables.swap();
+        private @Nullable RegisteredKey registered;
         private boolean isWriteDue;
+        private boolean isPutBackDue;
         private boolean isWriting;
         private boolean hasWarned;
         private long putIn; // the latest session in which a put may have been applied
@@ -101,6 +109,8 @@ public final class Registrations {
         }
 
         void renew() {
+            watch.update(Disposables.disposed());
+            isPutBackDue = false;
             isWriteDue = true;
             writeIfDue();
         }
@@ -112,11 +122,13 @@ public final class Registrations {
             Subscriber current = subscriber;
             if (current == null && (!isWriteDue || session == 0 || putIn != session)) {
                 slots.remove(name);
-            } else if (isWriteDue && session != 0) {
+            } else if ((isWriteDue || isPutBackDue) && session != 0) {
+                boolean putsBack = !isWriteDue;
                 isWriteDue = false;
+                isPutBackDue = false;
                 isWriting = true;
-                (current == null ? delete() : put(current))
-                        .onErrorResume(this::retryLater)
+                (current == null ? delete() : put(current, putsBack))
+                        .onErrorResume(error -> retryLater(error, putsBack))
                         .doFinally(end -> {
                             isWriting = false;
                             writeIfDue();
@@ -126,13 +138,19 @@ public final class Registrations {
         }
 
         /** If the session has ended, nothing is put. The process then opens the next session, and the put is made again. */
-        private Mono<Void> put(Subscriber current) {
+        private Mono<Void> put(Subscriber current, boolean putsBack) {
             long before = putIn;
             putIn = session;
             return commit(KeyTransaction.newBuilder()
+                            .addAllChecks(putsBack ? List.of(Transactions.hasRevision(name.key, 0)) : List.of())
                             .addSteps(current.put.toBuilder().setSession(session)))
                     .filter(result -> result.getOutcome() == Result.Outcome.DONE)
-                    .doOnNext(result -> current.sink.next(result.getRevision()))
+                    .doOnNext(result -> {
+                        if (!putsBack && !isWriteDue) {
+                            follow(current, result.getRevision());
+                        }
+                        current.sink.next(result.getRevision());
+                    })
                     .then()
                     .onErrorResume(
                             RaftException.Rejected.class,
@@ -140,6 +158,28 @@ public final class Registrations {
                                 putIn = before;
                                 current.sink.error(rejected);
                             }));
+        }
+
+        /** Follows the key until the session or the subscriber changes. */
+        private void follow(Subscriber current, long revision) {
+            String key = name.key.toStringUtf8();
+            RegisteredKey followed = new RegisteredKey(
+                    session,
+                    current.onDelete == OnDelete.PUT_BACK,
+                    what -> LOG.warn("The registered key '{}' {}", key, what));
+            registered = followed;
+            watch.update(name.writer
+                    .statesAfter(key, revision)
+                    // Each state is judged where it arrives, so no queue of states can grow.
+                    .doOnNext(followed::see)
+                    .onBackpressureLatest()
+                    .publishOn(workers.owner(), 1)
+                    .subscribe(
+                            state -> {
+                                isPutBackDue = followed.isDue();
+                                writeIfDue();
+                            },
+                            current.sink::error));
         }
 
         private Mono<Void> delete() {
@@ -162,7 +202,7 @@ public final class Registrations {
                     .doOnNext(answered -> hasWarned = false);
         }
 
-        private Mono<Void> retryLater(Throwable error) {
+        private Mono<Void> retryLater(Throwable error, boolean wasPutBack) {
             if (!hasWarned && session != 0) {
                 hasWarned = true;
                 LOG.warn(
@@ -170,7 +210,8 @@ public final class Registrations {
                         name.key.toStringUtf8(),
                         error.getMessage());
             }
-            isWriteDue = true;
+            isWriteDue |= !wasPutBack;
+            isPutBackDue = wasPutBack && registered != null && registered.isDue();
             return Mono.delay(RETRY_DELAY, workers.owner()).then();
         }
     }

@@ -2,6 +2,7 @@ package io.reactorraft.coordination.internal.replica;
 
 import com.google.protobuf.ByteString;
 import io.reactorraft.Consistency;
+import io.reactorraft.coordination.backend.KeyState;
 import io.reactorraft.coordination.backend.MapStore;
 import io.reactorraft.coordination.backend.MapUpdate;
 import io.reactorraft.coordination.internal.state.CoordinationState;
@@ -10,7 +11,10 @@ import io.reactorraft.coordination.internal.threads.Workers;
 import io.reactorraft.coordination.store.Change;
 import io.reactorraft.coordination.store.KeyTable;
 import io.reactorraft.coordination.store.SortedTree;
+import io.reactorraft.coordination.store.Versioned;
+import io.reactorraft.coordination.store.proto.Cause;
 import java.util.List;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import reactor.core.Disposable;
@@ -19,12 +23,15 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.FluxSink;
 import reactor.core.publisher.Mono;
 
-/** Tells the subscribers of each map what this replica applies to the map. Signals on the apply thread. */
+/** Tells the subscribers of each map or key what this replica applies to it. Signals on the apply thread. */
 final class MapFeeds implements StateListener {
     private final Group group;
     private final Workers workers;
     private final Topics<String, MapUpdate> maps = new Topics<>();
+    private final Topics<ByteString, KeyNews> keys = new Topics<>();
     private volatile @Nullable KeyTable replica;
+
+    private record KeyNews(long revision, KeyState state) {}
 
     MapFeeds(Group group, Workers workers) {
         this.group = group;
@@ -40,14 +47,37 @@ final class MapFeeds implements StateListener {
     /** As {@link MapStore#updates}. */
     Flux<MapUpdate> of(String prefix) {
         String topic = ByteString.copyFromUtf8(prefix).toStringUtf8(); // as the log spells it
-        Flux<MapUpdate> updates = Flux.create(
+        return follow(maps, topic, state -> MapUpdate.whole(state.entries()));
+    }
+
+    /** As {@link MapStore#statesAfter}. This replica may not have applied the put yet. A delete has the revision of the latest put. */
+    Flux<KeyState> statesAfter(String key, long revision) {
+        ByteString topic = ByteString.copyFromUtf8(key);
+        return follow(keys, topic, state -> newsOf(topic, state))
+                .filter(news -> news.revision >= revision)
+                .map(KeyNews::state);
+    }
+
+    private static KeyNews newsOf(ByteString key, CoordinationState state) {
+        return new KeyNews(state.numbers().latest(), stateOf(state.entries().get(key.toByteArray()), KeyState.MISSING));
+    }
+
+    private static KeyState stateOf(@Nullable Versioned value, KeyState ifAbsent) {
+        return value == null
+                ? ifAbsent
+                : KeyState.present(
+                        value.lifetime() == null ? 0 : value.lifetime().session());
+    }
+
+    private <K, T> Flux<T> follow(Topics<K, T> topics, K topic, Function<CoordinationState, T> first) {
+        Flux<T> updates = Flux.create(
                 sink -> {
                     Disposable.Composite subscription = Disposables.composite();
                     sink.onDispose(subscription);
                     // The read and the subscription are one step of the apply thread, so no change falls between them.
                     subscription.add(group.read(Consistency.STALE, state -> {
-                                sink.next(MapUpdate.whole(state.entries()));
-                                Runnable leave = maps.add(topic, sink);
+                                sink.next(first.apply(state));
+                                Runnable leave = topics.add(topic, sink);
                                 if (!subscription.add(leave::run)) {
                                     leave.run();
                                 }
@@ -65,8 +95,8 @@ final class MapFeeds implements StateListener {
 
     /** As {@link KeyTable#firstDeadlineMillis}. On any thread. */
     long firstDeadlineMillis() {
-        KeyTable keys = replica;
-        return keys == null ? KeyTable.NO_DEADLINE : keys.firstDeadlineMillis();
+        KeyTable table = replica;
+        return table == null ? KeyTable.NO_DEADLINE : table.firstDeadlineMillis();
     }
 
     @Override
@@ -76,11 +106,18 @@ final class MapFeeds implements StateListener {
                     .collect(Collectors.groupingBy(MapFeeds::prefixOf))
                     .forEach((prefix, ofMap) -> maps.tell(prefix, new MapUpdate(after, ofMap)));
         }
+        if (!keys.followed().isEmpty()) {
+            for (Change change : changes) {
+                KeyState ifAbsent = change.cause() == Cause.WRITTEN ? KeyState.DELETED : KeyState.ENDED;
+                keys.tell(change.key(), new KeyNews(change.revision(), stateOf(change.value(), ifAbsent)));
+            }
+        }
     }
 
     @Override
     public void replaced(CoordinationState state) {
         replica = state.keys();
+        keys.followed().forEach(key -> keys.tell(key, newsOf(key, state)));
         maps.followed().forEach(prefix -> maps.tell(prefix, MapUpdate.whole(state.entries())));
     }
 }

@@ -2,6 +2,7 @@ package io.reactorraft.coordination.internal.replica;
 
 import com.google.protobuf.ByteString;
 import io.reactorraft.Consistency;
+import io.reactorraft.coordination.backend.KeyState;
 import io.reactorraft.coordination.backend.MapStore;
 import io.reactorraft.coordination.backend.MapUpdate;
 import io.reactorraft.coordination.proto.Command;
@@ -44,6 +45,11 @@ record ReplicaMaps(Group group, Views views, MapFeeds feeds, KeyRules rules) imp
     @Override
     public Mono<Result> commit(KeyTransaction transaction) {
         return rules.propose(KeyCommand.newBuilder().setTransaction(transaction));
+    }
+
+    @Override
+    public Flux<KeyState> statesAfter(String key, long revision) {
+        return feeds.statesAfter(key, revision);
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.reactorraft.RaftException;
 import io.reactorraft.coordination.Coordination;
 import io.reactorraft.coordination.Entry;
 import io.reactorraft.coordination.Grant;
+import io.reactorraft.coordination.OnDelete;
 import io.reactorraft.coordination.SharedMap;
 import io.reactorraft.coordination.Transaction;
 import io.reactorraft.coordination.TransactionResult;
@@ -16,6 +17,7 @@ import io.reactorraft.coordination.internal.rules.Limits;
 import io.reactorraft.coordination.internal.state.Commands;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -185,6 +187,65 @@ class MapChangesTest {
     }
 
     @Test
+    void aKeyComesBackAfterTheCancelOfAnotherRegistrationAndOnlyOnce() {
+        follow();
+        register("a", "1");
+        registerElsewhere("1");
+
+        registerElsewhere("2").dispose();
+        group.pass(Duration.ofMinutes(1));
+
+        assertThat(seen).containsExactly("a=1 WRITTEN", "a=1 WRITTEN", "a=2 WRITTEN", "a WRITTEN", "a=1 WRITTEN");
+    }
+
+    @Test
+    void aKeyComesBackAfterTheEndOfAnotherSessionDespiteAnOutage() {
+        follow();
+        register("a", "1");
+        Disposable elsewhere = registerElsewhere("2");
+        long other = Collections.max(group.newest().sessions().keySet());
+        group.loseMajority();
+
+        group.commit(Commands.end(other));
+        group.pass(Duration.ofSeconds(3));
+        elsewhere.dispose();
+        group.mend();
+        group.pass(Duration.ofSeconds(3));
+
+        assertThat(seen).containsExactly("a=1 WRITTEN", "a=2 WRITTEN", "a SESSION_ENDED", "a=1 WRITTEN");
+    }
+
+    @Test
+    void aKeyComesBackIfASnapshotHidesTheEndOfAnotherRegistration() {
+        register("a", "1");
+        Disposable other = registerElsewhere("2");
+        group.lag(true);
+        other.dispose();
+        group.pass(MOMENT);
+        assertThat(group.newest().entries().size()).isZero();
+
+        group.load(group.snapshot());
+        group.pass(MOMENT);
+
+        assertThat(group.newest().entries().size()).isOne();
+    }
+
+    @Test
+    void aDeletedKeyStaysAwayUnlessItsRegistrationAsksForMore() {
+        register("a", "1");
+        register("overwritten", "1");
+        map.register("insists", "1", OnDelete.PUT_BACK).subscribe();
+        await(map.put("overwritten", "2"));
+
+        await(map.transaction().deletePrefix("").commit());
+        registerElsewhere("2").dispose();
+        group.pass(Duration.ofMinutes(1));
+
+        follow();
+        assertThat(seen).containsExactly("insists=1 SYNCED");
+    }
+
+    @Test
     void aRegistrationAndACancelOutlastAnOutage() {
         follow();
         Disposable before = register("a", "1");
@@ -237,6 +298,15 @@ class MapChangesTest {
 
     private Disposable register(String key, String value) {
         Disposable registered = map.register(key, value).subscribe();
+        group.pass(MOMENT);
+        return registered;
+    }
+
+    private Disposable registerElsewhere(String value) {
+        Disposable registered = group.runningProcess()
+                .map("m", Codec.utf8())
+                .register("a", value)
+                .subscribe();
         group.pass(MOMENT);
         return registered;
     }

@@ -1,6 +1,7 @@
 package io.reactorraft.server.cli.lock;
 
 import com.google.protobuf.ByteString;
+import io.reactorraft.coordination.backend.RegisteredKey;
 import io.reactorraft.server.cli.console.ExitCode;
 import io.reactorraft.server.cli.console.RequestFailedException;
 import io.reactorraft.server.cli.options.ClientOptions;
@@ -10,6 +11,7 @@ import io.reactorraft.server.cli.remote.KeyPath;
 import io.reactorraft.server.cli.remote.UuidV7;
 import io.reactorraft.server.text.SettingText;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -17,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A key that ends with this process. It excludes nobody, so the loss of its session ends no job: a thread puts the key again in a new
- * session. Blocks: for the main thread.
+ * session. Within a session, a {@link RegistrationWatch} looks after the key. Blocks: for the main thread.
  */
 final class HttpRegistration implements AutoCloseable {
 
@@ -27,19 +29,22 @@ final class HttpRegistration implements AutoCloseable {
     private final Duration timeout;
     private final String key;
     private final ByteString value;
+    private final boolean undoesDeletes;
     private final Consumer<String> notices;
     private final Thread keeper = new Thread(this::keep, "raft-registration");
 
     /** Set before the key is put, so that {@link #close} also removes a key whose put had no answer. */
     private volatile @Nullable LockSession session;
 
+    private long putRevision; // of the first put in that session
     private boolean begun;
 
-    HttpRegistration(ClientOptions options, String key, String value, Consumer<String> notices) {
+    HttpRegistration(ClientOptions options, String key, String value, boolean undoesDeletes, Consumer<String> notices) {
         this.endpoints = new Endpoints(options);
         this.timeout = options.timeout;
         this.key = key;
         this.value = ByteString.copyFromUtf8(value);
+        this.undoesDeletes = undoesDeletes;
         this.notices = notices;
     }
 
@@ -67,15 +72,39 @@ final class HttpRegistration implements AutoCloseable {
             current = LockSession.open(endpoints);
             session = current;
         }
+        putRevision = put(endpoints, current, Map.of());
+    }
+
+    private long put(Endpoints members, LockSession current, Map<String, String> condition) {
         String path = KeyPath.of(key) + "?session=" + current.id();
-        Map<String, String> headers = Map.of("Idempotency-Key", UuidV7.orNext(null));
-        EarlierRelease.send(endpoints, new Endpoints.Request("PUT", path, headers, value, true), "register");
+        Map<String, String> headers = new HashMap<>(condition);
+        headers.put("Idempotency-Key", UuidV7.orNext(null));
+        byte[] answer =
+                EarlierRelease.send(members, new Endpoints.Request("PUT", path, headers, value, true), "register");
+        return LockSession.number(answer, "revision", "the endpoint");
+    }
+
+    private void watchUntilEnd(LockSession current) throws InterruptedException {
+        Endpoints members = endpoints.copy();
+        Consumer<String> warnings = what -> notices.accept(shown() + " " + what);
+        RegistrationWatch watch = new RegistrationWatch(
+                members,
+                key,
+                new RegisteredKey(current.id(), undoesDeletes, warnings),
+                () -> put(members, current, Map.of("If-None-Match", "*")),
+                warnings);
+        watch.startAfter(putRevision);
+        try {
+            current.awaitEnd();
+        } finally {
+            watch.stop();
+        }
     }
 
     private void keep() {
         try {
             while (true) {
-                Objects.requireNonNull(session).awaitEnd();
+                watchUntilEnd(Objects.requireNonNull(session));
                 putAgain();
                 notices.accept(shown() + " had ended with its session, and is registered again");
             }

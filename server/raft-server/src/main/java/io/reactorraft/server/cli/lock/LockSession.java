@@ -97,16 +97,19 @@ final class LockSession implements GuardedJob.Trust {
 
     /** Whatever else answers 200, a proxy's page for instance, has granted nothing. */
     private static long number(HttpResponse<byte[]> answer, String field) {
+        return number(answer.body(), field, answer.uri().getAuthority());
+    }
+
+    static long number(byte[] answer, String field, String member) {
         long number;
         try {
-            number = Json.parse(answer.body()).path(field).asLong();
+            number = Json.parse(answer).path(field).asLong();
         } catch (IOException noJson) {
             number = 0;
         }
         if (number <= 0) {
             throw new RequestFailedException(
-                    ExitCode.REFUSED,
-                    answer.uri().getAuthority() + " answered without a " + field + ", as no member does");
+                    ExitCode.REFUSED, member + " answered without a " + field + ", as no member does");
         }
         return number;
     }

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code register}: keeps a key for as long as a command runs. */
@@ -15,7 +16,7 @@ import picocli.CommandLine.Parameters;
         footer = {
             "",
             "The key ends with a session, so it also goes if this machine fails. If the session is lost, the command goes on, and"
-                    + " the key is put again.",
+                    + " the key is put again. The key also comes back after another registration of it has ended.",
             "Exit: 5 the cluster did not answer; 125 the cluster refused; 126, 127 the command cannot be run.",
             "Example: raft-server register services/orders/i1 10.0.0.7:8080 -- ./orders.sh"
         })
@@ -34,11 +35,22 @@ public final class RegisterCommand extends JobCommand {
             description = "The command. All words after its first are its own.")
     private List<String> command = List.of();
 
+    @Option(
+            names = "--on-delete",
+            paramLabel = "leave|put-back",
+            description = "What follows the warning if somebody deletes the key. Default: leave.")
+    private String onDelete = "leave";
+
     @Override
     public Integer call() throws InterruptedException {
         accepted(() -> Key.of(key));
         requireValue();
-        try (HttpRegistration registration = new HttpRegistration(client, key, value, this::tell)) {
+        boolean undoesDeletes = switch (onDelete) {
+            case "leave" -> false;
+            case "put-back" -> true;
+            default -> throw wrongUsage("--on-delete takes leave or put-back");
+        };
+        try (HttpRegistration registration = new HttpRegistration(client, key, value, undoesDeletes, this::tell)) {
             return run(() -> register(registration), command, Duration.ZERO);
         }
     }

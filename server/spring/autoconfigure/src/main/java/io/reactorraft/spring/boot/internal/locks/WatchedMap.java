@@ -2,6 +2,7 @@ package io.reactorraft.spring.boot.internal.locks;
 
 import io.reactorraft.coordination.Entry;
 import io.reactorraft.coordination.MapChange;
+import io.reactorraft.coordination.OnDelete;
 import io.reactorraft.coordination.SharedMap;
 import io.reactorraft.coordination.Transaction;
 import java.time.Duration;
@@ -59,6 +60,11 @@ class WatchedMap<V> implements SharedMap<V> {
     @Override
     public Flux<Long> register(String key, V value) {
         return calls.stream(map.register(key, value));
+    }
+
+    @Override
+    public Flux<Long> register(String key, V value, OnDelete onDelete) {
+        return calls.stream(map.register(key, value, onDelete));
     }
 
     @Override
