@@ -1,6 +1,5 @@
 package io.reactorraft.internal.proposal;
 
-import org.jspecify.annotations.Nullable;
 import io.reactorraft.RaftStatus;
 import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.directory.MemberDirectory;
@@ -23,6 +22,7 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the version of the rules that all members know, by what each member says of itself. A member that cannot be
@@ -113,7 +113,8 @@ public final class KnownRules {
         if (waitsSinceNanos == null) {
             waitsSinceNanos = node.nanoTime();
         }
-        return node.nanoTime() - waitsSinceNanos >= node.config().electionTimeout().toNanos() / 2;
+        return node.nanoTime() - waitsSinceNanos
+                >= node.config().electionTimeout().toNanos() / 2;
     }
 
     /** A member may fail between the bootstrap and the entry that begins the part. What it said during the bootstrap then counts. */
