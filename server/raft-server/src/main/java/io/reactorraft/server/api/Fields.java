@@ -1,6 +1,7 @@
 package io.reactorraft.server.api;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.reactorraft.server.text.Base64Text;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -40,6 +41,10 @@ public class Fields {
 
     boolean isText(String name) {
         return data.path(name).isTextual();
+    }
+
+    boolean looksLikePlainText(String name) {
+        return isText(name) && Base64Text.looksPlain(data.path(name).asText());
     }
 
     boolean requiredFlag(String name) {

@@ -19,6 +19,7 @@ import io.reactorraft.server.api.ProblemType;
 import io.reactorraft.server.api.Replica;
 import io.reactorraft.server.api.RequestGate;
 import io.reactorraft.server.api.TransactionDocument;
+import io.reactorraft.server.api.Warnings;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -101,7 +102,7 @@ record KeyValueRoutes(RequestGate gate, PortAccess portAccess) {
                 .map(put -> Operations.once(idempotencyKey, put))
                 .flatMap(command -> change(replica, command, exchange))
                 .onErrorMap(Problem.class, Problem::ofSingleWrite)
-                .map(result -> Answer.json(Documents.put(result))
+                .map(result -> Answer.json(Warnings.ofPut(options).addTo(Documents.put(result)))
                         .with(HttpHeaderNames.ETAG, EntityTags.tag(result.getRevision())));
     }
 
@@ -130,9 +131,10 @@ record KeyValueRoutes(RequestGate gate, PortAccess portAccess) {
         Replica replica = exchange.pass(gate);
         String idempotencyKey = idempotencyKey(exchange);
         return JsonBody.read(exchange, "the document of a transaction", TransactionDocument.MAX_BYTES)
-                .map(body -> Operations.once(idempotencyKey, transaction(body)))
-                .flatMap(command -> change(replica, command, exchange))
-                .map(result -> Answer.json(Documents.transaction(result)));
+                .flatMap(body -> change(replica, Operations.once(idempotencyKey, transaction(body)), exchange)
+                        .map(Documents::transaction)
+                        .map(Warnings.ofTransaction(new Fields(body))::addTo))
+                .map(Answer::json);
     }
 
     private static Command transaction(JsonNode body) {

@@ -20,6 +20,7 @@ import io.reactorraft.server.api.Problem;
 import io.reactorraft.server.api.Replica;
 import io.reactorraft.server.api.RequestGate;
 import io.reactorraft.server.api.TransactionDocument;
+import io.reactorraft.server.api.Warnings;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -134,7 +135,8 @@ record KeyRoutes(RequestGate gate, Duration timeout, Routes.Client client) {
         Command put = Commands.put(key(request), value, condition(request));
         return write(replica, request, TransactionDocument.withOptions(put, request))
                 .onErrorMap(Problem.class, Problem::ofSingleWrite)
-                .map(Documents::put);
+                .map(Documents::put)
+                .map(Warnings.ofPut(request)::addTo);
     }
 
     private Mono<ObjectNode> delete(Request request) {
@@ -149,7 +151,9 @@ record KeyRoutes(RequestGate gate, Duration timeout, Routes.Client client) {
     private Mono<ObjectNode> transact(Request request) {
         Replica replica = gate.pass();
         request.only(OF_A_TRANSACTION);
-        return write(replica, request, TransactionDocument.read(request)).map(Documents::transaction);
+        return write(replica, request, TransactionDocument.read(request))
+                .map(Documents::transaction)
+                .map(Warnings.ofTransaction(request)::addTo);
     }
 
     private Mono<byte[]> compact(Call call) {

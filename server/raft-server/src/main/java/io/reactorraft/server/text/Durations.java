@@ -14,6 +14,8 @@ public final class Durations {
 
     private static final Pattern PART = Pattern.compile("([0-9]{1,9}(?:\\.[0-9]{1,9})?) *([a-z]+) *");
 
+    private static final Pattern LIKE_MONTHS = Pattern.compile("([0-9.]{1,19}) *M");
+
     private static final Duration SHORTEST = Duration.ofMillis(1);
 
     /** No setting of ours is longer. */
@@ -45,6 +47,16 @@ public final class Durations {
     /** As {@link #parse}, for a wait that may be none. Zero needs no unit. */
     public static Duration parseOrZero(String text) {
         return SettingText.word(text).matches("0+") || read(text).isZero() ? Duration.ZERO : parse(text);
+    }
+
+    /** A warning for a valid duration that may mean something else, or null. Elsewhere, a capital M alone stands for months. */
+    public static @Nullable String warning(String text) {
+        Matcher months = LIKE_MONTHS.matcher(SettingText.plain(text));
+        if (!months.matches()) {
+            return null;
+        }
+        String number = months.group(1);
+        return "'" + number + "M' is read as minutes, not months; write " + number + "m for minutes, or use h or d";
     }
 
     private static Duration read(String text) {

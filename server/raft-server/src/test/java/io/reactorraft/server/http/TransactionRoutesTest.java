@@ -34,6 +34,20 @@ class TransactionRoutesTest {
     }
 
     @Test
+    void plainTextInAValueGetsABoundedNumberOfWarnings() {
+        assertThat(post("{'then':[{'put':'a','value':'ZGIy'}]}").json().has("warnings"))
+                .isFalse();
+        assertThat(post(puts(12, 4).replace("text", "value")).json().path("warnings"))
+                .map(JsonNode::asText)
+                .hasSize(11)
+                .endsWith("and 2 more")
+                .first()
+                .asString()
+                .startsWith("then[0].value: ")
+                .doesNotContain("xxxx");
+    }
+
+    @Test
     void aMistakeIsRefusedWithItsField() {
         Map.ofEntries(
                         Map.entry("[]", "body"),

@@ -336,6 +336,12 @@ class CoordinationRoutesTest {
         assertThat(document("kv.get", "{'key':'a'}")).contains("\"session\":" + alice);
     }
 
+    @Test
+    void plainTextInAValueOfATransactionGetsAWarning() {
+        assertThat(document("kv.transaction", "{'then':[{'put':'a','value':'5432'}]}"))
+                .contains("\"warnings\":[\"then[0].value: ");
+    }
+
     private String document(String route, String json) {
         return requireNonNull(
                 client.requestResponse(payload(route, json.replace('\'', '"').getBytes(StandardCharsets.UTF_8)))

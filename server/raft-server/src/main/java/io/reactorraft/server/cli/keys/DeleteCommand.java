@@ -1,7 +1,8 @@
 package io.reactorraft.server.cli.keys;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.reactorraft.coordination.store.Key;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.reactorraft.server.api.Json;
 import io.reactorraft.server.cli.console.ExitCode;
 import io.reactorraft.server.cli.console.RequestFailedException;
@@ -15,6 +16,7 @@ import io.reactorraft.server.text.SettingText;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
@@ -30,14 +32,26 @@ import picocli.CommandLine.Parameters;
         description = "Deletes a key, or all under a prefix. Exit 1 if there was none.")
 public final class DeleteCommand extends ClientCommand {
 
+    /** The value of {@code --prefix} if nothing follows it. No argument of a process can hold this character. */
+    private static final String FLAG_ALONE = "\0";
+
     @Parameters(index = "0", arity = "0..1", paramLabel = "KEY", description = "The key.")
     private @Nullable String key;
 
     @Option(
             names = "--prefix",
+            arity = "0..1",
+            fallbackValue = FLAG_ALONE,
             paramLabel = "PREFIX",
-            description = "All keys that begin with this: in one transaction if they fit, otherwise in steps.")
+            description =
+                    "All keys that begin with PREFIX, or with KEY: in one transaction if they fit, otherwise in steps.")
     private @Nullable String prefix;
+
+    @Option(
+            names = "--dry-run",
+            fallbackValue = FlagValues.YES,
+            description = "With --prefix: shows the keys, and deletes nothing.")
+    private boolean dryRun;
 
     @Option(names = "--if-match", paramLabel = "REVISION", description = "Only if this was the key's last change.")
     private @Nullable Long ifMatch;
@@ -59,18 +73,26 @@ public final class DeleteCommand extends ClientCommand {
     @Override
     public Integer call() throws IOException {
         if (key != null && prefix == null) {
+            if (dryRun) {
+                throw wrongUsage("--dry-run is for --prefix, not for one KEY");
+            }
             return deleteKey(key);
         }
-        if (key != null || prefix == null) {
-            throw wrongUsage("give a KEY or --prefix, and not both");
+        boolean keyIsPrefix = FLAG_ALONE.equals(prefix); // as etcdctl has it: delete config/ --prefix
+        String under = keyIsPrefix ? key : prefix;
+        if (under == null) {
+            throw wrongUsage("give a KEY or --prefix PREFIX");
         }
-        if (prefix.isEmpty()) {
+        if (key != null && !keyIsPrefix) {
+            throw wrongUsage("give a KEY or --prefix PREFIX, and not both");
+        }
+        if (under.isEmpty()) {
             throw wrongUsage("--prefix is empty, which would delete all keys");
         }
         if (ifMatch != null || idempotencyKey != null) {
             throw wrongUsage("--if-match and --idempotency-key are for one KEY, not for --prefix");
         }
-        return deletePrefix(prefix);
+        return dryRun ? preview(under) : deletePrefix(under);
     }
 
     private int deleteKey(String key) throws IOException {
@@ -89,48 +111,62 @@ public final class DeleteCommand extends ClientCommand {
         return deleted ? ExitCode.DONE : ExitCode.REFUSED;
     }
 
-    private int deletePrefix(String prefix) throws IOException {
-        String range = "/v1/kv?" + KeyPath.prefix(prefix) + "&limit=" + RangeCommand.PAGE;
-        Endpoints endpoints = new Endpoints(client);
-        Steps steps = new Steps(endpoints, ifHeld.conditions(), this::tell);
-        try {
-            steps.add(
-                    Json.object().put("deletePrefix", prefix),
-                    Key.prefix(prefix).size());
-            steps.commit();
-        } catch (RequestFailedException failed) {
-            if (!failed.problem().equals("too-large")) {
-                throw failed;
+    private int preview(String prefix) throws IOException {
+        Pages pages = new Pages(new Endpoints(client), prefix, RangeCommand.PAGE);
+        ObjectNode result = Json.object().put("dryRun", true);
+        ArrayNode keys = result.putArray("keys");
+        long count = 0;
+        while (pages.hasNext()) {
+            for (String found : pages.next().findValuesAsText("key")) {
+                count++;
+                if (client.json()) {
+                    keys.add(found);
+                } else {
+                    root.out.println(SettingText.shown(found));
+                }
             }
-            steps = deleteInSteps(endpoints, range);
         }
-        long deleted = steps.deleted();
-        show(
-                steps.result().put("deleted", deleted),
-                deleted > 0
-                        ? steps.line("deleted", deleted)
-                        : "no key begins with '" + SettingText.shown(prefix) + "'");
-        return deleted > 0 ? ExitCode.DONE : ExitCode.REFUSED;
+        return report(
+                prefix,
+                count,
+                result.put("wouldDelete", count),
+                "would delete " + Steps.keys(count) + "; nothing was changed");
     }
 
-    /** Goes through the keys once. Each page is of the latest revision, since the deletes push older revisions out of the history. */
-    private Steps deleteInSteps(Endpoints endpoints, String range) throws IOException {
+    private int deletePrefix(String prefix) throws IOException {
+        Endpoints endpoints = new Endpoints(client);
+        Pages pages = new Pages(endpoints, prefix, RangeCommand.PAGE);
         Steps steps = new Steps(endpoints, ifHeld.conditions(), this::tell);
         try {
-            String after = "";
-            JsonNode page;
-            do {
-                page = endpoints.json(Endpoints.Request.get(range + after));
-                for (JsonNode entry : page.path("entries")) {
-                    String found = entry.path("key").asText();
-                    steps.add(Json.object().put("delete", found), found.getBytes(StandardCharsets.UTF_8).length);
-                    after = "&after=" + KeyPath.encoded(found);
-                }
-            } while (page.path("more").asBoolean());
-            steps.commit();
-            return steps;
+            if (!steps.tryDeletePrefix(prefix)) {
+                deleteInSteps(prefix, pages, steps);
+            }
         } catch (RequestFailedException failed) {
             throw steps.stoppedBy(failed, "deleted");
         }
+        long deleted = steps.deleted();
+        return report(prefix, deleted, steps.result().put("deleted", deleted), steps.line("deleted", deleted));
+    }
+
+    /**
+     * The last step deletes the prefix itself. So it takes the keys that were put meanwhile, and the member can log who deleted the prefix.
+     * If writers have put too many for that, their keys stay, since another round might never end.
+     */
+    private static void deleteInSteps(String prefix, Pages pages, Steps steps) throws IOException {
+        while (pages.hasNext()) {
+            List<String> keys = pages.next().findValuesAsText("key");
+            if (!pages.hasNext() && steps.tryDeletePrefix(prefix)) {
+                return;
+            }
+            for (String found : keys) {
+                steps.add(Json.object().put("delete", found), found.getBytes(StandardCharsets.UTF_8).length);
+            }
+        }
+        steps.commit();
+    }
+
+    private int report(String prefix, long count, ObjectNode result, String line) {
+        show(result, count > 0 ? line : "no key begins with '" + SettingText.shown(prefix) + "'");
+        return count > 0 ? ExitCode.DONE : ExitCode.REFUSED;
     }
 }

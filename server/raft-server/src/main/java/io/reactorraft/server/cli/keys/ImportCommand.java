@@ -1,73 +1,106 @@
 package io.reactorraft.server.cli.keys;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.reactorraft.coordination.store.Key;
+import io.reactorraft.server.api.Json;
 import io.reactorraft.server.cli.console.RequestFailedException;
+import io.reactorraft.server.cli.keys.ImportPreview.Effect;
+import io.reactorraft.server.cli.options.FlagValues;
 import io.reactorraft.server.cli.remote.ClientCommand;
 import io.reactorraft.server.cli.remote.Endpoints;
+import io.reactorraft.server.text.EnumNames;
 import io.reactorraft.server.text.SettingText;
 import java.io.IOException;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code import}: puts the keys that {@code range -o json} has printed. The whole input is checked before the first write. */
+/** {@code import}: puts the keys of an export. The whole input is checked before the first write. */
 @Command(
         name = "import",
         sortOptions = false,
-        description = "Puts the keys that 'range -o json' has printed.",
+        description = "Puts the keys that 'range -o json', etcd or Consul has exported.",
         footer = {
             "",
+            "Reads what 'raft-server range -o json', 'etcdctl get PREFIX --prefix -w json' or 'consul kv export' prints.",
+            "",
             "Checks the whole input first. Uses one transaction if the keys fit, and otherwise works in steps. A key keeps its"
-                    + " deadline. Expired keys and keys of sessions are left out."
+                    + " deadline. Expired keys and keys of sessions or leases are left out."
         })
 public final class ImportCommand extends ClientCommand {
-
-    private static final int MAX_NAMED = 5;
 
     @Parameters(index = "0", paramLabel = "FILE", description = "The keys; - is standard input.")
     private String file = "";
 
+    @Option(
+            names = "--dry-run",
+            fallbackValue = FlagValues.YES,
+            description = "Shows which keys would be created or overwritten, and changes nothing.")
+    private boolean dryRun;
+
+    @Mixin
+    private final ImportOptions options = new ImportOptions();
+
     @Override
     public Integer call() throws IOException {
-        Steps steps = new Steps(new Endpoints(client), List.of(), this::tell);
-        List<Key> ofSessions = new ArrayList<>();
-        List<Key> expired = new ArrayList<>();
+        Endpoints endpoints = new Endpoints(client);
+        Remarks remarks = new Remarks();
+        List<ExportedKey> keys = ExportReader.read(file, options, Instant.now(), remarks);
+        return dryRun ? preview(endpoints, keys, remarks) : put(endpoints, keys, remarks);
+    }
+
+    private int put(Endpoints endpoints, List<ExportedKey> keys, Remarks remarks) throws IOException {
+        Steps steps = new Steps(endpoints, List.of(), this::tell);
         try {
-            for (ExportedKey each : ExportedKey.readAll(file, Instant.now())) {
+            for (ExportedKey each : keys) {
                 Instant now = Instant.now();
-                if (each.ofSession()) {
-                    ofSessions.add(each.key());
-                } else if (each.hasExpired(now)) {
-                    expired.add(each.key());
-                } else {
+                if (admit(each, now, remarks)) {
                     steps.add(each.put(now), each.bytes());
                 }
             }
             steps.commit();
         } catch (RequestFailedException failed) {
             throw steps.stoppedBy(failed, "imported");
+        } finally {
+            remarks.lines(Remarks.MAX_NAMED).forEach(this::tell); // they hold for the steps before a failure, too
         }
-        tellLeftOut(ofSessions, "that belonged to a session");
-        tellLeftOut(expired, "that had expired");
-        ObjectNode result = steps.result()
-                .put("imported", steps.changes())
-                .put("expired", expired.size())
-                .put("ofSessions", ofSessions.size());
-        return show(result, steps.line("imported", steps.changes()));
+        return show(
+                remarks.countIn(steps.result().put("imported", steps.changes())),
+                steps.line("imported", steps.changes()));
     }
 
-    private void tellLeftOut(List<Key> keys, String why) {
-        if (!keys.isEmpty()) {
-            String named = keys.stream()
-                    .limit(MAX_NAMED)
-                    .map(key -> "'" + SettingText.shown(key.toString()) + "'")
-                    .collect(Collectors.joining(", "));
-            tell("left out " + Steps.keys(keys.size()) + " " + why + ": " + named
-                    + (keys.size() > MAX_NAMED ? " and " + (keys.size() - MAX_NAMED) + " more" : ""));
+    private int preview(Endpoints endpoints, List<ExportedKey> keys, Remarks remarks) throws IOException {
+        Instant now = Instant.now();
+        List<ExportedKey> admitted =
+                keys.stream().filter(each -> admit(each, now, remarks)).toList();
+        remarks.lines(Integer.MAX_VALUE).forEach(this::tell);
+        ObjectNode result = remarks.countIn(Json.object().put("dryRun", true).put("wouldImport", admitted.size()));
+        for (Effect effect : Effect.values()) {
+            result.putArray(EnumNames.of(effect));
         }
+        ImportPreview.of(endpoints, admitted).forEach((key, effect) -> {
+            result.withArrayProperty(EnumNames.of(effect)).add(key);
+            if (!client.json()) {
+                root.out.println("%-9s  %s".formatted(EnumNames.of(effect), SettingText.shown(key)));
+            }
+        });
+        int overwritten = result.path(EnumNames.of(Effect.OVERWRITE)).size();
+        return show(
+                result,
+                "would import " + Steps.keys(admitted.size()) + ", and overwrite " + overwritten
+                        + "; nothing was changed");
+    }
+
+    /** Returns false for a key that is left out because of its lifetime, and notes why. */
+    private static boolean admit(ExportedKey key, Instant now, Remarks remarks) {
+        if (key.ofSession() || key.hasExpired(now)) {
+            remarks.add(
+                    key.ofSession() ? Remarks.Kind.OF_SESSION : Remarks.Kind.EXPIRED,
+                    key.key().toString());
+            return false;
+        }
+        return true;
     }
 }

@@ -4,17 +4,25 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadFeature;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.reactorraft.server.api.Json;
 import io.reactorraft.server.cli.console.ExitCode;
 import io.reactorraft.server.cli.console.RequestFailedException;
 import io.reactorraft.server.cli.options.FlagValues;
+import io.reactorraft.server.text.SettingText;
+import java.io.ByteArrayInputStream;
 import java.io.CharConversionException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.SequenceInputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +39,8 @@ final class JsonInput implements AutoCloseable {
     private static final String FOR_PROGRAMMERS =
             "(: was expecting \\(JSON|: expected a valid|: enable | \\(for \\w+ starting at| \\(not recognized as).*";
 
+    private static final int MAX_SHOWN = 60;
+
     private final String name;
     private final String expected;
     private final JsonParser parser;
@@ -39,7 +49,22 @@ final class JsonInput implements AutoCloseable {
     private JsonInput(String name, String expected, InputStream content) throws IOException {
         this.name = name;
         this.expected = expected;
-        this.parser = MAPPER.createParser(content);
+        byte[] head = content.readNBytes(BinaryFiles.HEAD_BYTES);
+        String other = BinaryFiles.describe(head);
+        boolean hasEnded = head.length < BinaryFiles.HEAD_BYTES; // a terminal reports its end only once
+        if (other != null || hasEnded) {
+            content.close();
+        }
+        if (other != null) {
+            throw new RequestFailedException(ExitCode.REFUSED, name + " " + other + "; nothing was changed");
+        }
+        InputStream first = isOnlyAMark(head) ? InputStream.nullInputStream() : new ByteArrayInputStream(head);
+        this.parser = MAPPER.createParser(hasEnded ? first : new SequenceInputStream(first, content));
+    }
+
+    /** Windows saves an empty file as a byte-order mark, which is too short for the parser to recognize. */
+    private static boolean isOnlyAMark(byte[] content) {
+        return List.of("efbbbf", "fffe", "feff").contains(HexFormat.of().formatHex(content));
     }
 
     /**
@@ -61,23 +86,57 @@ final class JsonInput implements AutoCloseable {
     /** The next object, or null at the end. The objects may stand in an array, where {@code jq} and PowerShell put them. */
     @Nullable
     ObjectNode next() throws IOException {
+        return next(Map.of());
+    }
+
+    /**
+     * As {@link #next()}, for an object that may be huge.
+     *
+     * @param streamed by the name of a field, who gets the objects of its array one by one. The array is empty in the result
+     */
+    @Nullable
+    ObjectNode next(Map<String, Consumer<ObjectNode>> streamed) throws IOException {
         try {
             JsonToken token = parser.nextToken();
             while (token == JsonToken.START_ARRAY || token == JsonToken.END_ARRAY) {
                 token = parser.nextToken();
             }
-            if (token == null) {
-                return null;
-            }
-            line = parser.currentTokenLocation().getLineNr();
-            if (token != JsonToken.START_OBJECT) {
-                throw unexpected("is not a JSON object");
-            }
-            return MAPPER.readTree(parser);
+            return token == null ? null : object(streamed);
         } catch (JsonProcessingException | CharConversionException garbled) {
             line = parser.currentLocation().getLineNr();
             throw notJson(Json.reason(garbled));
         }
+    }
+
+    private ObjectNode object(Map<String, Consumer<ObjectNode>> streamed) throws IOException {
+        int firstLine = parser.currentTokenLocation().getLineNr();
+        line = firstLine;
+        if (!parser.hasToken(JsonToken.START_OBJECT)) {
+            throw unexpected("is not a JSON object");
+        }
+        ObjectNode object = Json.object();
+        for (String field = parser.nextFieldName(); field != null; field = parser.nextFieldName()) {
+            Consumer<ObjectNode> elements = streamed.get(field);
+            if (parser.nextToken() == JsonToken.START_ARRAY && elements != null) {
+                object.putArray(field);
+                while (parser.nextToken() != JsonToken.END_ARRAY) {
+                    elements.accept(object(Map.of()));
+                }
+            } else {
+                object.set(field, MAPPER.readTree(parser));
+            }
+        }
+        line = firstLine;
+        return object;
+    }
+
+    /** Refuses all other fields: what they say would be lost. A misspelt deadline, for instance, would make a key permanent. */
+    void only(JsonNode object, List<String> known) {
+        object.fieldNames().forEachRemaining(field -> {
+            if (!known.contains(field)) {
+                throw unexpected("has the unknown field '" + SettingText.excerpt(field, MAX_SHOWN) + "'");
+            }
+        });
     }
 
     private RequestFailedException notJson(String reason) {
@@ -89,6 +148,10 @@ final class JsonInput implements AutoCloseable {
                     "has a character in another encoding, or a typographic quote or blank: save the file as UTF-8, with plain quotes");
         }
         return unexpected("is not JSON: " + reason.replaceFirst(FOR_PROGRAMMERS, ""));
+    }
+
+    String name() {
+        return name;
     }
 
     /** The line in which the last object begins. */

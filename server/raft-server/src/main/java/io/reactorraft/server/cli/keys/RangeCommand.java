@@ -16,7 +16,11 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code range}: the keys under a prefix, all of one revision, however many pages that takes. */
-@Command(name = "range", sortOptions = false, description = "Shows the keys under a prefix, in their order.")
+@Command(
+        name = "range",
+        sortOptions = false,
+        preprocessor = PrefixFlag.class,
+        description = "Shows the keys under a prefix, in their order.")
 public final class RangeCommand extends ClientCommand {
 
     static final int PAGE = 500;

@@ -48,15 +48,36 @@ final class Steps {
         if (pending.size() == Transactions.MAX_CHANGES
                 || emptyBytes + pendingBytes + bytes > Transactions.MAX_BYTES
                 || emptyBytes + pendingJsonBytes + jsonBytes > TransactionDocument.MAX_BYTES) {
+            endStep();
+        }
+        pending.add(change);
+        pendingBytes += bytes;
+        pendingJsonBytes += jsonBytes;
+    }
+
+    /** Commits the pending changes, after which more will follow. */
+    private void endStep() throws IOException {
+        if (!pending.isEmpty()) {
             commit();
             if (transactions == 1) {
                 notices.accept(
                         "this is too much for one transaction, so it is done in steps, and readers can see a part of it");
             }
         }
-        pending.add(change);
-        pendingBytes += bytes;
-        pendingJsonBytes += jsonBytes;
+    }
+
+    /** Deletes a prefix in a transaction of its own. Returns false if the prefix has too many keys for that. */
+    boolean tryDeletePrefix(String prefix) throws IOException {
+        endStep();
+        try {
+            send(List.of(Json.object().put("deletePrefix", prefix)));
+            return true;
+        } catch (RequestFailedException failed) {
+            if (!failed.problem().equals("too-large")) {
+                throw failed;
+            }
+            return false;
+        }
     }
 
     /** Commits the pending changes, if there are any. */
@@ -64,14 +85,18 @@ final class Steps {
         if (pending.isEmpty()) {
             return;
         }
-        JsonNode answer = TransactionRequest.send(endpoints, TransactionRequest.body(conditions, pending), null);
-        transactions++;
-        changes += pending.size();
-        deleted += answer.path("deleted").asLong();
-        revision = answer.path("revision").asLong();
+        send(pending);
         pending.clear();
         pendingBytes = 0;
         pendingJsonBytes = 0;
+    }
+
+    private void send(List<ObjectNode> step) throws IOException {
+        JsonNode answer = TransactionRequest.send(endpoints, TransactionRequest.body(conditions, step), null);
+        transactions++;
+        changes += step.size();
+        deleted += answer.path("deleted").asLong();
+        revision = answer.path("revision").asLong();
     }
 
     /** How many changes were committed. */

@@ -50,6 +50,7 @@ public final class TransactionCommand extends ClientCommand {
     @Override
     public Integer call() throws IOException {
         JsonNode answer = TransactionRequest.send(new Endpoints(client), read(ifHeld.conditions()), idempotencyKey);
+        answer.path("warnings").forEach(warning -> tell(warning.asText()));
         return show(answer, "revision " + answer.path("revision").asLong());
     }
 

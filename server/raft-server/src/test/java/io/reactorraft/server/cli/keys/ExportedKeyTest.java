@@ -30,7 +30,7 @@ class ExportedKeyTest {
 
     private List<ExportedKey> read(String json, Charset charset) throws IOException {
         Path file = Files.writeString(directory.resolve("keys.json"), json.replace('\'', '"'), charset);
-        return ExportedKey.readAll(file.toString(), NOW);
+        return ExportReader.read(file.toString(), new ImportOptions(), NOW, new Remarks());
     }
 
     @ParameterizedTest

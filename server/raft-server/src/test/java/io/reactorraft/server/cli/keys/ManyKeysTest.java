@@ -162,9 +162,88 @@ class ManyKeysTest {
         assertFails(server.run("delete", "--prefix", ""), 2, "would delete all keys");
         assertFails(server.run("delete", "d/a", "--prefix=d/"), 2, "not both");
         assertFails(server.run("delete", "--prefix=d/", "--if-match=1"), 2, "for one KEY");
+        assertFails(server.run("delete", "", "--prefix"), 2, "would delete all keys");
+        assertFails(server.run("delete", "--prefix"), 2, "give a KEY");
+        assertFails(server.run("delete", "d/", "--prefix", ""), 2, "not both");
+        assertFails(server.run("delete", "d/", "--prefix="), 2, "not both");
+        assertFails(server.run("delete", "d/", "--prefix=false"), 2, "not both");
+        assertFails(server.run("delete", "d/a", "--dry-run"), 2, "is for --prefix");
+        assertFails(server.run("delete", "--prefix", "d/", "--dryrun"), 2, "--dry-run");
+        assertFails(server.run("delete", "d/", "--prefix", "--dryrun"), 2, "not both");
+        assertThat(server.run("delete", "--prefix", "-d").out()).startsWith("no key begins with '-d'");
         assertFails(server.run("delete", "-d"), 2, "put -- before a key");
         assertThat(server.run("delete", "--prefix=d/\r")).isEqualTo(new Ran(1, "no key begins with 'd/\\r'\n", ""));
         assertThat(keys("d/")).containsExactly("d/a");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "e/a, e/ --prefix",
+        "e/a, --prefix e/",
+        "e/a, e/ --prefix -o json",
+        "--prefix/a, --prefix -- --prefix",
+        "-e/a, --prefix -- -e/"
+    })
+    void thePrefixMayStandBeforeOrBehindItsFlag(String key, String arguments) throws IOException {
+        server.run("put", "e0", "stays");
+        server.run("put", "--", key, "1");
+        assertThat(server.run(("range " + arguments).split(" ")).out())
+                .contains(key)
+                .doesNotContain("e0");
+        assertThat(server.run(("delete " + arguments).split(" ")).code()).isZero();
+        assertThat(keys(key)).isEmpty();
+        assertThat(keys("e")).containsExactly("e0");
+    }
+
+    @Test
+    void aDryRunShowsWhatWouldHappenAndChangesNothing() throws IOException {
+        server.run("import", file(lines("p/n", 600, 1) + "{'key':'p/ab','text':'1'}{'key':'p/b','text':'1'}"));
+        server.run("put", "p/c", "2", "--ttl=1h");
+        JsonNode before = server.ask("GET", "/v1/kv?prefix=p/");
+        String few =
+                "{'key':'p/a','text':'2'}{'key':'p/ab','text':'1'}{'key':'p/b','text':'2'}{'key':'p/c','text':'2'}";
+
+        assertThat(server.run("import", "--dry-run", file(few)).out().lines())
+                .containsExactly(
+                        "create     p/a",
+                        "same       p/ab",
+                        "overwrite  p/b",
+                        "overwrite  p/c",
+                        "would import 4 keys, and overwrite 2; nothing was changed");
+        assertThat(server.run("import", file(few + lines("p/n", 601, 1)), "--dry-run", "-o", "json")
+                        .out())
+                .contains("\"wouldImport\":605", "\"create\":[\"p/a\",\"p/n600\"],\"overwrite\":[\"p/b\",\"p/c\"]");
+        assertThat(server.run("delete", "p/", "--prefix", "--dry-run").out())
+                .startsWith("p/ab\np/b\n")
+                .endsWith("p/n99\nwould delete 603 keys; nothing was changed\n");
+        assertThat(server.run("delete", "--prefix", "--dry-run", "p/b", "-o", "json")
+                        .out())
+                .isEqualTo("{\"dryRun\":true,\"keys\":[\"p/b\"],\"wouldDelete\":1}\n");
+        assertThat(server.run("delete", "--prefix=p/x", "--dry-run").code()).isOne();
+        assertThat(server.ask("GET", "/v1/kv?prefix=p/")).isEqualTo(before);
+    }
+
+    @Test
+    void whatLooksLikeAMistakeKeepsItsMeaningAndGetsAWarning() throws IOException {
+        assertFails(server.run("import", file("{'key':'w/a','value':'5432'}")), 0, "belongs in 'text': 'w/a'");
+        assertFails(
+                server.run("transaction", "--file", file("{'then':[{'put':'w/b','value':'true'}]}")),
+                0,
+                "then[0].value: was decoded as base64");
+        assertThat(server.ask("GET", "/v1/kv?prefix=w/").findValuesAsText("value"))
+                .containsExactly("5432", "true");
+        assertThat(server.run(
+                                "import",
+                                file(server.run("range", "w/", "-o", "json").out()))
+                        .err())
+                .isEmpty();
+        assertFails(
+                server.run("transaction", "--file", file("{'then':[{'put':'w/c','text':'','ttl':'6M'}]}")),
+                0,
+                "then[0].ttl: '6M' is read as minutes");
+        assertThat(server.ask("PUT", "/v1/kv/w/c?ttl=6M").path("warnings")).hasSize(1);
+        assertThat(server.ask("PUT", "/v1/kv/w/c?ttl=6m").has("warnings")).isFalse();
+        server.run("delete", "--prefix=w/");
     }
 
     @Test

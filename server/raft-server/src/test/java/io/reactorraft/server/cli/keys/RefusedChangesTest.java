@@ -16,6 +16,8 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,6 +29,7 @@ class RefusedChangesTest {
 
     private final Queue<Reply> replies = new ConcurrentLinkedQueue<>();
     private final List<String> idempotencyKeys = new CopyOnWriteArrayList<>();
+    private final List<String> requests = new CopyOnWriteArrayList<>();
     private final HttpServer member = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     private final String url = "http://127.0.0.1:" + member.getAddress().getPort();
 
@@ -35,7 +38,8 @@ class RefusedChangesTest {
     RefusedChangesTest() throws IOException {
         member.createContext("/", exchange -> {
             try (exchange) {
-                exchange.getRequestBody().readAllBytes();
+                String body = new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
+                requests.add(body.isEmpty() ? exchange.getRequestURI().toString() : body);
                 idempotencyKeys.add(exchange.getRequestHeaders().getFirst("Idempotency-Key"));
                 Reply reply = replies.remove();
                 exchange.sendResponseHeaders(reply.status(), 0);
@@ -69,6 +73,46 @@ class RefusedChangesTest {
         assertFails(Ran.at(url, "put", "a", "1", "--ttl=1m"), 1, "does not know --ttl");
         replies.add(problem(400, "invalid", "key", "a key must not be empty"));
         assertFails(Ran.at(url, "put", "", "1", "--ttl=1m"), 1, "a key must not be empty");
+    }
+
+    private static Reply page(String key, boolean more) {
+        return new Reply(200, "{\"entries\":[{\"key\":\"" + key + "\",\"value\":\"\"}],\"more\":" + more + "}");
+    }
+
+    @Test
+    void aDeleteInStepsBeginsAndEndsWithThePrefixItself() {
+        replies.addAll(
+                List.of(problem(413, "too-large", "then", ""), page("a/1", true), page("a/2", false), DONE, DONE));
+        Ran.at(url, "delete", "--prefix=a/");
+        assertThat(requests)
+                .hasSize(5)
+                .last()
+                .isEqualTo(requests.get(0))
+                .asString()
+                .contains("deletePrefix");
+    }
+
+    @Test
+    void aDeleteInStepsEndsAlthoughWritersRefillThePrefix() {
+        Reply tooLarge = problem(413, "too-large", "then", "");
+        replies.addAll(List.of(tooLarge, page("a/1", true), page("a/2", false), DONE, tooLarge, DONE));
+        Ran.at(url, "delete", "--prefix=a/");
+        assertThat(requests).hasSize(6).last().asString().contains("[{\"delete\":\"a/2\"}]");
+    }
+
+    @Test
+    void aDryRunNeedsNoRightAboveTheFoldersOfItsKeys(@TempDir Path directory) throws IOException {
+        String keys = Stream.of("a/a/", "a/b/", "b/")
+                .map(folder -> ManyKeysTest.lines(folder, ImportPreview.MAX_SINGLE_READS + 1, 1))
+                .collect(Collectors.joining());
+        Path file = Files.writeString(directory.resolve("keys"), keys);
+        replies.addAll(List.of(
+                problem(403, "forbidden", "", ""), page("a/a/1", false), page("a/b/1", false), page("b/other", false)));
+
+        assertThat(Ran.at(url, "import", file.toString(), "--dry-run").out()).contains("51 keys, and overwrite 2;");
+        assertThat(requests)
+                .map(each -> each.replaceAll(".*prefix=|&.*", ""))
+                .containsExactly("a/", "a/a/", "a/b/", "b/");
     }
 
     @Test

@@ -2,9 +2,15 @@ package io.reactorraft.server.cli.options;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Duration;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 
 class FlagValuesTest {
 
@@ -24,6 +30,25 @@ class FlagValuesTest {
             })
     void aListHasItsPartsHoweverTheyAreSeparated(String typed) {
         assertThat(FlagValues.list(typed)).containsExactly("n1=h:1", "n2=h:2");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"6M, 3", "1.5 M, 3", "6m, 0", "6MIN, 0", "1H6M, 0", "PT6M, 0"})
+    void aCapitalMAloneGetsAWarningInEveryDuration(String typed, int warnings) {
+        CommandSpec spec = CommandSpec.create()
+                .addOption(OptionSpec.builder("--ttl")
+                        .type(String.class)
+                        .converters(new FlagValues.TimeToLive())
+                        .build())
+                .addOption(OptionSpec.builder("--wait").type(Duration.class).build())
+                .addOption(OptionSpec.builder("--timeout").type(Duration.class).build())
+                .addOption(OptionSpec.builder("--name").type(String.class).build());
+        CommandLine command = FlagValues.readBy(new CommandLine(spec))
+                .setDefaultValueProvider(new LayeredDefaults(Map.of("RAFT_TIMEOUT", typed), null));
+
+        assertThat(FlagValues.warnings(command.parseArgs("--ttl", typed, "--wait", typed, "--name", typed)))
+                .hasSize(warnings)
+                .allMatch(line -> line.contains("minutes, not months"));
     }
 
     /** A variable was empty, for instance: the cluster would begin with one member too few. */

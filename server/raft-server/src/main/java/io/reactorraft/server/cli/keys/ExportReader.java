@@ -1,0 +1,238 @@
+package io.reactorraft.server.cli.keys;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.protobuf.ByteString;
+import io.reactorraft.coordination.store.Key;
+import io.reactorraft.server.api.Json;
+import io.reactorraft.server.cli.keys.Remarks.Kind;
+import io.reactorraft.server.text.Base64Text;
+import io.reactorraft.server.text.SettingText;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Reads and checks a whole export: ours, etcd's or Consul's. The fields of each object show who wrote it. For one thread. */
+final class ExportReader {
+
+    private static final String EXPECTED =
+            "what 'raft-server range -o json' prints, or 'etcdctl get -w json', or 'consul kv export'";
+
+    private static final List<String> OF_OUR_KEY = List.of("key", "value", "text", "revision", "expiresAt", "session");
+    private static final List<String> OF_ETCD_ANSWER = List.of("header", "kvs", "more", "count");
+    private static final List<String> OF_ETCD_KEY =
+            List.of("key", "value", "create_revision", "mod_revision", "version", "lease");
+    private static final List<String> OF_CONSUL_KEY = List.of("key", "value", "flags", "namespace", "partition");
+    private static final List<String> OF_CONSUL_HTTP = List.of(
+            "Key", "Value", "Flags", "Namespace", "Partition", "Session", "LockIndex", "CreateIndex", "ModifyIndex");
+
+    private static final ByteString SLASH = ByteString.copyFromUtf8("/");
+    private static final int MAX_SHOWN = 200;
+
+    private record Origin(int line, boolean hadSlash) {}
+
+    private final JsonInput input;
+    private final ImportOptions options;
+    private final Remarks remarks;
+    private final List<ExportedKey> keys = new ArrayList<>();
+    private final Map<Key, Origin> origins = new HashMap<>();
+    private boolean hasEntries;
+
+    // Both count since the end of the last answer of etcd: a file may hold several answers.
+    private long etcdKeys;
+    private long etcdValues;
+
+    private ExportReader(JsonInput input, ImportOptions options, Remarks remarks) {
+        this.input = input;
+        this.options = options;
+        this.remarks = remarks;
+    }
+
+    /** Reads a file, or standard input for {@code -}. Whatever is left out or changed on the way is added to the remarks. */
+    static List<ExportedKey> read(String file, ImportOptions options, Instant now, Remarks remarks) throws IOException {
+        try (JsonInput input = JsonInput.open(file, EXPECTED)) {
+            try {
+                return new ExportReader(input, options, remarks).readAll(now);
+            } catch (IllegalArgumentException wrong) {
+                throw input.refused(String.valueOf(wrong.getMessage()));
+            }
+        }
+    }
+
+    private List<ExportedKey> readAll(Instant now) throws IOException {
+        Map<String, Consumer<ObjectNode>> streamed = Map.of("kvs", this::readEtcdKey);
+        for (JsonNode object = input.next(streamed); object != null; object = input.next(streamed)) {
+            if (object.has("kvs") || object.has("header")) {
+                readEtcdAnswer(object);
+            } else if (object.has("mod_revision")) {
+                readEtcdKey(object); // as jq prints '.kvs[]'
+            } else if (object.has("flags")) {
+                readConsulKey(object);
+            } else if (object.has("ModifyIndex")) {
+                readConsulKeyOfHttp(object);
+            } else {
+                readOurKey(object, now);
+            }
+        }
+        refuseKeysOnly();
+        if (!hasEntries) {
+            remarks.addOnTheFile(input.name() + " is empty: it has no keys to import");
+        }
+        return keys;
+    }
+
+    private void readOurKey(JsonNode entry, Instant now) {
+        begin(entry, OF_OUR_KEY);
+        String name = EntryFields.string(entry, "key");
+        ByteString bytes = Key.encoded(name, "a key");
+        ByteString value = EntryFields.textOrValue(entry);
+        Instant deadline = entry.hasNonNull("expiresAt")
+                ? EntryFields.deadline(EntryFields.string(entry, "expiresAt"), now)
+                : null;
+        boolean isAdded = add(bytes, false, value, deadline, entry.hasNonNull("session"));
+        // A line with a revision was printed by range, so its value is base64 whatever it looks like.
+        if (isAdded
+                && !entry.has("revision")
+                && Base64Text.looksPlain(entry.path("value").asText(""))) {
+            remarks.add(Kind.PLAIN_TEXT, name);
+        }
+    }
+
+    /** What is left of an answer after its keys have been read. */
+    private void readEtcdAnswer(JsonNode answer) {
+        input.only(answer, OF_ETCD_ANSWER);
+        if (answer.hasNonNull("kvs") && !answer.path("kvs").isArray()) {
+            throw input.unexpected("'kvs' is not an array");
+        }
+        if (answer.path("more").asBoolean()) {
+            long count = answer.path("count").asLong();
+            remarks.addOnTheFile(input.name() + " is incomplete: etcd stopped at a limit, after " + Steps.keys(etcdKeys)
+                    + (count > etcdKeys ? " of " + count : "") + "; export without --limit to get all");
+        }
+        refuseKeysOnly();
+        etcdKeys = 0;
+        etcdValues = 0;
+    }
+
+    /** etcd omits an empty value, so nothing tells a list of names from keys whose values are all empty. */
+    private void refuseKeysOnly() {
+        if (etcdKeys > 0 && etcdValues == 0 && !options.allowEmptyValues) {
+            throw input.refused("no key in this export of etcd has a value: export without --keys-only, or add"
+                    + " --allow-empty-values if all values are really empty");
+        }
+    }
+
+    private void readEtcdKey(JsonNode entry) {
+        begin(entry, OF_ETCD_KEY);
+        String advice = ", as etcd writes it";
+        ByteString name = EntryFields.base64(entry, "key", advice);
+        ByteString value = entry.hasNonNull("value") ? EntryFields.base64(entry, "value", advice) : ByteString.EMPTY;
+        etcdKeys++;
+        etcdValues += value.isEmpty() ? 0 : 1;
+        if (EntryFields.isSet(entry, "lease")) {
+            remarks.add(Kind.LEASED, readable(name));
+        } else {
+            addOfAnotherStore(name, value);
+        }
+    }
+
+    private void readConsulKey(JsonNode entry) {
+        begin(entry, OF_CONSUL_KEY);
+        String name = EntryFields.string(entry, "key");
+        ByteString value = entry.path("value").isNull()
+                ? ByteString.EMPTY
+                : EntryFields.base64(entry, "value", ", as Consul writes it");
+        if (!addOfAnotherStore(Key.encoded(name, "a key"), value)) {
+            return;
+        }
+        if (EntryFields.isSet(entry, "flags")) {
+            remarks.add(Kind.FLAGS, name);
+        }
+        if (!isDefault(entry.path("namespace")) || !isDefault(entry.path("partition"))) {
+            remarks.add(Kind.NAMESPACE, name);
+        }
+    }
+
+    /** Consul's HTTP API has the fields of an export with capitals, and also names the session that holds a key. */
+    private void readConsulKeyOfHttp(JsonNode entry) {
+        begin(entry, OF_CONSUL_HTTP);
+        if (!entry.path("Session").asText("").isEmpty()) {
+            remarks.add(Kind.OF_SESSION, EntryFields.string(entry, "Key"));
+            return;
+        }
+        ObjectNode exported = Json.object();
+        entry.properties().forEach(field -> exported.set(field.getKey().toLowerCase(Locale.ROOT), field.getValue()));
+        readConsulKey(exported.retain(OF_CONSUL_KEY));
+    }
+
+    private static boolean isDefault(JsonNode scope) {
+        return List.of("", "default").contains(scope.asText(""));
+    }
+
+    private void begin(JsonNode entry, List<String> fields) {
+        input.only(entry, fields);
+        hasEntries = true;
+    }
+
+    /** Returns false if the key is left out. */
+    private boolean addOfAnotherStore(ByteString name, ByteString value) {
+        if (name.endsWith(SLASH) && value.isEmpty()) {
+            remarks.add(Kind.FOLDER, readable(name));
+            return false;
+        }
+        // '/' and '//a' would stay invalid, and the refusal should speak of the key as it is in the file.
+        boolean removesSlash = name.size() > 1 && name.startsWith(SLASH) && name.byteAt(1) != '/';
+        return add(name, removesSlash, value, null, false);
+    }
+
+    /** Returns false if the key is left out. */
+    private boolean add(
+            ByteString name, boolean removesSlash, ByteString value, @Nullable Instant deadline, boolean ofSession) {
+        ExportedKey read;
+        try {
+            read = new ExportedKey(new Key(removesSlash ? name.substring(1) : name), value, deadline, ofSession);
+        } catch (IllegalArgumentException invalid) {
+            if (!options.skipInvalid) {
+                throw input.refused(invalid.getMessage() + ": '" + SettingText.excerpt(readable(name), MAX_SHOWN)
+                        + "'; --skip-invalid leaves such keys out");
+            }
+            remarks.add(Kind.INVALID, readable(name));
+            return false;
+        }
+        Origin first = origins.putIfAbsent(read.key(), new Origin(input.line(), removesSlash));
+        if (first != null) {
+            throw input.refused(
+                    first.hadSlash() == removesSlash
+                            ? "the key '" + readable(name) + "' is in line " + first.line() + " already"
+                            : "'/" + read.key() + "' and '" + read.key()
+                                    + "' would become one key, since no key here begins with a slash: export only one of them");
+        }
+        if (removesSlash) {
+            remarks.add(Kind.RENAMED, readable(name));
+        }
+        keys.add(read);
+        return true;
+    }
+
+    /** A key of etcd may have any bytes. */
+    private static String readable(ByteString name) {
+        if (name.isValidUtf8()) {
+            return name.toStringUtf8();
+        }
+        StringBuilder text = new StringBuilder();
+        for (byte each : name.toByteArray()) {
+            text.append(
+                    each >= ' ' && each <= '~'
+                            ? Character.toString(each)
+                            : "\\x" + HexFormat.of().toHexDigits(each));
+        }
+        return text.toString();
+    }
+}
