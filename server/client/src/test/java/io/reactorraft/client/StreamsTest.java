@@ -24,6 +24,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -127,6 +129,34 @@ class StreamsTest {
                 .verify(PATIENCE);
 
         assertThat(starts()).containsExactly(1L, Calls.MAX_UNREAD + 1L);
+    }
+
+    @Test
+    void aWatchResumesInsideABatchAtAServerWithoutBatches() {
+        cluster.server("s1").moreFields += "'watchBatches':true,";
+        String batch = LongStream.rangeClosed(1, 100)
+                .mapToObj(StreamsTest::put)
+                .collect(Collectors.joining(",", "{'events':[", "]}"));
+        cluster.on(
+                "watch",
+                sent -> (sent.data().has("batch")
+                                ? Flux.just(batch)
+                                : Flux.range((int) sent.data().number("from"), 200)
+                                        .map(StreamsTest::put))
+                        .concatWith(Flux.never()));
+
+        StepVerifier.create(keys.watch("", 1).map(Change::revision), 2)
+                .expectNext(1L, 2L)
+                .then(() -> cluster.server("s1").kill())
+                .then(() -> cluster.pass(Duration.ofMinutes(1)))
+                .thenRequest(148)
+                .expectNextSequence(LongStream.rangeClosed(3, 150).boxed().toList())
+                .thenCancel()
+                .verify(PATIENCE);
+
+        assertThat(cluster.sent("watch"))
+                .extracting(sent -> sent.data().has("batch"))
+                .containsExactly(true, false);
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.reactorraft.benchmarks;
 
+import io.reactorraft.benchmarks.load.EventLines;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelOption;
 import io.reactorraft.benchmarks.load.BenchmarkException;

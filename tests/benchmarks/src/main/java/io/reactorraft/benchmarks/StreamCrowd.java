@@ -1,6 +1,7 @@
 package io.reactorraft.benchmarks;
 
 import io.reactorraft.benchmarks.load.BenchmarkException;
+import io.reactorraft.benchmarks.load.EventLines;
 import io.reactorraft.benchmarks.load.Pause;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -7,7 +7,7 @@
  *   cluster, failover, idle  ClusterCommand with ClusterRun; FailoverCommand with FailoverRun and HandoverRun; IdleCommand
  *     their processes        ClusterOptions, ClusterPlan, BenchmarkCluster
  *     inside a node          NodeCommand, NodeConsole, WriteProbe
- *   watchers                 WatchersCommand, StreamCrowd, StalledReader, EventLines
+ *   watchers                 WatchersCommand, StreamCrowd, StalledReader
  *     its servers            ServerOptions, Servers, Niceness, ServerClient, ServerWrites
  *   coordination             CoordinationCommand, CoordinationGroup
  *   log                      LogCommand, LogComparison, LogReadBack, TidyLog, ChannelLog

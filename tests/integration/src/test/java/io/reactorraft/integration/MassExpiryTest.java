@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.reactorraft.Codec;
 import io.reactorraft.client.RaftClient;
-import io.reactorraft.client.RevisionUnavailableException;
 import io.reactorraft.harness.Campaigns;
 import io.reactorraft.harness.Java;
 import io.reactorraft.integration.KeyClient.Write;
@@ -73,26 +72,22 @@ class MassExpiryTest {
     void writesSessionsAndWatchesGoOnWhileAllKeysFallDue() {
         LockClient session = LockClient.open(members, "n1");
         http.apply(Write.put("registered?session=" + session.session(), "v"));
-        long loaded = http.revision() + KEYS;
+        long before = http.revision();
         RaftClient client = servers.client(members.ids()).build();
         try {
-            Instant due = load();
-            AtomicLong seen = new AtomicLong(loaded);
+            AtomicLong seen = new AtomicLong(before);
             CompletableFuture<Long> watch = client.keys(Codec.utf8())
-                    .watch("", loaded + 1)
+                    .watch("", before + 1)
                     .doOnNext(change -> assertThat(change.revision()).isEqualTo(seen.incrementAndGet()))
                     .takeUntil(change -> change.key().equals("plain") && "last".equals(change.value()))
                     .filter(change -> change.value() == null)
-                    .onErrorComplete(
-                            RevisionUnavailableException.class) // a watch may fall behind the history, but must say so
                     .count()
                     .toFuture();
 
-            writeUntilAllAreGone(session, loaded, due);
+            writeUntilAllAreGone(session, before + KEYS, load());
 
             http.apply(Write.put("plain", "last"));
-            assertThat(watch).succeedsWithin(SOON);
-            System.out.println("A watch got " + watch.join() + " of the deletes");
+            assertThat(watch).succeedsWithin(SOON).isEqualTo((long) KEYS);
         } finally {
             client.close().block(SOON);
         }

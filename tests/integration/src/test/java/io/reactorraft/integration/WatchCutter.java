@@ -46,7 +46,20 @@ final class WatchCutter implements AutoCloseable {
             client.setTcpNoDelay(true);
             server.setTcpNoDelay(true);
             begin(() -> passUntilAChange(new DataInputStream(server.getInputStream()), client));
-            client.getInputStream().transferTo(server.getOutputStream());
+            passRequests(new DataInputStream(client.getInputStream()), server);
+        }
+    }
+
+    /** Asks for batches of one event, so that a cut follows each change. The frame keeps its length. */
+    private static void passRequests(DataInputStream frames, Socket server) throws IOException {
+        while (true) {
+            byte[] length = new byte[LENGTH_BYTES];
+            frames.readFully(length);
+            String frame =
+                    new String(frames.readNBytes(new BigInteger(1, length).intValue()), StandardCharsets.ISO_8859_1);
+            server.getOutputStream().write(length);
+            server.getOutputStream()
+                    .write(frame.replace("\"batch\":1000", "\"batch\":   1").getBytes(StandardCharsets.ISO_8859_1));
         }
     }
 

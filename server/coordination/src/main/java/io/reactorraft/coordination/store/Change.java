@@ -71,7 +71,12 @@ public record Change(
 
     /** Returns the memory that this change takes in the history, estimated in the same way on every replica. */
     public long weight() {
-        return OVERHEAD_BYTES + key.size() + (value == null ? 0 : value.value().size());
+        return OVERHEAD_BYTES + contentBytes();
+    }
+
+    /** Returns the size of the key and the value. */
+    long contentBytes() {
+        return (long) key.size() + (value == null ? 0 : value.value().size());
     }
 
     /** The hash of the change; {@code valueHash} is that of its value, or 0. */

@@ -41,6 +41,15 @@ public final class ClientBytes {
         return taken.get() > limit;
     }
 
+    /**
+     * Returns how much one of so many watches may reserve for a batch. A quarter of the limit goes to whoever comes first.
+     * Another quarter is divided evenly, so that the batches of stalled watchers leave room for the other watchers.
+     */
+    long roomForBatch(int watches) {
+        long quarter = limit / 4;
+        return taken.get() < quarter ? quarter : quarter / Math.max(1, watches);
+    }
+
     /** Opens a share for one request, connection or watch. The caller must close the share, also after a failure. */
     public Share share() {
         return new Share();

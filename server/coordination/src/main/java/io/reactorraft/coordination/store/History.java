@@ -28,6 +28,12 @@ final class History implements KeyTable.Journal {
     private long bytes;
     private SortedTree oldest = SortedTree.empty();
     private long hash;
+    private volatile Backlog backlog = new Backlog(0);
+
+    /** From now on, offers each dropped change to this backlog. Any thread. */
+    void dropInto(Backlog ofWatches) {
+        backlog = ofWatches;
+    }
 
     /**
      * Returns the change and the tree of this revision, or null if the revision is compacted or does not exist yet. Any
@@ -93,6 +99,7 @@ final class History implements KeyTable.Journal {
 
     /** Empties the history, which then begins at this revision with this tree. */
     void reset(long revision, SortedTree tree, long treeHash) {
+        backlog.clear();
         slots = new AtomicReferenceArray<>(LEAST_SLOTS);
         compacted = revision;
         last = revision;
@@ -196,6 +203,7 @@ final class History implements KeyTable.Journal {
             }
             oldest = forgotten.tree();
             bytes = bytes - change.weight();
+            backlog.add(change); // first, so that a watcher finds the change in one of the two places
             compacted = change.revision();
             slots.set(slot(compacted, slots.length()), null);
         }

@@ -1,12 +1,14 @@
 package io.reactorraft.coordination.store;
 
 import com.google.protobuf.ByteString;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.TimeoutException;
 import reactor.core.publisher.FluxSink;
 
 /**
- * The position and the subscriber of one watch. It buffers no events: changes for which the subscriber has no demand
- * are read from the history later. Only the worker of {@link Watches} uses it.
+ * The position and the subscriber of one watch. It collects a batch only while the subscriber has demand. Other
+ * changes are read from the history later. Only the worker of {@link Watches} uses it.
  */
 final class Watcher {
 
@@ -16,9 +18,17 @@ final class Watcher {
     /** An event counts this many times its size, because it is encoded and then copied on its way to the socket. */
     private static final int COPIES = 3;
 
+    /** A batch has at most so many bytes, or one change. */
+    static final int MAX_BATCH_BYTES = 64 << 10;
+
+    /** What a change counts in a batch beside its key and value. */
+    private static final int OVERHEAD_BYTES = 96;
+
     private final ByteString prefix;
     private final FluxSink<WatchEvent> sink;
     private final ClientBytes.Share unread;
+    private List<WatchEvent.Changed> batch = new ArrayList<>();
+    private long batchBytes;
     private long next;
 
     /** The revision of the last change or bookmark that was emitted. */
@@ -26,13 +36,10 @@ final class Watcher {
 
     private boolean opened;
     private boolean live;
-
-    /** Whether the watcher has ever been up to date. Only then does the limit on its lag apply. */
-    private boolean caughtUp;
-
     private boolean cut;
     private int sweepsSinceCut;
     private int sweepsSinceTold;
+    private int sweepsBehindHistory;
 
     /** Creates a watcher for the changes from the revision {@code next} on. */
     Watcher(ByteString prefix, long next, FluxSink<WatchEvent> sink, ClientBytes.Share unread) {
@@ -66,7 +73,6 @@ final class Watcher {
 
     void goLive() {
         live = true;
-        caughtUp = true;
     }
 
     /** Makes this watcher read from the history, beginning at {@code revision}. */
@@ -88,28 +94,59 @@ final class Watcher {
         return opened;
     }
 
-    /** Reserves memory for the change until {@link #markRead} is called, and returns whether there was room. */
-    boolean hasRoomFor(Change change) {
-        return unread.takeForEvent(COPIES * change.weight());
+    /**
+     * Adds the change to the batch, and reserves its memory until the client has read it. Returns false if there is no
+     * demand, no memory, or no room in the batch.
+     *
+     * @param room the memory that a batch of several changes may take
+     */
+    boolean collect(Change change, long room) {
+        long bytes = OVERHEAD_BYTES + change.contentBytes();
+        if (batch.isEmpty()) {
+            if (!hasDemand()) {
+                return false;
+            }
+            releaseIfRead();
+        } else if (batchBytes + bytes > Math.min(MAX_BATCH_BYTES, room / COPIES)) {
+            return false;
+        }
+        if (!unread.takeForEvent(COPIES * bytes)) {
+            return false;
+        }
+        batch.add(new WatchEvent.Changed(change, change.isFollowedUnder(prefix)));
+        batchBytes += bytes;
+        shown = change.revision();
+        pass(shown);
+        return true;
     }
 
-    /** Releases the memory of the emitted events. A client that requests more has read them. */
-    void markRead() {
-        unread.clear();
-        sweepsSinceTold = 0;
+    boolean hasBatch() {
+        return !batch.isEmpty();
+    }
+
+    /** Emits the collected changes, if there are any. */
+    void emitBatch(EncodedChanges shared) {
+        if (hasBatch()) {
+            WatchEvent full = new WatchEvent.Batch(batch, shared);
+            batch = new ArrayList<>();
+            batchBytes = 0;
+            sink.next(full);
+            releaseIfRead(); // if the subscriber has demand left, no request may follow
+        }
+    }
+
+    /** Releases the memory of the emitted events if the client has read them, which it shows by asking for more. */
+    void releaseIfRead() {
+        if (hasDemand()) {
+            unread.clear();
+            sweepsSinceTold = 0;
+            sweepsBehindHistory = 0;
+        }
     }
 
     /** Any thread. */
     void close() {
         unread.close();
-    }
-
-    void tell(Change change) {
-        shown = change.revision();
-        sink.next(new WatchEvent.Changed(change, change.isFollowedUnder(prefix)));
-        if (hasDemand()) {
-            markRead(); // the subscriber has demand left, so no request may follow
-        }
     }
 
     /**
@@ -137,9 +174,9 @@ final class Watcher {
         }
     }
 
-    /** Returns whether this watcher was once up to date, and has fallen too far behind. */
-    boolean lags(long last, long maxLag) {
-        return caughtUp && !live && last - next >= maxLag;
+    /** Counts a sweep behind the history, and returns whether the client has read nothing for so many of them. */
+    boolean sweepBehindHistory(int maxSweeps) {
+        return !hasDemand() && ++sweepsBehindHistory >= maxSweeps;
     }
 
     boolean isCut() {

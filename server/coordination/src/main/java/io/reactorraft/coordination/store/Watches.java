@@ -3,6 +3,7 @@ package io.reactorraft.coordination.store;
 import com.google.protobuf.ByteString;
 import io.reactorraft.RaftException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -13,29 +14,28 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.FluxSink;
 import reactor.core.scheduler.Scheduler;
 
 /**
  * Delivers the changes of a {@link KeyValueStore} to watchers. Each watcher gets every change under its prefix from a
- * given revision on, once, in order, and as fast as it requests them.
+ * given revision on, once, in order, and as fast as it requests them. A batch holds the changes that are there
+ * already, and never waits for more.
  *
  * <p>A watcher that is up to date and has demand gets a change at once. A change costs nothing for watchers of other
  * prefixes. A watcher without demand keeps only its position, and reads from the history when it requests more. So slow
  * clients cannot fill the heap. Events that were emitted and not yet read count as {@link ClientBytes}, and a watcher
  * also waits if there is no room.
  *
- * <p>A watcher is cut off, and told where to resume, if it was up to date and falls {@link #MAX_LAG} revisions behind,
- * or if its next change has left the history.
+ * <p>Changes that leave the history before a watcher has read them stay in the {@link Backlog}. A watcher is cut off, and
+ * told where to resume, if its next change has left the backlog too, or if it needs the backlog and does not read.
  *
  * <p><b>Threads.</b> One worker does all the work, and signals the events. Any thread may call {@link #changed} and the
  * public methods.
  */
 public final class Watches {
-
-    /** How many revisions a watcher that was up to date may fall behind. */
-    public static final long MAX_LAG = 10_000;
 
     /** The limit on open watches. Further watches are refused. */
     public static final int MAX_WATCHERS = 20_000;
@@ -58,10 +58,15 @@ public final class Watches {
     /** A watcher that was cut off, or that holds needed memory, fails if it reads nothing for this many sweeps. */
     static final int SWEEPS_AFTER_CUT = 10;
 
+    /** A watcher that needs the backlog is cut off if it reads nothing for this many sweeps. */
+    static final int SWEEPS_BEHIND_HISTORY = 60;
+
     /** One task handles at most this many changes, so that the worker's other tasks get their turn. */
     private static final int TURN = 1_000;
 
     private final History history;
+    private final Backlog backlog;
+    private final EncodedChanges encoded = new EncodedChanges();
     private final Scheduler.Worker worker;
     private final PrefixIndex live = new PrefixIndex();
     private final Set<Watcher> watchers = new HashSet<>();
@@ -86,6 +91,8 @@ public final class Watches {
     public Watches(KeyValueStore store, Scheduler scheduler, ClientBytes clients) {
         this.clients = clients;
         this.history = store.history();
+        this.backlog = new Backlog(Math.min(Backlog.MAX_BYTES, clients.limit()));
+        history.dropInto(backlog);
         this.worker = scheduler.createWorker();
         store.onChange(this::changed);
         long millis = SWEEP.toMillis();
@@ -116,7 +123,11 @@ public final class Watches {
         return count.get();
     }
 
-    /** Whether changes from {@code from} on are still all there. */
+    long backlogBytes() {
+        return backlog.bytes();
+    }
+
+    /** Whether a new watch can begin at the revision {@code from}. */
     public boolean reaches(long from) {
         return from > history.compacted();
     }
@@ -167,11 +178,16 @@ public final class Watches {
             sink.error(full);
             return;
         }
+        backlog.expectWatcher();
         long settled = history.settled();
         long next = from != 0 ? from : settled == History.LOADING ? Watcher.FROM_NOW_ON : settled + 1;
         Watcher watcher = new Watcher(prefix, next, sink, clients.share());
+        if (from != 0 && !reaches(from)) {
+            watcher.cut(); // the backlog must not show a new watch what a compaction has removed
+        }
         post(() -> {
             watchers.add(watcher);
+            backlog.watcherArrived();
             drain(watcher);
         });
         // After the first task: if the subscriber has left already, this runs at once.
@@ -186,7 +202,7 @@ public final class Watches {
             });
         });
         sink.onRequest(more -> post(() -> {
-            watcher.markRead();
+            watcher.releaseIfRead();
             drain(watcher);
             drainWaiting();
         }));
@@ -212,59 +228,64 @@ public final class Watches {
     }
 
     /**
-     * Emits changes from the history while the watcher has demand, until it is up to date. Returns false if there is no
+     * Emits a batch from the history if the watcher has demand, and continues in a later task. Returns false if there is no
      * memory for an event.
      */
     private boolean readOn(Watcher watcher) {
         if (watcher.isOver() || watcher.isLive()) {
             return true;
         }
-        for (int looked = 0; looked < TURN; looked++) {
-            long last = history.settled(); // first, so that a change which is not there is known to be forgotten
-            if (last == History.LOADING || !watcher.opened(last)) {
-                return true;
-            }
-            if (!watcher.isCut() && watcher.next() > last) {
-                goLive(watcher, last);
-                return true;
-            }
-            if (!watcher.hasDemand()) {
-                return true;
-            }
-            if (watcher.isCut()) {
-                watcher.end();
-                return true;
-            }
-            if (!advance(watcher)) {
-                return false;
-            }
+        long last = history.settled(); // first, so that a change which is not there is known to be forgotten
+        if (last == History.LOADING || !watcher.opened(last)) {
+            return true;
         }
-        post(() -> drain(watcher));
-        return true;
-    }
-
-    /**
-     * Advances the watcher by one change, and emits the change if it matches. Returns false if there is no memory for
-     * the event.
-     */
-    private boolean advance(Watcher watcher) {
-        History.Moment moment = history.at(watcher.next());
-        if (moment == null) {
-            if (history.settled() != History.LOADING) {
-                watcher.cut();
+        if (watcher.isCut()) {
+            if (watcher.hasDemand()) {
+                watcher.end();
             }
             return true;
         }
-        Change change = moment.change();
-        boolean isWatched = change.key().startsWith(watcher.prefix());
-        if (isWatched && !watcher.hasRoomFor(change)) {
+        if (watcher.hasDemand() && !collect(watcher, last)) {
             return false;
         }
-        watcher.pass(change.revision());
-        if (isWatched) {
-            watcher.tell(change);
+        watcher.emitBatch(encoded);
+        if (watcher.next() > last) {
+            goLive(watcher, last);
+        } else {
+            drainLater(watcher);
         }
         return true;
+    }
+
+    /** Without demand, the watcher's next request does this. */
+    private void drainLater(Watcher watcher) {
+        if (watcher.hasDemand()) {
+            post(() -> drain(watcher));
+        }
+    }
+
+    /** Advances the watcher by one batch or one turn. Returns false if there is no memory even for one change. */
+    private boolean collect(Watcher watcher, long last) {
+        for (int looked = 0; looked < TURN && watcher.next() <= last; looked++) {
+            Change change = changeAt(watcher.next());
+            if (change == null) {
+                if (history.settled() != History.LOADING) {
+                    watcher.cut();
+                }
+                return true;
+            }
+            if (!change.key().startsWith(watcher.prefix())) {
+                watcher.pass(change.revision());
+            } else if (!watcher.collect(change, clients.roomForBatch(count.get()))) {
+                return watcher.hasBatch();
+            }
+        }
+        return true;
+    }
+
+    private @Nullable Change changeAt(long revision) {
+        History.Moment moment = history.at(revision);
+        return moment == null ? backlog.at(revision) : moment.change();
     }
 
     /**
@@ -293,37 +314,45 @@ public final class Watches {
             watchers.forEach(watcher -> post(() -> drain(watcher))); // those, too, that asked meanwhile
             return;
         }
+        List<Watcher> served = new ArrayList<>();
+        collectForLive(last, served);
+        for (Watcher watcher : served) {
+            watcher.emitBatch(encoded);
+            if (!watcher.isLive()) {
+                drainLater(watcher);
+            }
+        }
+    }
+
+    /** Advances the cursor by one turn, and adds the watchers of its changes to {@code served}. */
+    private void collectForLive(long last, List<Watcher> served) {
         for (int looked = 0; cursor < last && !live.isEmpty(); looked++) {
             if (looked == TURN) {
                 changed();
                 return;
             }
-            History.Moment moment = history.at(cursor + 1);
-            if (moment == null) {
+            Change change = changeAt(cursor + 1);
+            if (change == null) {
                 restart();
                 return;
             }
             cursor++;
-            dispatch(moment.change());
+            offer(change, served);
         }
         cursor = last;
     }
 
-    private void dispatch(Change change) {
+    private void offer(Change change, List<Watcher> served) {
         for (Watcher watcher : live.under(change.key())) {
             if (change.revision() < watcher.next() || watcher.isOver()) {
                 continue;
             }
-            boolean asks = watcher.hasDemand();
-            if (asks && watcher.hasRoomFor(change)) {
-                watcher.pass(change.revision());
-                watcher.tell(change);
-            } else {
+            if (!watcher.hasBatch()) {
+                served.add(watcher);
+            }
+            if (!watcher.collect(change, clients.roomForBatch(count.get()))) {
                 live.remove(watcher);
                 watcher.fallBehind(change.revision());
-                if (asks) {
-                    waitingForRoom.add(watcher);
-                }
             }
         }
     }
@@ -355,6 +384,7 @@ public final class Watches {
         if (bookmarks) {
             sweepsSinceBookmark = 0;
             bookmarked = history.last();
+            encoded.clear(); // or a quiet store would keep deleted values here
         }
         drainWaiting(); // requests may have made room
         for (Watcher watcher : List.copyOf(watchers)) {
@@ -363,12 +393,28 @@ public final class Watches {
             }
             if (watcher.isCut()) {
                 watcher.sweepCut(SWEEPS_AFTER_CUT);
-            } else if (watcher.lags(history.last(), MAX_LAG)) {
+            } else if (isLost(watcher)) {
                 watcher.cut();
                 drain(watcher);
             } else if (bookmarks && watcher.isLive() && watcher.hasDemand()) {
                 watcher.bookmark(Math.max(cursor, watcher.next() - 1));
             }
         }
+        backlog.releaseBefore(earliestNeeded());
+    }
+
+    private boolean isLost(Watcher watcher) {
+        if (watcher.isLive() || watcher.next() == Watcher.FROM_NOW_ON || reaches(watcher.next())) {
+            return false;
+        }
+        return backlog.at(watcher.next()) == null || watcher.sweepBehindHistory(SWEEPS_BEHIND_HISTORY);
+    }
+
+    private long earliestNeeded() {
+        return watchers.stream()
+                .filter(watcher -> !watcher.isCut())
+                .mapToLong(watcher -> watcher.isLive() ? cursor + 1 : watcher.next())
+                .min()
+                .orElse(Long.MAX_VALUE);
     }
 }

@@ -142,7 +142,8 @@ class TransactionsTest {
             Watches watches =
                     new Watches(fresh.restored().store, VirtualTimeScheduler.create(), ClientBytes.ofProcess());
             watches.watch(bytes(prefix), 1, "client")
-                    .ofType(WatchEvent.Changed.class)
+                    .ofType(WatchEvent.Batch.class)
+                    .flatMapIterable(WatchEvent.Batch::changes)
                     .subscribe(event -> more.add(event.more()));
 
             assertThat(more)

@@ -11,7 +11,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -60,9 +63,9 @@ class WatchesTest {
 
         @Override
         protected void hookOnNext(WatchEvent event) {
-            if (event instanceof WatchEvent.Changed changed) {
-                told.add(changed.change().revision());
-                position = changed.change().revision();
+            if (event instanceof WatchEvent.Batch batch) {
+                batch.changes().forEach(changed -> told.add(changed.change().revision()));
+                position = told.get(told.size() - 1);
             } else if (event instanceof WatchEvent.Bookmark bookmark) {
                 assertThat(bookmark.revision()).isGreaterThanOrEqualTo(position);
                 position = bookmark.revision();
@@ -115,8 +118,7 @@ class WatchesTest {
         state.put("a", "3");
         time.advanceTime();
         assertThat(client.told).as("the bookmark was the other one").containsExactly(1L);
-        assertThat(client.ask(1).told).containsExactly(1L, 2L);
-        assertThat(client.ask(5).told).containsExactly(1L, 2L, 3L);
+        assertThat(client.ask(1).told).containsExactly(1L, 2L, 3L);
     }
 
     @Test
@@ -157,52 +159,132 @@ class WatchesTest {
     }
 
     @Test
-    void aWatcherThatWasUpToDateAndFallsTooFarBehindIsCutOffAndToldWhereToResume() {
-        Client slow = new Client("").watch(0).ask(1);
-        for (int n = 0; n < Watches.MAX_LAG; n++) {
-            state.put("a", "x");
+    void aBatchHasALimitInBytes() {
+        for (int n = 0; n < 3; n++) {
+            state.put("a", "x".repeat(Watcher.MAX_BATCH_BYTES / 3));
         }
-        time.advanceTimeBy(Watches.SWEEP);
-        assertThat(slow.ask(1).told).as("the limit itself is allowed").containsExactly(1L);
-
-        state.put("a", "x");
-        state.put("a", "x");
-        time.advanceTimeBy(Watches.SWEEP);
-        slow.ask(1);
-        assertThat(slow.lagged).isTrue();
-        assertThat(slow.ended).isTrue();
-        assertThat(slow.position).as("what comes next was not told").isEqualTo(1);
-        assertThat(new Client("").watch(2).ask(3).told).as("it resumes").containsExactly(2L, 3L);
+        state.put("a", "x".repeat(2 * Watcher.MAX_BATCH_BYTES));
+        Client client = new Client("").watch(1).ask(2);
+        assertThat(client.told).hasSize(2);
+        assertThat(client.ask(1).told).hasSize(3);
+        assertThat(client.ask(1).told).hasSize(4);
     }
 
     @Test
-    void aWatcherThatDoesNotEvenReadThatItWasCutOffLosesItsStream() {
-        Client stalled = new Client("").watch(0).ask(1);
-        for (int n = 0; n <= Watches.MAX_LAG + 1; n++) {
-            state.put("a", "x");
+    void aTransactionOfSeveralBatchesReachesAWatcherWithDemand() {
+        Client client = new Client("a").watch(0).ask(Long.MAX_VALUE);
+        state.fill("a".repeat(500), 1_000, UnaryOperator.identity());
+        assertThat(client.told).isEqualTo(revisions(1, 1_000));
+    }
+
+    @Test
+    void aCompactionHidesChangesFromNewWatchesOnly() {
+        Client open = new Client("a").watch(0).ask(1);
+        state.fill("a", 500, UnaryOperator.identity());
+        state.apply(Commands.compact(500));
+        time.advanceTimeBy(Watches.SWEEP.multipliedBy(3));
+
+        Client late = new Client("a").watch(1).ask(Long.MAX_VALUE);
+        assertThat(late.told).isEmpty();
+        assertThat(late.lagged).isTrue();
+        assertThat(open.ask(1).told).isEqualTo(revisions(1, 500));
+        time.advanceTimeBy(Watches.SWEEP);
+        assertThat(watches.backlogBytes()).isZero();
+    }
+
+    @Test
+    void aMassExpiryThatIsLargerThanTheHistoryArrivesWhole() {
+        for (int n = 0; n < 60; n++) {
+            state.fill(n + "/", 1_000, put -> put.setTtlMillis(1_000));
         }
-        time.advanceTimeBy(Watches.SWEEP.multipliedBy(Watches.SWEEPS_AFTER_CUT + 1));
+        assertThat(watches.backlogBytes()).as("without watchers").isZero();
+        Client client = new Client("").watch(0).ask(1);
+        state.now += 2_000;
+        for (int n = 0; n < 60; n++) {
+            state.apply(Commands.expire());
+        }
+        assertThat(watches.reaches(60_001)).isFalse();
+        for (int second = 0; second < 120; second++) {
+            time.advanceTimeBy(Watches.SWEEP);
+            client.ask(1);
+        }
+        assertThat(client.told).isEqualTo(revisions(60_001, 120_000));
+    }
+
+    @Test
+    void aWatcherThatFallsOutOfTheBacklogIsCutOffAndToldWhereItWas() {
+        Client slow = new Client("").watch(0).ask(2);
+        Client prompt = new Client("").watch(0).ask(Long.MAX_VALUE);
+        for (int n = 1; n <= 20; n++) {
+            state.put("a", "x".repeat(1 << 20));
+            state.apply(Commands.compact(n));
+        }
+        assertThat(watches.backlogBytes()).isBetween(15L << 20, room.limit());
+        time.advanceTimeBy(Watches.SWEEP);
+        assertThat(watches.backlogBytes()).isZero();
+
+        assertThat(slow.ask(1).lagged).isTrue();
+        assertThat(slow.ended).isTrue();
+        assertThat(slow.position).isEqualTo(1);
+        assertThat(prompt.told).hasSize(20);
+    }
+
+    @Test
+    void aStalledWatcherLosesItsBacklogAndThenItsStream() {
+        Client stalled = new Client("").watch(0).ask(1);
+        state.put("a", "x");
+        state.apply(Commands.compact(1));
+        time.advanceTimeBy(Watches.SWEEP.multipliedBy(Watches.SWEEPS_BEHIND_HISTORY - 1));
+        assertThat(watches.backlogBytes()).isPositive();
+        time.advanceTimeBy(Watches.SWEEP);
+        assertThat(watches.backlogBytes()).isZero();
+        time.advanceTimeBy(Watches.SWEEP.multipliedBy(Watches.SWEEPS_AFTER_CUT));
         assertThat(stalled.failure).isInstanceOf(TimeoutException.class);
         assertThat(watches.count()).isZero();
     }
 
     @Test
-    void aWatcherThatReadsMoreSlowlyThanTheHistoryForgetsIsCutOff() {
-        state.apply(Commands.set(SettingsChange.newBuilder().setHistory(1_000).build()));
+    void theBatchesOfManyStalledWatchersLeaveRoomForAPromptWatcher() {
         for (int n = 0; n < 500; n++) {
-            state.put("a", "x");
+            new Client("").watch(0).ask(2);
         }
-        Client slow = new Client("").watch(1).ask(11);
-        for (int n = 0; n < 1_000; n++) {
-            state.put("a", "x");
-        }
-        slow.ask(1);
-        assertThat(slow.lagged).isTrue();
-        assertThat(slow.position).isEqualTo(10);
-        assertThat(watches.reaches(11))
-                .as("so that whoever comes back for it is refused")
-                .isFalse();
-        assertThat(watches.reaches(501)).isTrue();
+        Client prompt = new Client("").watch(0).ask(Long.MAX_VALUE);
+        state.fill("a", 1_000, UnaryOperator.identity());
+        assertThat(prompt.told).hasSize(1_000);
+        assertThat(room.taken()).isLessThan(room.limit() / 3);
+    }
+
+    @Test
+    void watchersShareAnEncodingUnlessTheTransactionEndsEarlierForOne() {
+        AtomicInteger calls = new AtomicInteger();
+        WatchEvent.Encoding encoding = changed -> {
+            calls.incrementAndGet();
+            return new byte[changed.more() ? 1 : 0];
+        };
+        state.transact(StoreFixture.putOf("a"), StoreFixture.putOf("b"));
+        assertThat(encodedSizes("", encoding)).containsExactly(1, 0);
+        assertThat(encodedSizes("", encoding)).containsExactly(1, 0);
+        assertThat(calls).hasValue(2);
+        assertThat(encodedSizes("a", encoding)).containsExactly(0);
+        assertThat(calls).hasValue(3);
+
+        int half = (int) EncodedChanges.MAX_BYTES / 2;
+        assertThat(encodedSizes("", changed -> new byte[half])).containsExactly(half, half);
+        assertThat(encodedSizes("a", encoding)).containsExactly(0);
+        assertThat(calls).as("the limit has displaced the encoding").hasValue(4);
+    }
+
+    private List<Integer> encodedSizes(String prefix, WatchEvent.Encoding encoding) {
+        List<Integer> sizes = new ArrayList<>();
+        watches.watch(StoreFixture.bytes(prefix), 1, prefix)
+                .ofType(WatchEvent.Batch.class)
+                .flatMapIterable(batch -> batch.encoded(encoding))
+                .subscribe(bytes -> sizes.add(bytes.length));
+        return sizes;
+    }
+
+    private static List<Long> revisions(long first, long last) {
+        return LongStream.rangeClosed(first, last).boxed().toList();
     }
 
     @Test

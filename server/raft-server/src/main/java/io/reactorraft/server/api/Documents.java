@@ -119,6 +119,7 @@ public final class Documents {
                 .put("history", replica.node().membership().historyId())
                 .put("generation", replica.node().membership().generation())
                 .put("batches", true)
+                .put("watchBatches", true)
                 .put("storeFull", replica.isStoreFull());
         ArrayNode members = body.putArray("members");
         for (Peer peer : replica.node().status().peers()) {

@@ -21,10 +21,10 @@ import reactor.core.scheduler.Schedulers;
 import reactor.netty.http.server.HttpServerResponse;
 
 /**
- * Server-sent events: 200 at once, then each event as it comes, written and flushed by itself.
+ * Server-sent events: 200 at once, then one write for each element of the source, which may be a batch of events.
  *
- * <p>The socket paces the source. The next event is asked for once the last one is with the system, so a client that
- * reads slowly holds one event of ours, and the source decides what it sees next. One that takes nothing for {@link
+ * <p>The socket paces the source. The next element is asked for once the last one is with the system, so a client that
+ * reads slowly holds one element of ours, and the source decides what it sees next. One that takes nothing for {@link
  * #TIMEOUT} loses its connection.
  *
  * @param text writes an event down, as {@link #event} does. Runs on the event loop of the connection, so that no client waits

@@ -9,10 +9,10 @@ import io.reactorraft.server.api.Json;
 import io.reactorraft.server.api.Operations;
 import io.reactorraft.server.api.Replica;
 import io.reactorraft.server.api.RequestGate;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -24,13 +24,10 @@ import reactor.core.publisher.Mono;
 final class WatchRoute {
 
     private static final String LAST_EVENT_ID = "Last-Event-ID";
+    private static final WatchEvent.Encoding ENCODING = WatchRoute::encode;
 
     private final RequestGate gate;
     private final EventStream.Settings streams;
-    private final AtomicReference<@Nullable Written> latest = new AtomicReference<>();
-
-    /** An event that many watchers are told of is written down once. */
-    private record Written(WatchEvent.Changed changed, ByteString event) {}
 
     WatchRoute(RequestGate gate, EventStream.Settings streams) {
         this.gate = gate;
@@ -51,7 +48,7 @@ final class WatchRoute {
         Object client = exchange.client();
         Flux<WatchEvent> events =
                 gate.openedForAWatch().flatMapMany(replica -> Operations.watch(replica, prefix, from, client));
-        Reply stream = new EventStream<>(events, this::event, streams);
+        Reply stream = new EventStream<>(events, WatchRoute::event, streams);
         Replica replica = gate.running();
         // 200 at once, recovered or not: a browser gives up on a stream that answers anything else. 410 is meant to.
         return replica == null
@@ -67,9 +64,9 @@ final class WatchRoute {
         return Query.number(LAST_EVENT_ID, given.get(0), 0);
     }
 
-    private ByteString event(WatchEvent event) {
-        if (event instanceof WatchEvent.Changed changed) {
-            return written(changed);
+    private static ByteString event(WatchEvent event) {
+        if (event instanceof WatchEvent.Batch batch) {
+            return joined(batch.encoded(ENCODING));
         }
         if (event instanceof WatchEvent.Bookmark bookmark) {
             return ByteString.copyFromUtf8("id: " + bookmark.revision() + "\n\n");
@@ -80,18 +77,22 @@ final class WatchRoute {
         throw new AssertionError("an event that nobody knows: " + event);
     }
 
-    private ByteString written(WatchEvent.Changed changed) {
-        Written known = latest.get();
-        if (known != null && known.changed().equals(changed)) {
-            return known.event();
+    /** A batch is one write. The client sees ordinary events. */
+    private static ByteString joined(List<byte[]> events) {
+        if (events.size() == 1) {
+            return UnsafeByteOperations.unsafeWrap(events.get(0)); // a large value is not copied for each watcher
         }
+        ByteBuffer all = ByteBuffer.allocate(
+                events.stream().mapToInt(event -> event.length).sum());
+        events.forEach(all::put);
+        return UnsafeByteOperations.unsafeWrap(all.array());
+    }
+
+    private static byte[] encode(WatchEvent.Changed changed) {
         Change change = changed.change();
         String head = "id: " + change.revision() + "\nevent: " + (change.isDelete() ? "delete" : "put") + "\n";
-        ByteString parts =
-                ByteString.copyFromUtf8(head).concat(EventStream.event(Json.bytes(Documents.change(changed))));
-        // One array, which all watchers share: each would copy the parts.
-        ByteString event = UnsafeByteOperations.unsafeWrap(parts.toByteArray());
-        latest.set(new Written(changed, event));
-        return event;
+        return ByteString.copyFromUtf8(head)
+                .concat(EventStream.event(Json.bytes(Documents.change(changed))))
+                .toByteArray();
     }
 }

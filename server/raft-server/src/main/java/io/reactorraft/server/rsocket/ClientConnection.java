@@ -24,10 +24,12 @@ import io.rsocket.transport.netty.RSocketLengthCodec;
 import io.rsocket.transport.netty.TcpDuplexConnection;
 import java.net.SocketAddress;
 import java.time.Duration;
+import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -129,6 +131,19 @@ final class ClientConnection implements DuplexConnection {
         // Events are written down on the event loop of the connection, so that no client waits for those of others.
         Scheduler loop = Schedulers.fromExecutor(channel().eventLoop());
         return events.concatMap(event -> room().thenReturn(event).subscribeOn(loop), 0);
+    }
+
+    /** As {@link #paced(Flux)}, for events that become several payloads. An event changes threads only once. */
+    <T> Flux<byte[]> paced(Flux<T> events, Function<T, List<byte[]>> payloads) {
+        Scheduler loop = Schedulers.fromExecutor(channel().eventLoop());
+        // Demand comes before room. Otherwise many streams could pass the check for room, and later send all at once.
+        Flux<byte[]> turn = Flux.<byte[]>generate(SynchronousSink::complete).concatWith(room().cast(byte[].class));
+        return events.concatMap(
+                event -> Mono.fromSupplier(() -> payloads.apply(event))
+                        .subscribeOn(loop)
+                        .flatMapMany(Flux::fromIterable)
+                        .concatMap(payload -> turn.concatWith(Mono.just(payload)), 0),
+                0);
     }
 
     /** One after the other, as long as there is room: each sends at once, and may then wait here again. */

@@ -6,12 +6,10 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.reactorraft.coordination.store.Commands;
 import io.reactorraft.coordination.store.Key;
 import io.reactorraft.coordination.store.Versioned;
-import io.reactorraft.coordination.store.WatchEvent;
 import io.reactorraft.coordination.store.proto.Command;
 import io.reactorraft.coordination.store.proto.Condition;
 import io.reactorraft.coordination.store.proto.Result;
 import io.reactorraft.server.access.Role;
-import io.reactorraft.server.api.ConnectionLimit;
 import io.reactorraft.server.api.Documents;
 import io.reactorraft.server.api.Json;
 import io.reactorraft.server.api.NumberedWrites;
@@ -26,7 +24,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /** The routes of the key-value store, for one connection. */
@@ -48,7 +45,7 @@ record KeyRoutes(RequestGate gate, Duration timeout, Routes.Client client) {
     List<Route> routes() {
         DataFormat data = client.data();
         return List.of(
-                Route.stream("watch", data, this::watch),
+                new WatchRoute(gate, client).route(),
                 Route.single("kv.get", Role.READ, data, this::get),
                 Route.single("kv.put", Role.WRITE, data, this::put),
                 Route.single("kv.delete", Role.WRITE, data, this::delete),
@@ -57,33 +54,6 @@ record KeyRoutes(RequestGate gate, Duration timeout, Routes.Client client) {
                 new Route.Single("kv.compact", Role.ADMIN, this::compact),
                 Route.single("writer.open", Role.WRITE, data, this::openWriter),
                 Route.single("writer.close", Role.WRITE, data, this::closeWriter));
-    }
-
-    private Flux<ObjectNode> watch(Request request) {
-        request.only(Set.of("prefix", "from"));
-        Long asked = request.number("from", 1);
-        long from = asked == null ? 0 : asked;
-        ByteString bytes = Operations.prefix(request.text("prefix"));
-        Object address = ConnectionLimit.client(client.connection().remoteAddress());
-        Flux<WatchEvent> events = gate.openedForAWatch()
-                .flatMapMany(replica -> Operations.checkWatch(replica, from, address)
-                        .thenMany(Operations.watch(replica, bytes, from, address)));
-        return client.connection().paced(events).map(KeyRoutes::event);
-    }
-
-    private static ObjectNode event(WatchEvent event) {
-        ObjectNode body = Json.object();
-        if (event instanceof WatchEvent.Changed changed) {
-            body.put("event", changed.change().isDelete() ? "delete" : "put");
-            body.setAll(Documents.change(changed));
-        } else if (event instanceof WatchEvent.Bookmark bookmark) {
-            body.put("event", "bookmark");
-            body.put("revision", bookmark.revision());
-        } else if (event instanceof WatchEvent.Lagged lagged) {
-            body.put("event", "lagged");
-            body.put("resume", lagged.resume());
-        }
-        return body;
     }
 
     private Mono<ObjectNode> get(Request request) {

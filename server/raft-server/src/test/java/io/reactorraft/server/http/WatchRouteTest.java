@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.reactorraft.RaftException;
+import io.reactorraft.coordination.store.Commands;
 import io.reactorraft.coordination.store.Watches;
 import io.reactorraft.server.api.Problem;
 import io.reactorraft.server.http.HttpFixture.Response;
@@ -150,14 +151,12 @@ class WatchRouteTest {
             StepVerifier.create(lines(http, "/v1/watch"), 4)
                     .expectNext("retry: 1000", "", "id: 0", "")
                     .then(() -> {
-                        for (int n = 0; n < 40; n++) {
+                        // More than the backlog and the buffers of the sockets hold together.
+                        for (int n = 1; n <= 160; n++) {
                             http.put("/v1/kv/large", large);
+                            http.node.propose(Commands.compact(n)).block(SOON);
                         }
-                        Flux.range(0, (int) Watches.MAX_LAG + 1)
-                                .flatMap(n -> http.node.propose(small()), 64)
-                                .blockLast(Duration.ofSeconds(60));
                     })
-                    .thenAwait(Watches.MAX_LAG > 0 ? Duration.ofSeconds(4) : Duration.ZERO)
                     .thenRequest(Long.MAX_VALUE)
                     .thenConsumeWhile(line -> !line.equals("event: lagged"))
                     .expectNext("event: lagged")
@@ -171,11 +170,17 @@ class WatchRouteTest {
         }
     }
 
-    private static io.reactorraft.coordination.store.proto.Command small() {
-        return io.reactorraft.coordination.store.Commands.put(
-                io.reactorraft.coordination.store.Key.of("small"),
-                com.google.protobuf.ByteString.EMPTY,
-                io.reactorraft.coordination.store.Commands.always());
+    @Test
+    void aBatchIsARowOfOrdinaryEvents() {
+        try (HttpFixture http = new HttpFixture().running()) {
+            http.put("/v1/kv/a", "1");
+            http.delete("/v1/kv/a");
+            StepVerifier.create(lines(http, "/v1/watch?from=1").skip(4))
+                    .expectNext("id: 1", "event: put", "data: {\"key\":\"a\",\"value\":\"MQ==\",\"revision\":1}", "")
+                    .expectNext("id: 2", "event: delete", "data: {\"key\":\"a\",\"value\":null,\"revision\":2}", "")
+                    .thenCancel()
+                    .verify(SOON);
+        }
     }
 
     /** The connection would only be closed otherwise, and the client would come back at once. */

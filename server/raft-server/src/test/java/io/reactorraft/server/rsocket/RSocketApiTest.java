@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.CompositeByteBuf;
 import io.netty.buffer.Unpooled;
 import io.reactorraft.RaftException;
@@ -41,6 +42,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
@@ -229,7 +231,7 @@ class RSocketApiTest {
         StepVerifier.create(client.requestStream(payload("cluster", "")).map(RSocketApiTest::text))
                 .expectNext(
                         "{\"clusterId\":\"test\",\"id\":\"n1\",\"leader\":\"n1\",\"term\":3,\"history\":\"\",\"generation\":0,"
-                                + "\"batches\":true,\"storeFull\":false,\"members\":["
+                                + "\"batches\":true,\"watchBatches\":true,\"storeFull\":false,\"members\":["
                                 + "{\"id\":\"n1\",\"rsocket\":null,\"voter\":true},{\"id\":\"n2\",\"rsocket\":null,\"voter\":false}]}")
                 .then(() -> node.leadership(4, Role.FOLLOWER, null))
                 .expectNextMatches(shown -> shown.contains("\"leader\":null"))
@@ -270,6 +272,31 @@ class RSocketApiTest {
         reactor.core.publisher.Flux.interval(Duration.ofMillis(5))
                 .filter(tick -> watches.count() == 0)
                 .blockFirst(SOON);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aWatchSendsBatchesOfTheSizeThatItsClientAsksFor(DataFormat format) {
+        for (int n = 0; n < 5; n++) {
+            ask("kv.put", "{\"key\":\"k\",\"value\":\"MQ==\"}");
+        }
+        RSocket own = requireNonNull(RSocketConnector.create()
+                .metadataMimeType(WellKnownMimeType.MESSAGE_RSOCKET_COMPOSITE_METADATA.getString())
+                .dataMimeType("application/" + format)
+                .connect(TcpClientTransport.create(
+                        face.address().host(), face.address().port()))
+                .block(SOON));
+        byte[] request = format.bytes(Json.object().put("from", 1).put("batch", 3));
+        Payload watch = DefaultPayload.create(
+                Unpooled.wrappedBuffer(request), payload("watch", "").metadata());
+
+        StepVerifier.create(own.requestStream(watch)
+                        .concatMap(batch -> Mono.fromCallable(() -> format.parse(ByteBufUtil.getBytes(batch.data()))))
+                        .map(batch -> String.join(",", batch.path("events").findValuesAsText("revision"))))
+                .expectNext("0", "1,2,3", "4,5")
+                .thenCancel()
+                .verify(SOON);
+        own.dispose();
     }
 
     @Test

@@ -6,6 +6,7 @@ import io.etcd.jetcd.KV;
 import io.etcd.jetcd.maintenance.StatusResponse;
 import io.etcd.jetcd.op.Op;
 import io.etcd.jetcd.options.PutOption;
+import io.etcd.jetcd.options.WatchOption;
 import io.reactorraft.benchmarks.load.Contender;
 import io.reactorraft.benchmarks.load.Pause;
 import io.reactorraft.benchmarks.load.Place;
@@ -14,16 +15,21 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The {@code etcd} on the PATH, or a client with jetcd that is connected to the leader alone. */
-public final class EtcdKeys implements Contender.KeyValues {
+public final class EtcdKeys implements Contender.KeyValues, Contender.Events {
+    private final Map<Integer, Client> watchers = new HashMap<>();
+    private String leader = "";
     private @Nullable KV keys;
     private @Nullable PutOption leased;
     private int next;
@@ -32,7 +38,8 @@ public final class EtcdKeys implements Contender.KeyValues {
         if (place.isMember()) {
             ServerProgram.start(serve(place));
         } else {
-            Client client = Client.builder().endpoints(leader(place)).build();
+            leader = leader(place);
+            Client client = Client.builder().endpoints(leader).build();
             keys = client.getKVClient();
             long lease = client.getLeaseClient()
                     .grant(TIME_TO_LIVE.toSeconds())
@@ -102,7 +109,29 @@ public final class EtcdKeys implements Contender.KeyValues {
         return Objects.requireNonNull(keys).get(key());
     }
 
+    @Override
+    public CompletionStage<Long> writeAll(List<byte[]> values) {
+        Op[] puts = values.stream().map(this::put).toArray(Op[]::new);
+        return Objects.requireNonNull(keys)
+                .txn()
+                .Then(puts)
+                .commit()
+                .thenApply(answer -> answer.getHeader().getRevision());
+    }
+
+    @Override
+    public AutoCloseable watch(int watcher, long from, Runnable onEvent, Consumer<Throwable> onFailure) {
+        Client own = watchers.computeIfAbsent(
+                watcher, absent -> Client.builder().endpoints(leader).build());
+        return own.getWatchClient()
+                .watch(
+                        ByteSequence.from(WATCHED_PREFIX, StandardCharsets.UTF_8),
+                        WatchOption.builder().isPrefix(true).withRevision(from).build(),
+                        answer -> answer.getEvents().forEach(event -> onEvent.run()),
+                        onFailure);
+    }
+
     private ByteSequence key() {
-        return ByteSequence.from("bench/" + Math.floorMod(next++, ServerProgram.KEYS), StandardCharsets.UTF_8);
+        return ByteSequence.from(WATCHED_PREFIX + Math.floorMod(next++, ServerProgram.KEYS), StandardCharsets.UTF_8);
     }
 }

@@ -67,7 +67,7 @@ public final class CompareCommand implements Callable<Integer> {
             paramLabel = "NAME[@JAR]",
             description =
                     "The systems (default: all of the subject). @JAR takes ours from the benchmarks.jar of another build, "
-                            + "and its servers from the raft-server.jar in the same folder.")
+                            + "and its servers from the raft-server.jar in the same folder. If JAR is a raft-server.jar, only the servers differ.")
     private List<String> names = new ArrayList<>();
 
     @Option(

@@ -23,6 +23,9 @@ record Entrant(
         int members,
         int clients,
         @Nullable String build) {
+    /** As the {@code build}, this file means the servers of that build with the client of this one. */
+    private static final String SERVER_JAR = "raft-server.jar";
+
     private static final String PEERS = "io.reactorraft.peers.";
     /** These lie among the other systems, because those bring RocksDB. */
     private static final String OURS_ON_ROCKSDB = PEERS + "store.RaftStore";
@@ -72,7 +75,7 @@ record Entrant(
 
     /** The server of another build lies beside that build's {@code benchmarks.jar}. */
     Path serverJar(Path ofThisBuild) {
-        return build == null ? ofThisBuild : Path.of(build).resolveSibling("raft-server.jar");
+        return build == null ? ofThisBuild : Path.of(build).resolveSibling(SERVER_JAR);
     }
 
     boolean needsServerJar() {
@@ -89,7 +92,7 @@ record Entrant(
     /** A build that is older than the contender gets that class from this build. The older build's own classes come first. */
     String ourClassPath() {
         String here = System.getProperty("java.class.path");
-        if (build == null) {
+        if (build == null || (needsServerJar() && Path.of(build).endsWith(SERVER_JAR))) {
             return here;
         }
         return needsPeers() || hasContender(build) ? build : build + File.pathSeparator + here;

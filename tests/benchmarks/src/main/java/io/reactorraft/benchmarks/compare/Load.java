@@ -29,6 +29,10 @@ record Load(String kind, int callers) {
                 .contains(kind);
     }
 
+    boolean countsEvents() {
+        return kind.equals("events") || kind.equals("sse");
+    }
+
     int watchers() {
         if (kind.endsWith("idle")) {
             return callers;

@@ -16,11 +16,15 @@ import java.util.stream.Stream;
 
 /** Prints the turns of a comparison: for each kind of load and each delay a table of medians, then the ratios. */
 final class Report {
+    /** The CPU time of all servers for one event at one watcher, in microseconds. */
+    static final String SERVER_CPU = "serverMicrosPerEvent";
+
     private static final List<Map.Entry<String, String>> RATIOS = List.of(
             Map.entry("opsPerSec", "ops/s"),
             Map.entry("p50", "p50"),
             Map.entry("p99", "p99"),
             Map.entry("cpuSecPerKop", "CPU"),
+            Map.entry(SERVER_CPU, "server CPU"),
             Map.entry("rssSumMb", "memory"),
             Map.entry("firstLockSeconds", "first lock"));
 
@@ -60,6 +64,12 @@ final class Report {
 
     private static void ratios(List<ResultLine> level, Set<String> judged, PrintStream out) {
         Map<String, List<ResultLine>> systems = by(level, line -> line.text("peer"));
+        systems.forEach((name, own) -> {
+            if (own.get(0).pairs().containsKey(SERVER_CPU)) {
+                out.println(name + " at " + own.get(0).text("conc") + ": microseconds of server CPU for an event "
+                        + Ratios.summary(own.stream().mapToDouble(line -> line.number(SERVER_CPU))));
+            }
+        });
         systems.forEach((name, ours) -> systems.forEach((other, theirs) -> {
             if (judged.contains(name) && !judged.contains(other)) {
                 out.println(name + " : " + other + " at " + ours.get(0).text("conc") + ": "

@@ -146,6 +146,10 @@ final class RunningSystem {
             await(user, "role", Duration.ZERO);
         }
         LevelMeasurement measurement = measurement();
+        List<Long> servers = processes.stream()
+                .limit(entrant.members())
+                .flatMap(RunningSystem::pids)
+                .toList();
         int callers = Math.max(1, load.callers() / users.size());
         NodeProcess writer = load.kind().equals("follow") && !entrant.isPeer() ? leader() : null;
         if (writer != null) {
@@ -154,8 +158,10 @@ final class RunningSystem {
         users.forEach(user -> user.send(load.kind() + " " + callers + " " + window.toMillis()));
         await(users.get(0), "measuring", window);
         LevelMeasurement.Sample before = measurement.sample();
+        double serversBefore = cpuSeconds(servers);
         String first = await(users.get(0), "result", window);
         LevelMeasurement.Sample after = measurement.sample();
+        double ofServers = cpuSeconds(servers) - serversBefore;
         if (writer != null) {
             await(writer, "result", window);
         }
@@ -169,8 +175,15 @@ final class RunningSystem {
                     result.number("ops")
                             + ResultLine.parse(await(other, "result", window)).number("ops"));
         }
+        if (load.countsEvents()) {
+            result = result.with(Report.SERVER_CPU, ofServers * 1e6 / result.number("ops"), 3);
+        }
         return Optional.of(
                 heading(load.kind()).with("conc", load.callers()).with(measurement.line(result, before, after)));
+    }
+
+    private static double cpuSeconds(List<Long> pids) {
+        return pids.stream().mapToDouble(new LinuxAccounts()::cpuSeconds).sum();
     }
 
     private Optional<ResultLine> watchedTurn(Load load, Duration window) throws InterruptedException {

@@ -1,10 +1,12 @@
 package io.reactorraft.benchmarks.load;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.locks.Lock;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
 /**
@@ -40,6 +42,22 @@ public interface Contender {
 
         /** Puts a key that expires after {@link #TIME_TO_LIVE}. */
         CompletionStage<?> writeExpiring(byte[] value) throws Exception;
+    }
+
+    /** A key-value store that sends each change to its watchers. */
+    interface Events extends Contender {
+        String WATCHED_PREFIX = "bench/";
+
+        /** Puts one key under {@link #WATCHED_PREFIX} for each value, in one transaction. Answers the store's revision. */
+        CompletionStage<Long> writeAll(List<byte[]> values);
+
+        /** Watches with the system's Java client, from this revision on. Each {@code watcher} has a connection of its own. */
+        AutoCloseable watch(int watcher, long from, Runnable onEvent, Consumer<Throwable> onFailure);
+    }
+
+    /** A store that also offers its changes as server-sent events. */
+    interface HttpEvents extends Events {
+        AutoCloseable watchOverHttp(long from, Runnable onEvent, Consumer<Throwable> onFailure);
     }
 
     /** A system whose committed commands can be read again. */

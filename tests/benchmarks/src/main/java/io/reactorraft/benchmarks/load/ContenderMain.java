@@ -149,6 +149,12 @@ public final class ContenderMain {
                     .run(callers, settle, window, onMeasure)
                     .line();
         }
+        if (kind.equals("events") && contender instanceof Contender.Events system) {
+            return events(system, callers).run(false, window, onMeasure).line();
+        }
+        if (kind.equals("sse") && contender instanceof Contender.HttpEvents system) {
+            return events(system, callers).run(true, window, onMeasure).line();
+        }
         if (contender instanceof Contender.Locks system) {
             return new LockLoad(system, place, kind)
                     .run(callers, settle, window, onMeasure)
@@ -161,6 +167,10 @@ public final class ContenderMain {
     private LoadResult write(int inFlight, Duration settle, Duration window, Runnable onMeasure)
             throws InterruptedException {
         return driver(() -> ((Contender.Writes) contender).write(command())).run(inFlight, settle, window, onMeasure);
+    }
+
+    private EventLoad events(Contender.Events system, int watchers) {
+        return new EventLoad(system, this::command, watchers);
     }
 
     private byte[] command() {

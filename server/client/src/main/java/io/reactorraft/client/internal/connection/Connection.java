@@ -54,6 +54,7 @@ public final class Connection {
     private final AtomicInteger requests = new AtomicInteger();
     private volatile boolean closed;
     private volatile boolean earlierRelease;
+    private volatile boolean watchBatches;
     private volatile int era;
 
     /** The encoded metadata for the requests of one route, and the token in it. */
@@ -126,6 +127,15 @@ public final class Connection {
     /** Whether the server has only the routes of keys, watches and leadership. */
     public boolean isEarlierRelease() {
         return earlierRelease;
+    }
+
+    public void markWatchBatches(boolean offered) {
+        watchBatches = offered;
+    }
+
+    /** Whether the server can send the events of a watch in batches. Servers up to 0.6 refuse such a request. */
+    public boolean hasWatchBatches() {
+        return watchBatches;
     }
 
     public boolean isClosed() {

@@ -15,6 +15,12 @@ final class Watch {
     /** In place of the first revision: the server's next. */
     static final long FROM_NOW_ON = 0;
 
+    /** The most events that this client takes in one batch. The server also limits the bytes. */
+    private static final int MAX_BATCH_EVENTS = 1_000;
+
+    /** Batches that a watch fetches ahead of its subscriber. */
+    private static final int MAX_UNREAD_BATCHES = 8;
+
     private final String prefix;
     private volatile long next;
     private volatile @Nullable Integer era;
@@ -37,7 +43,11 @@ final class Watch {
         }
         era = connection.era();
         Document request = new Document().with("prefix", prefix).with("from", next == FROM_NOW_ON ? null : next);
-        return connection.stream("watch", request).handle(this::follow);
+        Flux<Document> events = connection.hasWatchBatches()
+                ? connection.stream("watch", request.with("batch", MAX_BATCH_EVENTS))
+                        .concatMapIterable(batch -> batch.objects("events"), MAX_UNREAD_BATCHES)
+                : connection.stream("watch", request);
+        return events.handle(this::follow);
     }
 
     private void follow(Document event, SynchronousSink<Event> changes) {

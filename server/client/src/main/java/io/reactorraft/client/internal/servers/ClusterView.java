@@ -27,6 +27,7 @@ public record ClusterView(
     /** The server's view now, and at each change. Ends with the connection, or when the server begins to stop. */
     static Flux<ClusterView> of(Connection connection) {
         return connection.stream("cluster", new Document())
+                .doOnNext(cluster -> connection.markWatchBatches(cluster.isTrue("watchBatches")))
                 .map(cluster -> read(cluster, cluster))
                 .onErrorResume(Failure.ofType(Failure.NOT_FOUND), noRoute -> ofEarlierRelease(connection));
     }

@@ -14,7 +14,6 @@ import io.reactorraft.server.cli.remote.ResumedStream;
 import io.reactorraft.server.text.SettingText;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.Base64;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -28,7 +27,7 @@ import picocli.CommandLine.Parameters;
         description = "Shows changes under a prefix as they come. Ctrl-C ends it.")
 public final class WatchCommand extends ClientCommand {
 
-    private static final Duration BETWEEN_WARNINGS = Duration.ofSeconds(10);
+    private static final int REVISION_WIDTH = 8;
 
     @Parameters(index = "0", arity = "0..1", paramLabel = "PREFIX", description = "What their keys begin with.")
     private String prefix = "";
@@ -40,7 +39,9 @@ public final class WatchCommand extends ClientCommand {
     private long count = Long.MAX_VALUE;
 
     private long shown;
-    private @Nullable Long warnedNanos;
+
+    /** The lines of one read from the server. A write for each line would be slower than an import. */
+    private final StringBuilder unprinted = new StringBuilder();
 
     @Override
     public Integer call() throws IOException {
@@ -49,7 +50,8 @@ public final class WatchCommand extends ClientCommand {
             Endpoints endpoints = new Endpoints(client);
             long first = from == null ? now(endpoints) + 1 : from;
             String path = "/v1/watch?" + watched + "&from=" + first;
-            new ResumedStream(endpoints, root.out::readerHasGone).read(path, this::isNotEnough);
+            ResumedStream stream = new ResumedStream(endpoints, root.out::readerHasGone, this::tell);
+            stream.read(path, event -> isNotEnough(event, stream), this::flush);
         }
         return ExitCode.DONE;
     }
@@ -65,47 +67,44 @@ public final class WatchCommand extends ClientCommand {
                 .asLong();
     }
 
-    private boolean isNotEnough(EventLines.Event event) throws IOException {
+    private boolean isNotEnough(EventLines.Event event, ResumedStream stream) throws IOException {
         if (event.name().equals("put") || event.name().equals("delete")) {
-            show(event);
+            unprinted.append(line(event)).append(System.lineSeparator());
             shown++;
         } else if (event.name().equals("no-leader")) {
-            warn(Json.parse(event.data().getBytes(StandardCharsets.UTF_8))
-                    .path("detail")
-                    .asText());
+            flush();
+            JsonNode problem = Json.parse(event.data().getBytes(StandardCharsets.UTF_8));
+            stream.warn(problem.path("detail").asText() + "; trying the next endpoint");
         }
         return shown < count;
     }
 
-    /** Without a majority, every member ends the stream at once. */
-    private void warn(String why) {
-        long now = System.nanoTime();
-        if (warnedNanos == null || now - warnedNanos >= BETWEEN_WARNINGS.toNanos()) {
-            warnedNanos = now;
-            tell(why + "; trying the next endpoint");
+    private void flush() {
+        if (!unprinted.isEmpty()) {
+            byte[] lines = unprinted.toString().getBytes(StandardCharsets.UTF_8);
+            unprinted.setLength(0);
+            root.out.writeBytes(lines);
         }
     }
 
-    private void show(EventLines.Event event) throws IOException {
+    private String line(EventLines.Event event) throws IOException {
         JsonNode entry = Json.parse(event.data().getBytes(StandardCharsets.UTF_8));
         if (client.json()) {
-            root.out.println(Json.object()
+            return Json.object()
                     .put("event", event.name())
                     .setAll((ObjectNode) entry)
-                    .toString());
-            return;
+                    .toString();
         }
         String cause =
                 entry.has("cause") ? "(" + SettingText.shown(entry.path("cause").asText()) + ")" : "";
         String value = entry.path("value").isNull()
                 ? cause
                 : Table.cell(Base64.getDecoder().decode(entry.path("value").asText()));
-        root.out.println(String.format(
-                        "%8d  %-6s  %s  %s",
-                        entry.path("revision").asLong(),
-                        event.name(),
-                        SettingText.shown(entry.path("key").asText()),
-                        value)
-                .stripTrailing());
+        // String.format would take more time than all other work on an event.
+        String revision = entry.path("revision").asText();
+        String padding = " ".repeat(Math.max(0, REVISION_WIDTH - revision.length()));
+        String kind = event.name().equals("put") ? "put   " : event.name();
+        String key = SettingText.shown(entry.path("key").asText());
+        return String.join("  ", padding + revision, kind, key, value).stripTrailing();
     }
 }

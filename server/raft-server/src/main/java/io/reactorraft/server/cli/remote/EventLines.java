@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
 public final class EventLines implements AutoCloseable {
 
     private final InputStream in;
-    private final byte[] read = new byte[8 << 10];
+    private final Runnable beforeRead;
+    private final byte[] read = new byte[64 << 10];
     private int at;
     private int end;
     private @Nullable String lastId;
@@ -23,7 +24,9 @@ public final class EventLines implements AutoCloseable {
      */
     public record Event(String name, String data) {}
 
-    EventLines(InputStream in) {
+    /** {@code beforeRead} runs whenever all that has arrived is used up, so before each possible wait. */
+    EventLines(InputStream in, Runnable beforeRead) {
+        this.beforeRead = beforeRead;
         this.in = in;
     }
 
@@ -59,17 +62,22 @@ public final class EventLines implements AutoCloseable {
         ByteArrayOutputStream line = new ByteArrayOutputStream();
         while (true) {
             if (at == end) {
+                beforeRead.run();
                 at = 0;
                 end = Math.max(0, in.read(read));
                 if (end == 0) {
                     return null;
                 }
             }
-            byte next = read[at++];
-            if (next == '\n') {
+            int start = at;
+            while (at < end && read[at] != '\n') {
+                at++;
+            }
+            line.write(read, start, at - start);
+            if (at < end) {
+                at++;
                 return line.toString(StandardCharsets.UTF_8);
             }
-            line.write(next);
         }
     }
 

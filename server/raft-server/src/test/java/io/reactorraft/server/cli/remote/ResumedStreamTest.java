@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.reactorraft.server.cli.console.OutputLostException;
+import io.reactorraft.server.cli.console.RequestFailedException;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -18,6 +19,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -29,6 +31,7 @@ class ResumedStreamTest {
     private final HttpServer server;
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final List<String> resumedBehind = new CopyOnWriteArrayList<>();
+    private final List<String> warnings = new CopyOnWriteArrayList<>();
     private final List<Long> askedNanos = new CopyOnWriteArrayList<>();
 
     ResumedStreamTest() throws IOException {
@@ -46,7 +49,10 @@ class ResumedStreamTest {
     @Test
     void aStreamOfWhichNothingComesIsResumed() throws IOException {
         server.createContext("/", this::openOne); // and leaves it open
-        assertThat(read(new ResumedStream(endpoints(), () -> false, Duration.ofMillis(500), Duration.ZERO), 2))
+        assertThat(read(
+                        new ResumedStream(
+                                endpoints(), () -> false, warnings::add, Duration.ofMillis(500), Duration.ZERO),
+                        2))
                 .containsExactly("event 1", "event 2");
         assertThat(resumedBehind).containsExactly("null", "1");
     }
@@ -58,7 +64,7 @@ class ResumedStreamTest {
             exchange.close();
         });
         Duration pause = Duration.ofMillis(300);
-        assertThat(read(new ResumedStream(endpoints(), () -> false, LONG, pause), 3))
+        assertThat(read(new ResumedStream(endpoints(), () -> false, warnings::add, LONG, pause), 3))
                 .hasSize(3);
         assertThat(askedNanos.get(2) - askedNanos.get(0))
                 .isGreaterThanOrEqualTo(pause.multipliedBy(2).toNanos());
@@ -68,13 +74,54 @@ class ResumedStreamTest {
     void aStreamThatNobodyReadsEndsThoughNothingComes() {
         server.createContext("/", this::openOne); // and leaves it open
         AtomicBoolean gone = new AtomicBoolean();
-        ResumedStream stream = new ResumedStream(endpoints(), gone::get);
+        ResumedStream stream = new ResumedStream(endpoints(), gone::get, warnings::add);
         assertThatExceptionOfType(OutputLostException.class)
                 .isThrownBy(() -> stream.read("/v1/watch", event -> {
                     gone.set(true); // as head does, once it has its line
                     return true;
                 }));
         assertThat(askedNanos).hasSize(1);
+    }
+
+    @Test
+    @Tag("slow")
+    void anOpenStreamOutlastsAnOutageThatIsLongerThanTheTimeout() throws IOException {
+        server.createContext("/", exchange -> {
+            try (exchange) {
+                if (!askedNanos.isEmpty() && warnings.isEmpty()) {
+                    exchange.sendResponseHeaders(503, -1);
+                } else {
+                    openOne(exchange);
+                }
+            }
+        });
+        Endpoints impatient = EndpointsTest.endpoints(
+                "http://127.0.0.1:" + server.getAddress().getPort(), "3s");
+        server.createContext("/warm", exchange -> exchange.sendResponseHeaders(204, -1));
+        impatient.send(Endpoints.Request.get("/warm"), LONG); // loads the classes outside the short timeout
+
+        assertThat(read(new ResumedStream(impatient, () -> false, warnings::add, LONG, Duration.ZERO), 2))
+                .hasSize(2);
+        assertThat(resumedBehind).startsWith("null", "1");
+        assertThat(warnings).first().asString().endsWith("; still trying");
+        assertThat(warnings).last().asString().startsWith("connected again");
+    }
+
+    @Test
+    void aRefusalEndsAnOpenStream() {
+        server.createContext("/", exchange -> {
+            try (exchange) {
+                if (askedNanos.isEmpty()) {
+                    openOne(exchange);
+                } else {
+                    exchange.sendResponseHeaders(410, -1);
+                }
+            }
+        });
+        assertThatExceptionOfType(RequestFailedException.class)
+                .isThrownBy(
+                        () -> read(new ResumedStream(endpoints(), () -> false, warnings::add, LONG, Duration.ZERO), 2))
+                .withMessageContaining("410");
     }
 
     private void openOne(HttpExchange exchange) throws IOException {

@@ -1,4 +1,4 @@
-package io.reactorraft.benchmarks;
+package io.reactorraft.benchmarks.load;
 
 import io.netty.buffer.ByteBuf;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -8,31 +8,34 @@ import java.util.concurrent.atomic.AtomicInteger;
  *
  * <p><b>Threads.</b> {@link #take} on one at a time, the rest on any.
  */
-final class EventLines {
+public final class EventLines {
     private final AtomicInteger ids = new AtomicInteger();
     private final AtomicInteger data = new AtomicInteger();
     private boolean begins = true;
 
-    EventLines take(ByteBuf bytes) {
-        for (int at = bytes.readerIndex(); at < bytes.writerIndex(); at++) {
+    public EventLines take(ByteBuf bytes) {
+        int at = bytes.readerIndex();
+        while (at < bytes.writerIndex()) {
             byte read = bytes.getByte(at);
             if (begins && read == 'i') {
                 ids.incrementAndGet();
             } else if (begins && read == 'd') {
                 data.incrementAndGet();
             }
-            begins = read == '\n';
+            int end = bytes.indexOf(at, bytes.writerIndex(), (byte) '\n');
+            begins = end >= 0;
+            at = begins ? end + 1 : bytes.writerIndex();
         }
         return this;
     }
 
     /** Ids of events and bookmarks. */
-    int ids() {
+    public int ids() {
         return ids.get();
     }
 
     /** Events with data: changes, or values of leadership. */
-    int data() {
+    public int data() {
         return data.get();
     }
 }

@@ -1,4 +1,4 @@
-package io.reactorraft.benchmarks;
+package io.reactorraft.benchmarks.load;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
