@@ -1,9 +1,9 @@
 package io.reactorraft.benchmarks;
 
-import io.reactorraft.benchmarks.load.EventLines;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelOption;
 import io.reactorraft.benchmarks.load.BenchmarkException;
+import io.reactorraft.benchmarks.load.EventLines;
 import java.time.Duration;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;

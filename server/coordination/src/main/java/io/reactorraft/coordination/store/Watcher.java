@@ -18,8 +18,8 @@ final class Watcher {
     /** An event counts this many times its size, because it is encoded and then copied on its way to the socket. */
     private static final int COPIES = 3;
 
-    /** A batch has at most so many bytes, or one change. */
-    static final int MAX_BATCH_BYTES = 64 << 10;
+    /** A batch has at most so many bytes, or one change. With its values in base64, it fits one fragment of RSocket. */
+    static final int MAX_BATCH_BYTES = 48 << 10;
 
     /** What a change counts in a batch beside its key and value. */
     private static final int OVERHEAD_BYTES = 96;

@@ -204,7 +204,7 @@ class WatchesTest {
             state.apply(Commands.expire());
         }
         assertThat(watches.reaches(60_001)).isFalse();
-        for (int second = 0; second < 120; second++) {
+        for (int second = 0; second < 150; second++) {
             time.advanceTimeBy(Watches.SWEEP);
             client.ask(1);
         }

@@ -30,7 +30,7 @@ record Load(String kind, int callers) {
     }
 
     boolean countsEvents() {
-        return kind.equals("events") || kind.equals("sse");
+        return Set.of("events", "sse", "history").contains(kind);
     }
 
     int watchers() {

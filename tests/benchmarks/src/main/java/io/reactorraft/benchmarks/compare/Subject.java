@@ -54,10 +54,10 @@ enum Subject {
     /**
      * Keys that one client writes and reads at three servers. {@code transaction-N} puts two keys at once, and
      * {@code ttl-N} puts a key with a time to live. {@code events-N} has N watchers with the Java client, and {@code sse-N} has them
-     * over HTTP.
+     * over HTTP. Under {@code history-N}, they read earlier changes, and nobody writes.
      */
     CLIENTS(
-            "write-1,write-64,read-64,transaction-64,ttl-64,events-20,sse-20",
+            "write-1,write-64,read-64,transaction-64,ttl-64,events-20,sse-20,history-20",
             Entrant.ours("reactor-raft", RaftClientKeys.class, 1),
             Entrant.peer("etcd", "EtcdKeys", 1)),
     /** The first locks of new JVMs without flags. Each turn starts new processes. */

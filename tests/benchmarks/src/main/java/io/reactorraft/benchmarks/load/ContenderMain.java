@@ -152,6 +152,9 @@ public final class ContenderMain {
         if (kind.equals("events") && contender instanceof Contender.Events system) {
             return events(system, callers).run(false, window, onMeasure).line();
         }
+        if (kind.equals("history") && contender instanceof Contender.Events system) {
+            return events(system, callers).replay(window, onMeasure).line();
+        }
         if (kind.equals("sse") && contender instanceof Contender.HttpEvents system) {
             return events(system, callers).run(true, window, onMeasure).line();
         }

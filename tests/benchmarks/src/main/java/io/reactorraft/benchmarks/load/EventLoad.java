@@ -25,6 +25,9 @@ final class EventLoad {
     private static final int TRANSACTIONS_A_ROUND = 20;
     private static final int KEYS_A_ROUND = KEYS_A_TRANSACTION * TRANSACTIONS_A_ROUND;
 
+    /** These changes are more than a server keeps encoded, so one replay does not spare the next replay its work. */
+    private static final int ROUNDS_A_REPLAY = 5;
+
     private final Contender.Events system;
     private final Supplier<byte[]> values;
     private final int watchers;
@@ -48,8 +51,8 @@ final class EventLoad {
             for (int watcher = 0; watcher < watchers; watcher++) {
                 watches.add(
                         overHttp
-                                ? ((Contender.HttpEvents) system).watchOverHttp(from, counter(), this::fail)
-                                : system.watch(watcher, from, counter(), this::fail));
+                                ? ((Contender.HttpEvents) system).watchOverHttp(from, counter(KEYS_A_ROUND), this::fail)
+                                : system.watch(watcher, from, counter(KEYS_A_ROUND), this::fail));
             }
             round(); // after it, all watches are open
             onMeasure.run();
@@ -67,10 +70,36 @@ final class EventLoad {
         }
     }
 
-    private Runnable counter() {
+    /** Writes first, and measures only how the watchers read these changes, again and again. So no write counts. */
+    LoadResult replay(Duration window, Runnable onMeasure) throws Exception {
+        long from = write().get() + 1;
+        for (int round = 0; round < ROUNDS_A_REPLAY; round++) {
+            writeRound();
+        }
+        int keys = ROUNDS_A_REPLAY * KEYS_A_ROUND;
+        onMeasure.run();
+        Histogram replays = new Histogram(LoadDriver.LONGEST.toNanos(), 3);
+        long begin = System.nanoTime();
+        do {
+            long opened = System.nanoTime();
+            List<AutoCloseable> watches = new ArrayList<>();
+            for (int watcher = 0; watcher < watchers; watcher++) {
+                watches.add(system.watch(watcher, from, counter(keys), this::fail));
+            }
+            awaitWatchers();
+            replays.recordValue(System.nanoTime() - opened);
+            for (AutoCloseable watch : watches) {
+                watch.close();
+            }
+        } while (System.nanoTime() - begin < window.toNanos());
+        long events = replays.getTotalCount() * keys * watchers;
+        return new LoadResult(events, System.nanoTime() - begin, 0, LoadDriver.NO_ERROR, replays);
+    }
+
+    private Runnable counter(int expected) {
         AtomicLong events = new AtomicLong();
         return () -> {
-            if (events.incrementAndGet() % KEYS_A_ROUND == 0) {
+            if (events.incrementAndGet() % expected == 0) {
                 arrived.release();
             }
         };
@@ -84,17 +113,25 @@ final class EventLoad {
     /** Returns the nanoseconds that the round took. */
     private long round() throws Exception {
         long begin = System.nanoTime();
+        writeRound();
+        awaitWatchers();
+        return System.nanoTime() - begin;
+    }
+
+    private void writeRound() throws Exception {
         CompletableFuture.allOf(
                         Stream.generate(this::write).limit(TRANSACTIONS_A_ROUND).toArray(CompletableFuture<?>[]::new))
                 .get();
-        if (!arrived.tryAcquire(watchers, LoadDriver.DRAIN.toSeconds(), TimeUnit.SECONDS)) {
-            throw new BenchmarkException("a watcher lacks events after " + LoadDriver.DRAIN.toSeconds() + " s");
+    }
+
+    private void awaitWatchers() throws InterruptedException {
+        if (!arrived.tryAcquire(watchers, LoadDriver.LONGEST.toSeconds(), TimeUnit.SECONDS)) {
+            throw new BenchmarkException("a watcher lacks events after " + LoadDriver.LONGEST.toSeconds() + " s");
         }
         Throwable failed = failure.get();
         if (failed != null) {
             throw new BenchmarkException("a watch has ended", failed);
         }
-        return System.nanoTime() - begin;
     }
 
     private CompletableFuture<Long> write() {
