@@ -187,7 +187,7 @@ class WatchesTest {
         Client late = new Client("a").watch(1).ask(Long.MAX_VALUE);
         assertThat(late.told).isEmpty();
         assertThat(late.lagged).isTrue();
-        assertThat(open.ask(1).told).isEqualTo(revisions(1, 500));
+        assertThat(open.ask(Long.MAX_VALUE).told).isEqualTo(revisions(1, 500));
         time.advanceTimeBy(Watches.SWEEP);
         assertThat(watches.backlogBytes()).isZero();
     }
