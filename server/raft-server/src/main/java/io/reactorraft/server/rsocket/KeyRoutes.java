@@ -6,14 +6,12 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.reactorraft.coordination.store.Commands;
 import io.reactorraft.coordination.store.Key;
 import io.reactorraft.coordination.store.Versioned;
-import io.reactorraft.coordination.store.WatchEvent;
 import io.reactorraft.coordination.store.proto.Command;
 import io.reactorraft.coordination.store.proto.Condition;
 import io.reactorraft.coordination.store.proto.Result;
 import io.reactorraft.server.access.Permit;
 import io.reactorraft.server.access.Reach;
 import io.reactorraft.server.access.Role;
-import io.reactorraft.server.api.ConnectionLimit;
 import io.reactorraft.server.api.Documents;
 import io.reactorraft.server.api.Json;
 import io.reactorraft.server.api.NumberedWrites;
@@ -29,7 +27,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /** The routes of the key-value store, for one connection. */
@@ -54,7 +51,7 @@ record KeyRoutes(RequestGate gate, Duration timeout, Routes.Client client) {
     List<Route> routes() {
         DataFormat data = client.data();
         return List.of(
-                Route.stream("watch", Reach.BY_PREFIX, data, this::watch),
+new WatchRoute(gate, client).route(),
                 Route.single("kv.get", Role.READ, Reach.BY_PREFIX, data, this::get),
                 Route.single("kv.put", Role.WRITE, Reach.BY_PREFIX, data, this::put),
                 Route.single("kv.delete", Role.WRITE, Reach.BY_PREFIX, data, this::delete),
@@ -65,34 +62,7 @@ record KeyRoutes(RequestGate gate, Duration timeout, Routes.Client client) {
                 Route.single("writer.close", Role.WRITE, Reach.BY_PREFIX, data, this::closeWriter));
     }
 
-    private Flux<ObjectNode> watch(Request request) {
-        request.only(Set.of("prefix", "from"));
-        Long asked = request.number("from", 1);
-        long from = asked == null ? 0 : asked;
-        ByteString bytes = Operations.prefix(request.text("prefix"));
-        request.permit().require(Role.READ, bytes.toStringUtf8());
-        Object address = ConnectionLimit.client(client.connection().remoteAddress());
-        Flux<WatchEvent> events = gate.openedForAWatch()
-                .flatMapMany(replica -> Operations.checkWatch(replica, from, address)
-                        .thenMany(Operations.watch(replica, bytes, from, address)));
-        return client.connection().paced(events).map(KeyRoutes::event);
-    }
-
-    private static ObjectNode event(WatchEvent event) {
-        ObjectNode body = Json.object();
-        if (event instanceof WatchEvent.Changed changed) {
-            body.put("event", changed.change().isDelete() ? "delete" : "put");
-            body.setAll(Documents.change(changed));
-        } else if (event instanceof WatchEvent.Bookmark bookmark) {
-            body.put("event", "bookmark");
-            body.put("revision", bookmark.revision());
-        } else if (event instanceof WatchEvent.Lagged lagged) {
-            body.put("event", "lagged");
-            body.put("resume", lagged.resume());
-        }
-        return body;
-    }
-
+    
     private Mono<ObjectNode> get(Request request) {
         Replica replica = gate.pass();
         request.only(Set.of("key", "consistency", "revision"));

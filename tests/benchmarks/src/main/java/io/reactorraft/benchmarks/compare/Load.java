@@ -29,6 +29,10 @@ record Load(String kind, int callers) {
                 .contains(kind);
     }
 
+    boolean countsEvents() {
+        return Set.of("events", "sse", "history").contains(kind);
+    }
+
     int watchers() {
         if (kind.endsWith("idle")) {
             return callers;
