@@ -37,7 +37,7 @@ public final class RegisteredKey {
         last = now;
         if (now.kind() == KeyState.Kind.PRESENT) {
             isDue = false;
-            if (before.session() == session && now.session() != session) {
+            if (before.session() == session && now.session() != session && now.session() >= 0) {
                 warnings.accept(
                         "was overwritten by " + (now.session() == 0 ? "a put without a session" : "another session"));
             }
@@ -51,11 +51,11 @@ public final class RegisteredKey {
             return; // the next session puts the key
         }
         // A cancelled registration deletes its key with an ordinary request. So the owner of the value decides.
-        boolean hasOtherEnded = how == KeyState.Kind.ENDED || (owner != 0 && owner != session);
+        boolean hasOtherEnded = how == KeyState.Kind.ENDED || (owner > 0 && owner != session);
         isDue = hasOtherEnded || undoesDeletes;
         isGivenUp = !isDue;
         String what = switch (how) {
-            case ENDED -> owner == 0 ? "has expired" : "has ended with another session";
+            case ENDED -> owner > 0 ? "has ended with another session" : "has expired";
             case DELETED -> hasOtherEnded ? "was deleted while another session had it" : "was deleted";
             default -> "was removed while its changes could not be followed";
         };

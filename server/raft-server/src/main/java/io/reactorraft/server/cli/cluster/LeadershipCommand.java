@@ -28,7 +28,7 @@ public final class LeadershipCommand extends ClientCommand {
     public Integer call() throws IOException {
         Endpoints endpoints = new Endpoints(client);
         if (follow) {
-            new ResumedStream(endpoints, root.out::readerHasGone).read(PATH, event -> {
+            new ResumedStream(endpoints, root.out::readerHasGone, this::tell).read(PATH, event -> {
                 showLeadership(Json.parse(event.data().getBytes(StandardCharsets.UTF_8)));
                 return true;
             });

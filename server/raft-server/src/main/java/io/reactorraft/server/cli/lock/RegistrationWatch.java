@@ -87,7 +87,7 @@ final class RegistrationWatch {
             hasGap = false;
         }
         putBackIfDue();
-        new ResumedStream(endpoints, () -> isStopped)
+        new ResumedStream(endpoints, () -> isStopped, line -> warnings.accept("has a watch that reports: " + line))
                 .read("/v1/watch?" + KeyPath.prefix(key) + "&from=" + (seen + 1), this::take);
     }
 
@@ -99,8 +99,8 @@ final class RegistrationWatch {
         long revision = change.path("revision").asLong();
         if (change.path("key").asText().equals(key)) {
             KeyState ifAbsent = change.has("cause") ? KeyState.ENDED : KeyState.DELETED;
-            // The event of a put does not name the session.
-            registered.see(event.name().equals("put") ? stateIn(read("&revision=" + revision)) : ifAbsent);
+            seen = revision - 1; // if the read fails, the watch resumes here
+registered.see(event.name().equals("put") ? stateAfterPut(revision) : ifAbsent);
             seen = revision;
             putBackIfDue();
             hasWarned = false;
@@ -108,7 +108,14 @@ final class RegistrationWatch {
         return true;
     }
 
-    private void putBackIfDue() {
+    /** The event of a put does not name the session. An open watch outlasts a compaction, and the read does not. */
+private KeyState stateAfterPut(long revision) throws IOException {
+try { return stateIn(read("&revision=" + revision)); } catch (RequestFailedException failed) {
+if (failed.problem().equals("compacted")) { return KeyState.OWNER_UNKNOWN; }
+throw failed; }
+}
+
+private void putBackIfDue() {
         try {
             if (registered.isDue()) {
                 putIfAbsent.run();

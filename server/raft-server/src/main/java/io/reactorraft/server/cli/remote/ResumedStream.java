@@ -41,10 +41,7 @@ public final class ResumedStream {
         boolean read(EventLines.Event event) throws IOException;
     }
 
-    /** {@code readerHasGone}: whether nobody will see the events; asked about once a second. */
-    public ResumedStream(Endpoints endpoints, BooleanSupplier readerHasGone) {
-        this(endpoints, readerHasGone, System.err::println);
-    }
+    
 
     /** {@code readerHasGone} is asked about once a second. {@code warnings} takes the lines about outages. */
     public ResumedStream(Endpoints endpoints, BooleanSupplier readerHasGone, Consumer<String> warnings) {
