@@ -62,7 +62,13 @@ public record CertificateNames(List<String> hosts, List<String> addresses, List<
      * names each {@code x.example.com} and nothing else.
      */
     public boolean coverHost(String host) {
-        byte[] address = NetUtil.createByteArrayFromIpAddressString(host);
+        // NetUtil starts the logging and lists the network interfaces, which is slow for a short program. The usual
+        // cases avoid it.
+        if (addresses.contains(host)) {
+            return true;
+        }
+        boolean mayBeAddress = host.contains(":") || host.matches("[0-9.]+");
+        byte[] address = mayBeAddress ? NetUtil.createByteArrayFromIpAddressString(host) : null;
         if (address != null) {
             return addresses.stream()
                     .anyMatch(each -> Arrays.equals(address, NetUtil.createByteArrayFromIpAddressString(each)));

@@ -14,7 +14,26 @@ public final class RaftServer {
     public static void main(String[] arguments) {
         // Keys are UTF-8 whatever the locale is, which is none where cron runs a script.
         PrintStream err = new PrintStream(System.err, true, StandardCharsets.UTF_8);
-        System.exit(
-                CommandLineInterface.run(arguments, System.getenv(), new FileOutputStream(FileDescriptor.out), err));
+        // Otherwise picocli searches for Groovy, and loads types that no flag has. Durations have a converter of ours.
+        System.setProperty("picocli.disable.closures", "true");
+        System.setProperty("picocli.converters.excludes", "java.(sql|time).*");
+        int code = CommandLineInterface.run(arguments, System.getenv(), new FileOutputStream(FileDescriptor.out), err);
+        endHttpClients();
+        System.exit(code);
+    }
+
+    /**
+     * At its exit, the JVM waits 300 ms for threads in native code, such as the selector of an HTTP client. Java 17 cannot close
+     * that client, but its selector ends on an interrupt.
+     */
+    private static void endHttpClients() {
+        Thread[] threads = new Thread[Thread.activeCount()];
+        int count = Thread.enumerate(threads);
+        for (int i = 0; i < count; i++) {
+            String name = threads[i].getName();
+            if (name.startsWith("HttpClient-") && name.endsWith("-SelectorManager")) {
+                threads[i].interrupt();
+            }
+        }
     }
 }

@@ -58,7 +58,7 @@ class StartScriptTest {
             assertThat(second.outLines()).anyMatch(line -> line.contains(FROM_ARCHIVE));
             stop(second);
         }
-        Path archive = archive().orElseThrow();
+        Path archive = archive("classes-").orElseThrow();
         byte[] whole = Files.readAllBytes(archive);
         byte[] damaged = whole.clone();
         Arrays.fill(damaged, 1 << 16, damaged.length, (byte) 0);
@@ -68,6 +68,31 @@ class StartScriptTest {
         Files.write(archive, whole);
         Files.setLastModifiedTime(jar, FileTime.fromMillis(0));
         assertStartsWithoutArchive(options);
+    }
+
+    @Test
+    void aShortCommandThatGotAnAnswerMakesTheArchiveForTheNextOnes() throws IOException {
+        install("programs");
+        try (ServerProcess member = serve("JAVA_OPTS=-Xshare:auto -XX:TieredStopAtLevel=1")) {
+            assertThat(usesArchive("get", "--help")).isFalse();
+            long end = System.nanoTime() + SOON.toNanos();
+            while (Files.exists(cache().resolve("commands.attempt")) && System.nanoTime() < end) {
+                ServerProcess.pause();
+            }
+            assertThat(usesArchive("put", "a", "1")).isFalse();
+            awaitArchive("commands-", "commands.log");
+            assertThat(usesArchive("get", "a")).isTrue();
+            stop(member);
+        }
+    }
+
+    private boolean usesArchive(String... command) {
+        List<String> variables =
+                List.of("JAVA_OPTS=-Xlog:class+load", "RAFT_TIMEOUT=60s", "RAFT_ENDPOINTS=127.0.0.1:" + ports.get(0));
+        try (ServerProcess ran = run(variables, command)) {
+            assertThat(ran.awaitExit(SOON)).as(ran.everything()).isZero();
+            return ran.outLines().stream().anyMatch(line -> line.contains(FROM_ARCHIVE));
+        }
     }
 
     private void assertStartsWithoutArchive(String options) {
@@ -218,16 +243,20 @@ class StartScriptTest {
     }
 
     private void awaitArchive() throws IOException {
-        long end = System.nanoTime() + SOON.toNanos();
-        while (archive().isEmpty() && System.nanoTime() < end) {
-            ServerProcess.pause();
-        }
-        assertThat(archive()).as(Files.readString(cache().resolve("last.log"))).isPresent();
+        awaitArchive("classes-", "last.log");
     }
 
-    private Optional<Path> archive() throws IOException {
+    private void awaitArchive(String prefix, String log) throws IOException {
+        long end = System.nanoTime() + SOON.toNanos();
+        while (archive(prefix).isEmpty() && System.nanoTime() < end) {
+            ServerProcess.pause();
+        }
+        assertThat(archive(prefix)).as(Files.readString(cache().resolve(log))).isPresent();
+    }
+
+    private Optional<Path> archive(String prefix) throws IOException {
         try (Stream<Path> files = Files.list(cache())) {
-            return files.filter(file -> file.getFileName().toString().startsWith("classes-"))
+            return files.filter(file -> file.getFileName().toString().startsWith(prefix))
                     .findAny();
         }
     }

@@ -1,41 +1,16 @@
 package io.reactorraft.server.cli;
 
 import io.reactorraft.RaftVersion;
-import io.reactorraft.server.cli.cluster.BackupCommand;
-import io.reactorraft.server.cli.cluster.LeadershipCommand;
-import io.reactorraft.server.cli.cluster.MemberCommand;
-import io.reactorraft.server.cli.cluster.MembersCommand;
-import io.reactorraft.server.cli.cluster.SettingsCommand;
-import io.reactorraft.server.cli.cluster.SnapshotCommand;
-import io.reactorraft.server.cli.cluster.StatusCommand;
-import io.reactorraft.server.cli.cluster.TransferCommand;
 import io.reactorraft.server.cli.console.ExitCode;
 import io.reactorraft.server.cli.console.Messages;
 import io.reactorraft.server.cli.console.OutputLostException;
 import io.reactorraft.server.cli.console.Results;
 import io.reactorraft.server.cli.console.RootCommand;
-import io.reactorraft.server.cli.keys.CompactCommand;
-import io.reactorraft.server.cli.keys.DeleteCommand;
-import io.reactorraft.server.cli.keys.GetCommand;
-import io.reactorraft.server.cli.keys.ImportCommand;
-import io.reactorraft.server.cli.keys.PutCommand;
-import io.reactorraft.server.cli.keys.RangeCommand;
-import io.reactorraft.server.cli.keys.TransactionCommand;
-import io.reactorraft.server.cli.keys.WatchCommand;
 import io.reactorraft.server.cli.lock.JobCommand;
-import io.reactorraft.server.cli.lock.ListCommand;
-import io.reactorraft.server.cli.lock.LockCommand;
-import io.reactorraft.server.cli.lock.RegisterCommand;
-import io.reactorraft.server.cli.offline.CertsCommand;
-import io.reactorraft.server.cli.offline.RestoreCommand;
-import io.reactorraft.server.cli.offline.WalCommand;
 import io.reactorraft.server.cli.options.ClientOptions;
 import io.reactorraft.server.cli.options.FlagValues;
 import io.reactorraft.server.cli.options.LayeredDefaults;
 import io.reactorraft.server.cli.options.SettingsFile;
-import io.reactorraft.server.cli.serve.CheckConfigCommand;
-import io.reactorraft.server.cli.serve.DemoCommand;
-import io.reactorraft.server.cli.serve.ServeCommand;
 import io.reactorraft.server.cli.serve.ServeOptions;
 import io.reactorraft.server.text.SettingText;
 import java.io.OutputStream;
@@ -106,7 +81,7 @@ public final class CommandLineInterface {
         }
         Map<String, String> variables = LayeredDefaults.variables(environment);
         Results results = new Results(out);
-        CommandLine root = root(environment, out, results, err);
+        CommandLine root = root(Subcommands.neededFor(arguments), environment, out, results, err);
         boolean serves = arguments.length > 0 && SERVERS.contains(arguments[0]);
         try {
             SettingsFile file = settingsFile(arguments, variables, serves);
@@ -158,36 +133,17 @@ public final class CommandLineInterface {
 
     /** All commands; {@code environment} is that of the process, as it is. */
     static CommandLine root(Map<String, String> environment, OutputStream out, Results results, PrintStream err) {
+        return root(Subcommands.NAMES, environment, out, results, err);
+    }
+
+    private static CommandLine root(
+            List<String> names, Map<String, String> environment, OutputStream out, Results results, PrintStream err) {
         PrintStream lines = new PrintStream(out, true, StandardCharsets.UTF_8);
-        CommandLine root = new CommandLine(new RootCommand(results, lines, err))
-                .addSubcommand(new ServeCommand(environment))
-                .addSubcommand(new DemoCommand())
-                .addSubcommand(new CertsCommand())
-                .addSubcommand(new CheckConfigCommand())
-                .addSubcommand(new PutCommand(environment))
-                .addSubcommand(new GetCommand())
-                .addSubcommand(new DeleteCommand(environment))
-                .addSubcommand(new RangeCommand())
-                .addSubcommand(new WatchCommand())
-                .addSubcommand(new TransactionCommand(environment))
-                .addSubcommand(new ImportCommand())
-                .addSubcommand(new CompactCommand())
-                .addSubcommand(new RegisterCommand())
-                .addSubcommand(new LockCommand())
-                .addSubcommand(new ListCommand.Locks())
-                .addSubcommand(new ListCommand.Sessions())
-                .addSubcommand(new StatusCommand())
-                .addSubcommand(new LeadershipCommand())
-                .addSubcommand(new SettingsCommand())
-                .addSubcommand(new SnapshotCommand())
-                .addSubcommand(new MembersCommand())
-                .addSubcommand(new MemberCommand())
-                .addSubcommand(new TransferCommand())
-                .addSubcommand(new BackupCommand())
-                .addSubcommand(new RestoreCommand())
-                .addSubcommand(new WalCommand())
-                .addSubcommand(new CompletionCommand())
-                .setExpandAtFiles(false)
+        CommandLine root = new CommandLine(new RootCommand(results, lines, err));
+        for (String name : names) {
+            root.addSubcommand(Subcommands.create(name, environment));
+        }
+        root.setExpandAtFiles(false)
                 .setOut(new PrintWriter(results, true, StandardCharsets.UTF_8))
                 .setErr(new PrintWriter(err, true, StandardCharsets.UTF_8));
         addStandardOptions(root);
@@ -237,10 +193,12 @@ public final class CommandLineInterface {
         }
         FileOnly found = new FileOnly();
         try {
-            FlagValues.readBy(new CommandLine(found))
-                    .setUnmatchedArgumentsAllowed(true)
-                    .setExpandAtFiles(false)
-                    .parseArgs(arguments);
+            if (mayNameAFile(arguments)) {
+                FlagValues.readBy(new CommandLine(found))
+                        .setUnmatchedArgumentsAllowed(true)
+                        .setExpandAtFiles(false)
+                        .parseArgs(arguments);
+            }
         } catch (ParameterException wrong) {
             return null; // the command line proper is about to refuse it
         }
@@ -248,8 +206,20 @@ public final class CommandLineInterface {
         String fromEnvironment = environment.getOrDefault(LayeredDefaults.variable(serves ? "config" : "profile"), "");
         boolean isSet = !SettingText.clean(fromEnvironment).isEmpty();
         Path path = given == null && isSet ? FlagValues.path(fromEnvironment) : given;
+        if (path == null) {
+            return null;
+        }
         CommandSpec schema = CommandSpec.forAnnotatedObject(serves ? new ServeOptions() : new ClientOptions());
-        return path == null ? null : SettingsFile.read(path, LayeredDefaults.names(schema));
+        return SettingsFile.read(path, LayeredDefaults.names(schema));
+    }
+
+    private static boolean mayNameAFile(String[] arguments) {
+        for (String each : arguments) {
+            if (each.startsWith("--config") || each.startsWith("--profile")) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** The options that every command has. */

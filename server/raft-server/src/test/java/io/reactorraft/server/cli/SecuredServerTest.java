@@ -3,6 +3,9 @@ package io.reactorraft.server.cli;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.reactorraft.harness.Java;
+import io.reactorraft.server.RaftServer;
+import io.reactorraft.server.Tools;
 import io.reactorraft.server.access.SecurityFiles;
 import io.reactorraft.server.access.SecurityFiles.ClientTls;
 import io.reactorraft.server.access.TestAuthority;
@@ -13,6 +16,7 @@ import io.reactorraft.server.member.Server;
 import io.reactorraft.spi.HostPort;
 import java.io.IOException;
 import java.net.Socket;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -121,6 +125,29 @@ class SecuredServerTest {
         assertThat(plain.code()).isNotZero();
         assertThat(plain.err()).contains("write https://");
         assertThat(refused("tls")).isGreaterThanOrEqualTo(4);
+    }
+
+    @Test
+    void aCommandThatBeganWithoutTlsStillChecksTheCertificateOfAMember() {
+        ClientOptions plain = new ClientOptions();
+        plain.endpoints = "http://" + http;
+        plain.timeout = SOON;
+        Endpoints members = new Endpoints(plain);
+        for (int tries = 0; tries < 30 && !members.silence().contains("no TLS"); tries++) { // each has two seconds
+            assertThat(members.ask(URI.create("https://" + http), "/livez")).isNull();
+        }
+        assertThat(members.silence()).contains("no authority that we trust");
+    }
+
+    @Test
+    void aShortCommandStartsNoLoggingForTls() throws IOException {
+        Path token = ours.write("token", "a-token-that-only-reads");
+        List<String> command = Java.quick().with("-Xlog:class+load").running(RaftServer.class, "members");
+        command.addAll(List.of("--endpoints=https://" + http, "--timeout=60s"));
+        command.addAll(List.of("--tls-ca=" + ours.file(), "--token-file=" + token));
+        Tools.Result ran = Tools.run(command.toArray(String[]::new));
+        assertThat(ran.code()).isZero();
+        assertThat(ran.said()).contains(".CertificateNames ").doesNotContain(".LoggerContext ");
     }
 
     @Test

@@ -197,7 +197,7 @@ public final class MemberCommand extends Subcommand implements Runnable {
     }
 
     private int show(ClientOptions client, JsonNode members) {
-        root.out.println(client.json() ? members.toString() : table(members));
+        root.out.println(client.json() ? Json.text(members) : table(members));
         return ExitCode.DONE;
     }
 

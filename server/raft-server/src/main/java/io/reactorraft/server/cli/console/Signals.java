@@ -22,8 +22,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class Signals {
 
-    private static final Logger LOG = LoggerFactory.getLogger(Signals.class);
-
     private Signals() {}
 
     /** From now on. Both run on a thread of the JVM's and must be quick; {@code hangUp} at each SIGHUP. */
@@ -48,7 +46,7 @@ public final class Signals {
                         new Signal(name, (Integer) type.getMethod("getNumber").invoke(named));
                 handle(name, () -> to.accept(signal));
             } catch (ReflectiveOperationException unknown) {
-                LOG.debug("This system has no SIG{}", name, unknown);
+                log().debug("This system has no SIG{}", name, unknown);
             }
         }
     }
@@ -66,7 +64,15 @@ public final class Signals {
             Object named = signal.getConstructor(String.class).newInstance(name);
             signal.getMethod("handle", signal, handler).invoke(null, named, reacting);
         } catch (ReflectiveOperationException | IllegalArgumentException unavailable) {
-            LOG.warn("SIG{} is left to the JVM, which ends without a stop in order: {}", name, unavailable.toString());
+            log().warn(
+                            "SIG{} is left to the JVM, which ends without a stop in order: {}",
+                            name,
+                            unavailable.toString());
         }
+    }
+
+    /** On demand, so that a command which logs nothing does not start the logging. */
+    private static Logger log() {
+        return LoggerFactory.getLogger(Signals.class);
     }
 }

@@ -53,7 +53,7 @@ public final class GetCommand extends ClientCommand {
                 .put("revision", Long.parseLong(tag));
         answer.headers().firstValue("Key-Expires-At").ifPresent(time -> entry.put("expiresAt", time));
         answer.headers().firstValueAsLong("Key-Session").ifPresent(session -> entry.put("session", session));
-        root.out.println(entry);
+        root.out.println(Json.text(entry));
         return ExitCode.DONE;
     }
 }

@@ -1,6 +1,7 @@
 package io.reactorraft.server.cli.remote;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.reactorraft.server.api.Json;
 import io.reactorraft.server.cli.console.ExitCode;
 import io.reactorraft.server.cli.console.Subcommand;
 import io.reactorraft.server.cli.options.ClientOptions;
@@ -21,7 +22,7 @@ public abstract class ClientCommand extends Subcommand implements Callable<Integ
 
     /** Prints the answer for programs, or {@code line} for people. */
     public final int show(JsonNode answer, String line) {
-        root.out.println(client.json() ? answer.toString() : line);
+        root.out.println(client.json() ? Json.text(answer) : line);
         return ExitCode.DONE;
     }
 

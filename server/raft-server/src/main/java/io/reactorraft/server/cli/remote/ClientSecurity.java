@@ -16,6 +16,7 @@ import java.security.KeyStore;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.List;
+import java.util.Locale;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
@@ -39,8 +40,27 @@ record ClientSecurity(@Nullable String authorization, SSLContext tls) {
     static ClientSecurity of(ClientOptions options) {
         try {
             Path tokenFile = options.tokenFile;
-            return new ClientSecurity(tokenFile == null ? null : "Bearer " + token(tokenFile), tls(options));
-        } catch (IllegalArgumentException | IOException | GeneralSecurityException unusable) {
+            String authorization = tokenFile == null ? null : "Bearer " + token(tokenFile);
+            // Even a command that begins without TLS may learn of a member at https://.
+            return new ClientSecurity(
+                    authorization,
+                    asksForTls(options) ? usableTls(options) : new DeferredTls(() -> usableTls(options)));
+        } catch (IllegalArgumentException unusable) {
+            throw new RequestFailedException(ExitCode.USAGE, String.valueOf(unusable.getMessage()));
+        }
+    }
+
+    private static boolean asksForTls(ClientOptions options) {
+        return options.authorities != null
+                || options.certificate != null
+                || options.key != null
+                || options.endpoints.toLowerCase(Locale.ROOT).contains("https");
+    }
+
+    private static SSLContext usableTls(ClientOptions options) {
+        try {
+            return tls(options);
+        } catch (IOException | GeneralSecurityException unusable) {
             throw new RequestFailedException(ExitCode.USAGE, String.valueOf(unusable.getMessage()));
         }
     }
@@ -87,8 +107,9 @@ record ClientSecurity(@Nullable String authorization, SSLContext tls) {
         return keys.getKeyManagers();
     }
 
+    /** The store never leaves the memory. PKCS12 would spend thousands of rounds of hashing on its empty password. */
     private static KeyStore emptyStore() throws IOException, GeneralSecurityException {
-        KeyStore store = KeyStore.getInstance("PKCS12");
+        KeyStore store = KeyStore.getInstance("JKS");
         store.load(null, null);
         return store;
     }

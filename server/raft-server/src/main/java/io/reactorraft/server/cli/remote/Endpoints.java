@@ -34,6 +34,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import javax.net.ssl.SSLParameters;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -81,6 +82,7 @@ public final class Endpoints {
                 .version(HttpClient.Version.HTTP_1_1)
                 .connectTimeout(CONNECT)
                 .sslContext(security.tls())
+                .sslParameters(new SSLParameters()) // leaves the defaults to the context, without asking for them now
                 .build();
         String usual = options.authorities == null ? "http://" : "https://";
         this.members = FlagValues.list(options.endpoints).stream()
