@@ -265,6 +265,27 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} raises {{ $labels.kind }}: soon no job gets its lock"
           action: Find the client that leaks them with raft-server sessions or raft-server locks, and stop it.
+      # The latest backup that a running member of the cluster knows, or 0. A time in the future counts as 0, or a wrong clock would
+      # silence the alert until then.
+      - record: raft:reported_backup:timestamp_seconds
+        expr: >-
+          max by (job, namespace, cluster_id, group) (
+          raft_backup_completed_timestamp_seconds * (raft_backup_completed_timestamp_seconds < bool time() + 3600)
+          * on (job, instance) group_left (cluster_id) raft_cluster_info)
+      # Members forget their backups at a restart, so this rule carries its own last value forward. It begins with the time at which
+      # Prometheus first sees the cluster, and ends with the cluster.
+      - record: raft:no_backup_since:timestamp_seconds
+        expr: >-
+          raft:reported_backup:timestamp_seconds > last_over_time(raft:no_backup_since:timestamp_seconds[2d])
+          or last_over_time(raft:no_backup_since:timestamp_seconds[2d]) and raft:reported_backup:timestamp_seconds
+          or raft:reported_backup:timestamp_seconds * 0 + time()
+      - alert: RaftBackupIsOverdue
+        expr: time() - raft:no_backup_since:timestamp_seconds > 26 * 3600
+        labels:
+          severity: ticket
+        annotations:
+          summary: "No member of {{ $labels.cluster_id }} has reported a backup for {{ $value | humanizeDuration }}"
+          action: Read the log of the backup job, or set one up.
       - alert: RaftCertificateExpires
         expr: raft_certificate_expiry_seconds < 14 * 86400
         labels:

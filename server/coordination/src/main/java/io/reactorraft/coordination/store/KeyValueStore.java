@@ -20,6 +20,7 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
@@ -44,6 +45,8 @@ public final class KeyValueStore implements StateMachine<Command, Result> {
     private final Writers writers = new Writers();
     private final Hashes hashes = new Hashes();
     private final LongSupplier hashOfParts;
+    private final AtomicLong expiredKeys = new AtomicLong();
+    private final AtomicLong keysEndedWithSession = new AtomicLong();
     private volatile Settings settings = StoreSettings.AT_FIRST;
     private volatile Runnable listener = () -> {};
     private volatile Owners owners = Owners.NONE;
@@ -78,7 +81,9 @@ public final class KeyValueStore implements StateMachine<Command, Result> {
 
     /** Deletes the keys of the session, in the entry that ends the session. */
     public void endSession(long session) {
+        int before = keyCount();
         keys.endSession(session);
+        keysEndedWithSession.addAndGet(before - keyCount());
         changed();
     }
 
@@ -124,6 +129,26 @@ public final class KeyValueStore implements StateMachine<Command, Result> {
     /** Returns the bytes that count against the quota. Any thread. */
     public long bytes() {
         return keys.bytes();
+    }
+
+    /** How many keys have a value. Any thread. */
+    public int keyCount() {
+        return keys.tree().size();
+    }
+
+    /** How many keys have a time to live or a session. Any thread. */
+    public int expiringKeyCount() {
+        return keys.lifetimeCount();
+    }
+
+    /** How many keys this replica has deleted after their time to live. It is no part of the replicated state. Any thread. */
+    public long expiredKeys() {
+        return expiredKeys.get();
+    }
+
+    /** As {@link #expiredKeys}, for keys that were deleted at the end of their session. Any thread. */
+    public long keysEndedWithSession() {
+        return keysEndedWithSession.get();
     }
 
     /** How many results are remembered for retries. Any thread; a moment old. */
@@ -196,6 +221,7 @@ public final class KeyValueStore implements StateMachine<Command, Result> {
             }
             case EXPIRE -> {
                 int deleted = keys.expire(now);
+                expiredKeys.addAndGet(deleted);
                 changed();
                 yield done(entry).setDeleted(deleted).build();
             }

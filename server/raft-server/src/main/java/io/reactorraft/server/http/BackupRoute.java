@@ -58,6 +58,7 @@ final class BackupRoute {
             return Answer.problem(tooMany()).writeTo(response, headersOnly);
         }
         return Mono.defer(() -> stream.writeTo(response, headersOnly)) // whatever it throws, the place is free again
+                .then(headersOnly ? Mono.<Void>empty() : Mono.<Void>fromRunnable(metrics::backupCompleted))
                 .doOnError(ByteStream.StalledException.class, stalled -> metrics.backupStalled())
                 .doFinally(end -> running.decrementAndGet());
     }

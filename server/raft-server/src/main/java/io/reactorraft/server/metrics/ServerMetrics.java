@@ -1,6 +1,7 @@
 package io.reactorraft.server.metrics;
 
 import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MultiGauge;
 import io.micrometer.core.instrument.Tags;
@@ -19,6 +20,7 @@ import io.reactorraft.Peer;
 import io.reactorraft.RaftStatus;
 import io.reactorraft.Role;
 import io.reactorraft.coordination.serving.SessionLists;
+import io.reactorraft.coordination.store.KeyValueStore;
 import io.reactorraft.server.api.Replica;
 import io.reactorraft.server.api.Shortage;
 import io.reactorraft.server.text.EnumNames;
@@ -29,6 +31,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
@@ -65,6 +68,7 @@ public final class ServerMetrics implements AutoCloseable {
     private final String info;
     private final SecurityMeters security = new SecurityMeters(registry);
     private final Counter stalledBackups;
+    private final AtomicLong lastBackupMillis = new AtomicLong();
     private final MultiGauge up = rows("raft.peer.up", "One where a connection to the peer stands, else zero");
     private final MultiGauge skewMillis =
             rows("raft.peer.clock.skew", "Deprecated, use raft_peer_clock_skew_seconds: the same in milliseconds");
@@ -91,6 +95,10 @@ public final class ServerMetrics implements AutoCloseable {
                 .tags("group", NodeMeters.GROUP)
                 .description("Backups that were broken off because their client did not read")
                 .register(registry);
+        Gauge.builder("raft.backup.completed.timestamp.seconds", lastBackupMillis, millis -> millis.get() / 1e3)
+                .tags("group", NodeMeters.GROUP)
+                .description("When this member last sent a backup to its end; zero if it has sent none since its start")
+                .register(registry);
     }
 
     /** As Prometheus reads the value of a label. */
@@ -104,6 +112,11 @@ public final class ServerMetrics implements AutoCloseable {
 
     public void backupStalled() {
         stalledBackups.increment();
+    }
+
+    /** The last byte of a backup was sent. */
+    public void backupCompleted() {
+        lastBackupMillis.set(System.currentTimeMillis());
     }
 
     /** Who was turned away, and when certificates expire. */
@@ -130,6 +143,7 @@ public final class ServerMetrics implements AutoCloseable {
         gauge("raft.kv.remembered", group, replica, each -> each.store().remembered());
         gauge("raft.kv.remembered.limit", group, replica, each -> each.store().mostRemembered());
         gauge("raft.kv.writers", group, replica, each -> each.store().writers());
+        showKeys(replica, group);
         showCoordination(replica, group);
         gauge("raft.alarm", group.and("kind", "divergence"), replica, each -> each.divergence() == null ? 0 : 1);
         for (Alarm.Kind kind : Alarm.Kind.values()) {
@@ -140,6 +154,17 @@ public final class ServerMetrics implements AutoCloseable {
         for (Role role : Role.values()) {
             gauge("raft.role", group.and("role", EnumNames.of(role)), replica, each -> role(each) == role ? 1 : 0);
         }
+    }
+
+    private void showKeys(Replica replica, Tags group) {
+        gauge("raft.kv.keys", group, replica, each -> each.store().keyCount());
+        gauge("raft.kv.expiring.keys", group, replica, each -> each.store().expiringKeyCount());
+        FunctionCounter.builder("raft.kv.expired", replica.store(), KeyValueStore::expiredKeys)
+                .tags(group.and("cause", "ttl"))
+                .register(registry);
+        FunctionCounter.builder("raft.kv.expired", replica.store(), KeyValueStore::keysEndedWithSession)
+                .tags(group.and("cause", "session"))
+                .register(registry);
     }
 
     private void showCoordination(Replica replica, Tags group) {

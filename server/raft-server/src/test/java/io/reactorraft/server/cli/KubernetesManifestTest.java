@@ -148,6 +148,25 @@ class KubernetesManifestTest {
                 .isEqualTo(set.at("/volumeClaimTemplates/0/metadata/name").asText() + "-raft-0");
     }
 
+    @Test
+    void theBackupJobAgreesWithTheMembersAndIsNotTakenForOne() throws IOException {
+        List<JsonNode> parts = new ArrayList<>();
+        for (Object document : new Yaml().loadAll(Files.readString(DEPLOY.resolve("kubernetes/backup.yaml")))) {
+            parts.add(new ObjectMapper().valueToTree(document));
+        }
+        JsonNode pod = parts.get(1).at("/spec/jobTemplate/spec/template");
+        for (String same : List.of("securityContext", "containers/0/image", "containers/0/securityContext")) {
+            assertThat(pod.at("/spec/" + same)).as(same).isEqualTo(set.at("/template/spec/" + same));
+        }
+        assertThat(pod.at("/metadata/labels/app")).isNotEqualTo(set.at("/selector/matchLabels/app"));
+        assertThat(pod.findPath("claimName")).isEqualTo(parts.get(0).at("/metadata/name"));
+        assertThat(pod.findPath("volumeMounts").findValuesAsText("name"))
+                .isEqualTo(pod.findPath("volumes").findValuesAsText("name"));
+        assertThat(pod.findPath("args").toString())
+                .contains(pod.findValuesAsText("mountPath"))
+                .contains("https://raft:" + document("Service raft").at("/spec/ports/0/port"));
+    }
+
     private static boolean contains(JsonNode all, JsonNode wanted) {
         for (JsonNode each : all) {
             if (each.equals(wanted)) {

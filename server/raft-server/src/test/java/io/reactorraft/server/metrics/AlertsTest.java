@@ -16,11 +16,12 @@ import org.junit.jupiter.api.Test;
 class AlertsTest {
 
     private static final Path CASES = Path.of("src/test/resources/monitoring/alerts-test.yaml");
+    private static final Path BACKUP_CASES = CASES.resolveSibling("backup-alerts-test.yaml");
 
     @Test
     void everyAlertFiresWhereAllIsWrongAndNoneWhereAllIsWell() {
         assumeTrue(Tools.has("promtool"), "Prometheus is not installed");
-        Tools.Result result = Tools.run("promtool", "test", "rules", CASES.toString());
+        Tools.Result result = Tools.run("promtool", "test", "rules", CASES.toString(), BACKUP_CASES.toString());
         assertThat(result.code()).as(result.said()).isZero();
         Tools.Result example = Tools.run(
                 "promtool",
@@ -33,7 +34,7 @@ class AlertsTest {
 
     @Test
     void everyAlertHasACaseASeverityAndSomethingToDo() {
-        String cases = MonitoringFiles.read(CASES);
+        String cases = MonitoringFiles.read(CASES) + MonitoringFiles.read(BACKUP_CASES);
         List<MonitoringFiles.Alert> alerts = MonitoringFiles.alerts();
         assertThat(alerts).hasSizeGreaterThan(15);
         for (MonitoringFiles.Alert alert : alerts) {

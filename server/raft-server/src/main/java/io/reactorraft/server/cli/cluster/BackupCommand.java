@@ -1,5 +1,6 @@
 package io.reactorraft.server.cli.cluster;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.reactorraft.server.api.Json;
 import io.reactorraft.server.backup.BackupReader;
 import io.reactorraft.server.cli.console.ExitCode;
@@ -22,9 +23,11 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Instant;
 import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -51,8 +54,21 @@ public final class BackupCommand extends ClientCommand {
             names = "--to",
             paramLabel = "FILE",
             required = true,
-            description = "The file; there must be none yet. - is standard output.")
+            description = "The file; there must be none yet. - is standard output. With --keep, a folder.")
     private Path to = Path.of("");
+
+    @Option(
+            names = "--keep",
+            paramLabel = "COUNT",
+            description = "Names the backup by its time, in the folder of --to, and keeps so many backups there.")
+    private @Nullable Long keep;
+
+    @Option(
+            names = "--min-free",
+            paramLabel = "SIZE",
+            converter = FlagValues.Size.class,
+            description = "Fails rather than leave less than this free on the disk. Default: no limit.")
+    private @Nullable Long minFreeBytes;
 
     @Option(
             names = "--consistency",
@@ -67,24 +83,46 @@ public final class BackupCommand extends ClientCommand {
     @Override
     public Integer call() throws IOException {
         if (STANDARD_OUTPUT.contains(to)) {
+            if (keep != null || minFreeBytes != null) {
+                throw wrongUsage("--keep and --min-free do not apply to standard output");
+            }
             BackupReader written = write(root.out);
             root.err.println(
                     "backup of revision " + written.header().getRevision() + ", " + written.offset() + " bytes");
             return ExitCode.DONE;
         }
-        if (Files.exists(to)) {
-            throw new RequestFailedException(ExitCode.REFUSED, to + " exists: give another name, or remove it");
+        if (keep == null) {
+            return show(to, writeFile(to, 0));
         }
-        BackupReader written = writtenTo(to.resolveSibling(to.getFileName() + ".part"));
+        if (keep < 1) {
+            throw wrongUsage("--keep must be at least 1");
+        }
+        try (BackupFolder folder = new BackupFolder(to, keep)) {
+            Path file = folder.begin(Instant.now());
+            BackupReader written = writeFile(file, folder.latestBytes());
+            folder.finish(file);
+            return show(file, written);
+        }
+    }
+
+    private int show(Path file, BackupReader written) {
         long revision = written.header().getRevision();
         long bytes = written.offset();
+        ObjectNode result = Json.object().put("revision", revision).put("bytes", bytes);
         return show(
-                Json.object().put("revision", revision).put("bytes", bytes),
-                "backup of revision " + revision + ", " + bytes + " bytes, in " + to);
+                keep == null ? result : result.put("file", file.toString()),
+                "backup of revision " + revision + ", " + bytes + " bytes, in " + file);
     }
 
     /** What another one is writing under this name is left to that one. */
-    private BackupReader writtenTo(Path temporary) throws IOException {
+    private BackupReader writeFile(Path file, long expectedBytes) throws IOException {
+        if (Files.exists(file)) {
+            throw new RequestFailedException(
+                    ExitCode.REFUSED,
+                    file + " exists: give another name, or "
+                            + (Files.isDirectory(file) ? "--keep to write into this folder" : "remove it"));
+        }
+        Path temporary = file.resolveSibling(file.getFileName() + ".part");
         FileChannel channel;
         try {
             channel = FileChannel.open(
@@ -98,10 +136,15 @@ public final class BackupCommand extends ClientCommand {
         try (Unfinished unfinished = Unfinished.made(temporary)) {
             BackupReader written;
             try (channel) {
-                written = write(Channels.newOutputStream(channel));
+                OutputStream output = Channels.newOutputStream(channel);
+                written = write(
+                        minFreeBytes == null
+                                ? output
+                                : new DiskReserve(
+                                        output, temporary.toFile()::getUsableSpace, minFreeBytes, expectedBytes));
                 channel.force(true);
             }
-            unfinished.finish(() -> Files.move(temporary, to)); // refuses to take the place of another file
+            unfinished.finish(() -> Files.move(temporary, file)); // refuses to take the place of another file
             return written;
         }
     }

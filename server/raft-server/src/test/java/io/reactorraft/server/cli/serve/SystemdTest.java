@@ -30,6 +30,8 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The unit of {@code server/raft-server/deploy}, and what systemd is told. */
 class SystemdTest {
@@ -90,16 +92,29 @@ class SystemdTest {
         return process.start();
     }
 
-    @Test
-    void theUnitIsSoundAndExposesLittle() {
+    @ParameterizedTest
+    @ValueSource(strings = {"raft-server.service", "raft-backup.service"})
+    void theUnitIsSoundAndExposesLittle(String name) {
         assumeTrue(Tools.has("systemd-analyze"), "systemd is not installed");
-        Tools.Result verified = Tools.run("systemd-analyze", "verify", UNIT.toString());
+        Tools.Result verified =
+                Tools.run("systemd-analyze", "verify", UNIT.resolveSibling(name).toString());
         assertThat(verified.said().lines())
-                .filteredOn(line -> line.contains("raft-server.service"))
+                .filteredOn(line -> line.contains(name))
                 .allMatch(line -> line.contains("is not executable")); // where Java is somewhere else
-        Tools.Result secured =
-                Tools.run("systemd-analyze", "security", "--offline=true", "--threshold=25", UNIT.toString());
+        Tools.Result secured = Tools.run(
+                "systemd-analyze",
+                "security",
+                "--offline=true",
+                "--threshold=25",
+                UNIT.resolveSibling(name).toString());
         assertThat(secured.code()).as(secured.said()).isZero();
+    }
+
+    @Test
+    void theTimerIsSound() {
+        assumeTrue(Tools.has("systemd-analyze"), "systemd is not installed");
+        Tools.Result verified = Tools.run("systemd-analyze", "verify", "deploy/systemd/raft-backup.timer");
+        assertThat(verified.said()).doesNotContain("raft-backup.timer");
     }
 
     /** A restart must not hide them: see the exit codes in the docs. */
