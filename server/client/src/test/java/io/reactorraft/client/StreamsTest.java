@@ -1,6 +1,5 @@
 package io.reactorraft.client;
 
-import io.reactorraft.coordination.backend.RegisteredKey;
 import static io.reactorraft.client.ScriptedCluster.failure;
 import static io.reactorraft.client.ScriptedCluster.refuse;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -20,6 +19,7 @@ import io.reactorraft.client.internal.keys.Writes;
 import io.reactorraft.client.internal.servers.Connections;
 import io.reactorraft.coordination.backend.KeyState;
 import io.reactorraft.coordination.backend.MapStore;
+import io.reactorraft.coordination.backend.RegisteredKey;
 import io.reactorraft.coordination.store.SortedTree;
 import io.reactorraft.spi.HostPort;
 import java.time.Duration;
@@ -219,30 +219,39 @@ class StreamsTest {
                         Flux.just(delete.formatted("s/10", 51), delete.formatted("s/1", 52))
                                 .concatWith(Flux.never())));
 
-assertThat(statesOfARegisteredKey()).containsExactly(KeyState.present(7), KeyState.ENDED);
-assertThat(starts()).containsExactly(4L, 51L, 51L);
-assertThat(Stream.concat(cluster.sent("watch").stream(), cluster.sent("kv.range").stream())).allMatch(sent -> sent.data().text("prefix").equals("s/1"));
-}
+        assertThat(statesOfARegisteredKey()).containsExactly(KeyState.present(7), KeyState.ENDED);
+        assertThat(starts()).containsExactly(4L, 51L, 51L);
+        assertThat(Stream.concat(cluster.sent("watch").stream(), cluster.sent("kv.range").stream()))
+                .allMatch(sent -> sent.data().text("prefix").equals("s/1"));
+    }
 
-@Test
-void theEndOfAnotherRegistrationIsSeenAlthoughItsPutIsCompacted() {
-cluster.on("kv.range", sent -> refuse("compacted"));
-cluster.on("watch", sent -> Flux.just("{'event':'put','key':'s/1','value':'MQ==','revision':4}", "{'event':'delete','key':'s/1','revision':5,'cause':'session-ended'}").concatWith(Flux.never()));
-RegisteredKey registered = new RegisteredKey(7, false, warning -> {});
+    @Test
+    void theEndOfAnotherRegistrationIsSeenAlthoughItsPutIsCompacted() {
+        cluster.on("kv.range", sent -> refuse("compacted"));
+        cluster.on(
+                "watch",
+                sent -> Flux.just(
+                                "{'event':'put','key':'s/1','value':'MQ==','revision':4}",
+                                "{'event':'delete','key':'s/1','revision':5,'cause':'session-ended'}")
+                        .concatWith(Flux.never()));
+        RegisteredKey registered = new RegisteredKey(7, false, warning -> {});
 
-statesOfARegisteredKey().forEach(registered::see);
+        statesOfARegisteredKey().forEach(registered::see);
 
-assertThat(registered.isDue()).isTrue();
-}
+        assertThat(registered.isDue()).isTrue();
+    }
 
-private List<KeyState> statesOfARegisteredKey() {
-Connections connections = new Connections(cluster, List.of(HostPort.parse("s1:1")), SECOND);
-Calls calls = new Calls(connections, new Admission(cluster.loop(), Admission.UNDER_WAY, Admission.ALL), cluster, SECOND);
-List<KeyState> states = new ArrayList<>();
-new RemoteTransactions(new Writes(calls, cluster.loop()), "default/", RemoteBackend.newSecret()).statesAfter("s/1", 3).subscribe(states::add);
-cluster.pass(PATIENCE);
-return states;
-}
+    private List<KeyState> statesOfARegisteredKey() {
+        Connections connections = new Connections(cluster, List.of(HostPort.parse("s1:1")), SECOND);
+        Calls calls = new Calls(
+                connections, new Admission(cluster.loop(), Admission.UNDER_WAY, Admission.ALL), cluster, SECOND);
+        List<KeyState> states = new ArrayList<>();
+        new RemoteTransactions(new Writes(calls, cluster.loop()), "default/", RemoteBackend.newSecret())
+                .statesAfter("s/1", 3)
+                .subscribe(states::add);
+        cluster.pass(PATIENCE);
+        return states;
+    }
 
     @Test
     void aRangeWaitsForItsSubscriberAndKeepsItsRevisionOnAnotherServer() {

@@ -9,7 +9,7 @@ public record KeyState(Kind kind, long session) {
     public static final KeyState DELETED = new KeyState(Kind.DELETED, 0);
     public static final KeyState ENDED = new KeyState(Kind.ENDED, 0);
     public static final KeyState MISSING = new KeyState(Kind.MISSING, 0);
-public static final KeyState OWNER_UNKNOWN = present(-1);
+    public static final KeyState OWNER_UNKNOWN = present(-1);
 
     /** Whether the key has a value, or why it has none. */
     public enum Kind {

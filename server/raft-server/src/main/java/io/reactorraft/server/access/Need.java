@@ -41,7 +41,7 @@ public record Need(Role role, String name) {
         return switch (command.getChangeCase()) {
             case OPEN -> ofClientName(command.getOpen().getInstance());
             // A client that has lost a prefix must still be able to release its locks.
-case BEAT, END, RELEASE -> List.of();
+            case BEAT, END, RELEASE -> List.of();
             case ACQUIRE -> one(Role.WRITE, command.getAcquire().getName());
             case FREE -> one(Role.ADMIN, Rights.EVERYTHING); // it ends the holder's whole session
             case JOB -> of(command.getJob());

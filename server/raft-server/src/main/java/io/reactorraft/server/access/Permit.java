@@ -5,7 +5,6 @@ import io.reactorraft.coordination.store.IdempotencyKey;
 import io.reactorraft.coordination.store.Key;
 import io.reactorraft.coordination.store.proto.Command;
 import io.reactorraft.coordination.store.proto.Result;
-import io.reactorraft.coordination.store.proto.Step;
 import io.reactorraft.server.api.Problem;
 import io.reactorraft.server.api.Problems;
 import io.reactorraft.server.text.EnumNames;

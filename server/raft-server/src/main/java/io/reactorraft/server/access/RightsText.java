@@ -83,8 +83,11 @@ final class RightsText {
         if (role == null) {
             throw new IllegalArgumentException("each comma must be followed by a role and its prefix, " + EXAMPLE);
         }
-        if (role == Role.ADMIN) { throw new IllegalArgumentException("the role admin holds for the whole cluster, and stands alone without a prefix"); }
-String prefix = halves.length == 1 ? "" : SettingText.clean(halves[1]);
+        if (role == Role.ADMIN) {
+            throw new IllegalArgumentException(
+                    "the role admin holds for the whole cluster, and stands alone without a prefix");
+        }
+        String prefix = halves.length == 1 ? "" : SettingText.clean(halves[1]);
         if (prefix.equals("*")) {
             return new Rights.Grant(role, Rights.EVERYTHING);
         }

@@ -37,7 +37,7 @@ public final class Tokens {
             Pattern.UNICODE_CHARACTER_CLASS | Pattern.CASE_INSENSITIVE);
 
     private static final Pattern COMMENT = Pattern.compile("(^|\\h+)#");
-private static final Pattern INVISIBLE = Pattern.compile("\\p{Cf}");
+    private static final Pattern INVISIBLE = Pattern.compile("\\p{Cf}");
     private static final Pattern TYPOGRAPHIC_QUOTE = Pattern.compile("[\u00AB\u00BB\u2018-\u201F]");
 
     /** A header has bytes, which are read as Latin-1, and no control characters. */
@@ -117,14 +117,16 @@ private static final Pattern INVISIBLE = Pattern.compile("\\p{Cf}");
     }
 
     /** The name says whose sessions a token may use, so a comment is no part of it. Lines without prefixes keep the names that they had. */
-private static @Nullable String name(Matcher parts) {
-String rest = parts.group(3);
-if (rest == null || RightsText.role(parts.group(2)) != null) { return rest; }
-String name = COMMENT.split(rest, 2)[0];
-return name.isEmpty() ? null : name;
-}
+    private static @Nullable String name(Matcher parts) {
+        String rest = parts.group(3);
+        if (rest == null || RightsText.role(parts.group(2)) != null) {
+            return rest;
+        }
+        String name = COMMENT.split(rest, 2)[0];
+        return name.isEmpty() ? null : name;
+    }
 
-private Rights rights(int number, Matcher parts) {
+    private Rights rights(int number, Matcher parts) {
         hasPrefixes |= RightsText.role(parts.group(2)) == null;
         try {
             return RightsText.read(

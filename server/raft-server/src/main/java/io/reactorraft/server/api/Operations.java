@@ -184,8 +184,7 @@ public final class Operations {
     }
 
     /**
-     * Forgets the changes up to the revision, or with null up to the latest. The latest revision is read first, so watchers that keep up
-     * have a moment to pass it. Answers the oldest revision that can still be read.
+     * Forgets the changes up to the revision, or with null up to the latest. Answers the oldest revision that can still be read.
      */
     public static Mono<Long> compact(Replica replica, @Nullable Long revision, Duration timeout) {
         return read(replica, Consistency.LINEARIZABLE, replica.store()::revision, timeout, "the read")

@@ -71,6 +71,9 @@ final class WrongUsage {
         if (spec.parent() == null && KNOWN_ELSEWHERE.containsKey(plain)) {
             return ": write " + KNOWN_ELSEWHERE.get(plain);
         }
+        if (spec.name().equals("get") && arguments.contains("--prefix")) {
+            return ": write 'raft-server range PREFIX' for the keys under a prefix";
+        }
         int at = arguments.indexOf(odd);
         if (at > 0 && !odd.isEmpty() && (arguments.get(at - 1).endsWith(",") || odd.startsWith(","))) {
             return ": a list has no blanks between its parts, or stands in quotes";

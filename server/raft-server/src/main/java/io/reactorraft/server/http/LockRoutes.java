@@ -143,7 +143,7 @@ record LockRoutes(RequestGate gate, PortAccess portAccess) {
     private Mono<Answer> get(Exchange exchange, Kind kind, String path) {
         ClientSessions sessions = exchange.pass(gate).sessions();
         String name = name(exchange, path);
-exchange.permit().require(Role.READ, name);
+        exchange.permit().require(Role.READ, name);
         return LockAnswers.within(exchange.remaining(), sessions.holder(kind, name), "the read")
                 .map(holder -> Answer.json(Documents.holder(holder)))
                 .switchIfEmpty(Mono.error(() -> Problem.of(ProblemType.NOT_FOUND, "nobody has '" + name + "'")));
@@ -156,7 +156,7 @@ exchange.permit().require(Role.READ, name);
         Request request = request(exchange, kind, path);
         valid("name", () -> LockNames.check(request.name())); // not for a release: an older member may have granted it
         exchange.permit().require(Role.WRITE, request.name()); // a release needs only the session
-Duration wait = valid("wait", () -> Durations.parseOrZero(query.one("wait", "0s")));
+        Duration wait = valid("wait", () -> Durations.parseOrZero(query.one("wait", "0s")));
         if (wait.compareTo(MAX_WAIT) > 0) {
             throw Problem.invalid("wait", "is at most " + MAX_WAIT.toHours() + "h: ask again after that");
         }

@@ -61,7 +61,7 @@ record Route(String path, Map<String, Handler> handlers, Set<Trait> traits) {
     }
 
     Reach reach() {
-        return has(Trait.BY_PREFIX)  ? Reach.BY_PREFIX : Reach.EVERYTHING;
+        return has(Trait.BY_PREFIX) ? Reach.BY_PREFIX : Reach.EVERYTHING;
     }
 
     /** Whether the request is answered on a connection beyond the limit. */

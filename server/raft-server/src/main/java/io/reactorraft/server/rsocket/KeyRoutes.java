@@ -51,7 +51,7 @@ record KeyRoutes(RequestGate gate, Duration timeout, Routes.Client client) {
     List<Route> routes() {
         DataFormat data = client.data();
         return List.of(
-new WatchRoute(gate, client).route(),
+                new WatchRoute(gate, client).route(),
                 Route.single("kv.get", Role.READ, Reach.BY_PREFIX, data, this::get),
                 Route.single("kv.put", Role.WRITE, Reach.BY_PREFIX, data, this::put),
                 Route.single("kv.delete", Role.WRITE, Reach.BY_PREFIX, data, this::delete),
@@ -62,7 +62,6 @@ new WatchRoute(gate, client).route(),
                 Route.single("writer.close", Role.WRITE, Reach.BY_PREFIX, data, this::closeWriter));
     }
 
-    
     private Mono<ObjectNode> get(Request request) {
         Replica replica = gate.pass();
         request.only(Set.of("key", "consistency", "revision"));

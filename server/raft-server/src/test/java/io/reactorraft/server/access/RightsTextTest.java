@@ -68,7 +68,7 @@ class RightsTextTest {
                 "s3cret read:'a/ | stray character",
                 "s3cret read:a\u200Bb/ | U+200B",
                 "s3cret admin:a/ | the role admin holds for the whole cluster",
-"s3cret read=a/ | the second word must be a role",
+                "s3cret read=a/ | the second word must be a role",
                 "read:a/ s3cret | the second word must be a role"
             })
     void aMistakeIsNamedWithoutTheToken(String line, String cause) {
@@ -99,15 +99,16 @@ class RightsTextTest {
     }
 
     @Test
-void aCommentIsNoPartOfTheName() throws IOException {
-Tokens tokens = read("a write:a/ # new in May\nb write:b/ # new in May\nc write:c/ shop  # new in May");
+    void aCommentIsNoPartOfTheName() throws IOException {
+        Tokens tokens = read("a write:a/ # new in May\nb write:b/ # new in May\nc write:c/ shop  # new in May");
 
-assertThat(requireNonNull(tokens.ofToken("a")).id()).isNotEqualTo(requireNonNull(tokens.ofToken("b")).id());
-assertThat(tokens.ofToken("c")).extracting(Caller::name).isEqualTo("shop");
-}
+        assertThat(requireNonNull(tokens.ofToken("a")).id())
+                .isNotEqualTo(requireNonNull(tokens.ofToken("b")).id());
+        assertThat(tokens.ofToken("c")).extracting(Caller::name).isEqualTo("shop");
+    }
 
-@Test
-void aCertificateHasPrefixesToo() throws IOException {
+    @Test
+    void aCertificateHasPrefixesToo() throws IOException {
         assertThat(read("cert:orders read:config/Zo\u00EB/,write:services/").ofCertificate("orders"))
                 .isEqualTo(new Caller("orders", OF_ORDERS));
     }

@@ -1,6 +1,5 @@
 package io.reactorraft.server.http;
 
-import java.util.stream.IntStream;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -12,6 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -161,27 +161,32 @@ class PrefixesOverHttpTest {
     }
 
     @Test
-void theRightToReadEverythingWidensNoRightToWrite() {
-teams.succeed("deployer", "GET", "/v1/kv", "");
-teams.succeed("deployer", "PUT", "/v1/kv/config/a", "2");
+    void theRightToReadEverythingWidensNoRightToWrite() {
+        teams.succeed("deployer", "GET", "/v1/kv", "");
+        teams.succeed("deployer", "PUT", "/v1/kv/config/a", "2");
 
-for (String path : List.of("/v1/kv/billing/known", "/v1/sessions/" + teams.billingsSession())) {
-teams.send("deployer", "DELETE", path, "").isProblem(403, "forbidden", "no");
-}
-}
+        for (String path : List.of("/v1/kv/billing/known", "/v1/sessions/" + teams.billingsSession())) {
+            teams.send("deployer", "DELETE", path, "").isProblem(403, "forbidden", "no");
+        }
+    }
 
-@Test
-void theLogNamesWhoDeletedManyKeysByTheirNames() {
-for (int count : List.of(99, 100)) {
-List<String> steps = IntStream.range(100, 100 + count).mapToObj("{'delete':'orders/%d'}"::formatted).toList();
-teams.succeed("orders", "POST", "/v1/transactions", "{'then':" + steps + "}");
-}
+    @Test
+    void theLogNamesWhoDeletedManyKeysByTheirNames() {
+        for (int count : List.of(99, 100)) {
+            List<String> steps = IntStream.range(100, 100 + count)
+                    .mapToObj("{'delete':'orders/%d'}"::formatted)
+                    .toList();
+            teams.succeed("orders", "POST", "/v1/transactions", "{'then':" + steps + "}");
+        }
 
-assertThat(teams.auditLog()).singleElement().asString().startsWith("Deleting keys from 'orders/100' to 'orders/199' by orders");
-}
+        assertThat(teams.auditLog())
+                .singleElement()
+                .asString()
+                .startsWith("Deleting keys from 'orders/100' to 'orders/199' by orders");
+    }
 
-@Test
-void listsShowAndCountOnlyWhatTheCallerMaySee() {
+    @Test
+    void listsShowAndCountOnlyWhatTheCallerMaySee() {
         long session = teams.openSession("orders", "script");
         teams.succeed("orders", "PUT", "/v1/locks/orders/a?request=1&session=" + session, "");
 

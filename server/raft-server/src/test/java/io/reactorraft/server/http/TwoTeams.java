@@ -1,7 +1,5 @@
 package io.reactorraft.server.http;
 
-import com.google.protobuf.TextFormat;
-import io.reactorraft.coordination.proto.Command;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -10,6 +8,8 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.protobuf.TextFormat;
+import io.reactorraft.coordination.proto.Command;
 import io.reactorraft.server.access.PortAccess;
 import io.reactorraft.server.access.SecurityFiles;
 import io.reactorraft.server.http.HttpFixture.Response;
@@ -67,9 +67,13 @@ public final class TwoTeams implements AutoCloseable {
             request++;
             succeed("billing", "PUT", "/v1/" + name + "?session=" + billingsSession + "&request=" + request, "");
         }
-        Command job = TextFormat.parse("job {id:'billing/SECRET' instance:'billing/i1' define {schedule:'daily' next:1}}", Command.class);
-assertThat(http.sessions.backend().propose(job).block(HttpFixture.SOON)).asString().contains("SECRET");
-logged.start();
+        Command job = TextFormat.parse(
+                "job {id:'billing/SECRET' instance:'billing/i1' define {schedule:'daily' next:4102444800000}}",
+                Command.class);
+        assertThat(http.sessions.backend().propose(job).block(HttpFixture.SOON))
+                .asString()
+                .contains("SECRET");
+        logged.start();
         audit.addAppender(logged);
         audit.setLevel(Level.INFO);
     }

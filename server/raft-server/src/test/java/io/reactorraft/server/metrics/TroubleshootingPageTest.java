@@ -3,6 +3,8 @@ package io.reactorraft.server.metrics;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.Alarm;
+import io.reactorraft.server.api.ServerAlarm;
+import io.reactorraft.server.text.EnumNames;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -64,7 +66,8 @@ class TroubleshootingPageTest {
 
     @Test
     void everyAlarmHasASectionAndAdviceOnThePage() {
-        List<String> kinds = new ArrayList<>(List.of("divergence", "sessions-nearly-full", "locks-nearly-full"));
+        List<String> kinds = new ArrayList<>(List.of("divergence"));
+        Stream.of(ServerAlarm.values()).map(EnumNames::of).forEach(kinds::add);
         Stream.of(Alarm.Kind.values())
                 .filter(kind -> !OF_DISCOVERY.contains(kind) && !OF_APPLICATIONS.contains(kind))
                 .map(TroubleshootingPageTest::name)

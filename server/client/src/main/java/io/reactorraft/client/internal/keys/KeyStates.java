@@ -58,9 +58,11 @@ final class KeyStates {
     /** The event of a put does not name the session. An open watch outlasts a compaction, and the read does not. */
     private Mono<KeyState> stateAt(Watch.Event event) {
         seen = event.change().revision() - 1; // if the read fails, the watch resumes here
-return event.change().value() == null
+        return event.change().value() == null
                 ? Mono.just(event.cause() == ChangeCause.WRITTEN ? KeyState.DELETED : KeyState.ENDED)
-                : read(event.change().revision()).map(this::stateIn).onErrorReturn(RevisionUnavailableException.class, KeyState.OWNER_UNKNOWN);
+                : read(event.change().revision())
+                        .map(this::stateIn)
+                        .onErrorReturn(RevisionUnavailableException.class, KeyState.OWNER_UNKNOWN);
     }
 
     /** A range tells the store's revision even if the key has no value. */

@@ -47,15 +47,13 @@ final class BackupFolder implements AutoCloseable {
     }
 
     /**
-     * Takes the lock, and returns the name of the next backup. Removes first what a killed command has left, and backups beyond
-     * the number to keep, so that a lower number helps on a full disk.
+     * Takes the lock, and returns the name of the next backup. Removes first what a killed command has left.
      */
     Path begin(Instant now) throws IOException {
         if (!tryLock()) {
             throw new RequestFailedException(ExitCode.REFUSED, "another backup is being written into " + folder);
         }
         remove(newestFirst(NAME + "\\.part").stream());
-        remove(newestFirst(NAME).stream().skip(keep));
         return folder.resolve("raft-" + TIME.format(now) + ".backup");
     }
 
@@ -73,14 +71,19 @@ final class BackupFolder implements AutoCloseable {
         return backups.isEmpty() ? 0 : Files.size(backups.get(0));
     }
 
-    /** Removes the oldest backups once the name of the new one is durable. The new one stays even if the clock was set back. */
+    /**
+     * Removes the oldest backups once the name of the new one is durable. Backups with a later time, which a wrong clock has caused, are
+     * neither counted nor removed: it is not known which of the clocks was wrong.
+     */
     void finish(Path written) throws IOException {
         if (folder.getFileSystem().supportedFileAttributeViews().contains("posix")) { // Windows opens no folder
             try (FileChannel names = FileChannel.open(folder.toAbsolutePath())) {
                 names.force(true);
             }
         }
-        remove(newestFirst(NAME).stream().filter(each -> !each.equals(written)).skip(keep - 1));
+        remove(newestFirst(NAME).stream()
+                .filter(each -> each.compareTo(written) < 0)
+                .skip(keep - 1));
     }
 
     private List<Path> newestFirst(String name) throws IOException {

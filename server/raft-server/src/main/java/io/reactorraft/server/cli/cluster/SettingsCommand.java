@@ -57,7 +57,7 @@ public final class SettingsCommand extends ClientCommand {
     }
 
     /** Reads the value here, so that servers of an earlier version take the same forms. */
-    private static void set(ObjectNode body, String typed, String value) {
+    private void set(ObjectNode body, String typed, String value) {
         String name = NAMES.stream()
                 .filter(each -> each.equalsIgnoreCase(SettingText.plain(typed).replaceAll("[-_]", "")))
                 .findFirst()
@@ -65,7 +65,13 @@ public final class SettingsCommand extends ClientCommand {
         try {
             switch (name) {
                 case "quota" -> body.put(name, Sizes.parse(value));
-                case "idempotencyWindow" -> body.put(name, Durations.text(Durations.parse(value)));
+                case "idempotencyWindow" -> {
+                    body.put(name, Durations.text(Durations.parse(value)));
+                    String warning = Durations.warning(value);
+                    if (warning != null) {
+                        tell(name + " " + warning);
+                    }
+                }
                 case "leaseReads" -> body.put(name, FlagValues.yesOrNo(value));
                 case "version", "history" -> body.put(name, FlagValues.wholeNumber(value));
                 default -> body.set(name, guessed(value)); // the server knows more names, or refuses this one

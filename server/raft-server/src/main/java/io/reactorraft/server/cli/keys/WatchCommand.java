@@ -24,6 +24,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "watch",
         sortOptions = false,
+        preprocessor = PrefixFlag.class,
         description = "Shows changes under a prefix as they come. Ctrl-C ends it.")
 public final class WatchCommand extends ClientCommand {
 

@@ -87,7 +87,8 @@ final class RegistrationWatch {
             hasGap = false;
         }
         putBackIfDue();
-        new ResumedStream(endpoints, () -> isStopped, line -> warnings.accept("has a watch that reports: " + line))
+        // The session reports an outage, so the stream need not.
+        new ResumedStream(endpoints, () -> isStopped, line -> {})
                 .read("/v1/watch?" + KeyPath.prefix(key) + "&from=" + (seen + 1), this::take);
     }
 
@@ -100,7 +101,7 @@ final class RegistrationWatch {
         if (change.path("key").asText().equals(key)) {
             KeyState ifAbsent = change.has("cause") ? KeyState.ENDED : KeyState.DELETED;
             seen = revision - 1; // if the read fails, the watch resumes here
-registered.see(event.name().equals("put") ? stateAfterPut(revision) : ifAbsent);
+            registered.see(event.name().equals("put") ? stateAfterPut(revision) : ifAbsent);
             seen = revision;
             putBackIfDue();
             hasWarned = false;
@@ -109,13 +110,18 @@ registered.see(event.name().equals("put") ? stateAfterPut(revision) : ifAbsent);
     }
 
     /** The event of a put does not name the session. An open watch outlasts a compaction, and the read does not. */
-private KeyState stateAfterPut(long revision) throws IOException {
-try { return stateIn(read("&revision=" + revision)); } catch (RequestFailedException failed) {
-if (failed.problem().equals("compacted")) { return KeyState.OWNER_UNKNOWN; }
-throw failed; }
-}
+    private KeyState stateAfterPut(long revision) throws IOException {
+        try {
+            return stateIn(read("&revision=" + revision));
+        } catch (RequestFailedException failed) {
+            if (failed.problem().equals("compacted")) {
+                return KeyState.OWNER_UNKNOWN;
+            }
+            throw failed;
+        }
+    }
 
-private void putBackIfDue() {
+    private void putBackIfDue() {
         try {
             if (registered.isDue()) {
                 putIfAbsent.run();

@@ -41,8 +41,6 @@ public final class ResumedStream {
         boolean read(EventLines.Event event) throws IOException;
     }
 
-    
-
     /** {@code readerHasGone} is asked about once a second. {@code warnings} takes the lines about outages. */
     public ResumedStream(Endpoints endpoints, BooleanSupplier readerHasGone, Consumer<String> warnings) {
         this(endpoints, readerHasGone, warnings, TIMEOUT, PAUSE);

@@ -121,16 +121,17 @@ class ScheduledBackupsTest {
     }
 
     @Test
-    void theNewBackupStaysAfterTheClockWasSetBack() throws IOException {
-        old(9999, "");
-        Path written = written(unit(1, "1MiB"));
-        assertThat(files()).containsExactly(written);
+    void aBackupFromTheFutureDisplacesNoOther() throws IOException {
+        Path future = old(9999, "");
+        Path previous = old(2002, "");
+        old(2001, "");
+        Path written = written(unit(2, "1MiB"));
+        assertThat(files()).containsExactlyInAnyOrder(previous, written, future);
     }
 
     @Test
-    void onAFullDiskTheBackupsToKeepStayAndNothingElse() throws IOException {
-        old(2001, "");
-        List<Path> kept = List.of(old(2002, ""), old(2003, ""));
+    void aFailedBackupRemovesNoOther() throws IOException {
+        List<Path> kept = List.of(old(2001, ""), old(2002, ""), old(2003, ""));
         Ran ran = unit(2, Files.getFileStore(backups).getTotalSpace() + "B");
         assertThat(ran.code()).as(ran.err()).isEqualTo(ExitCode.REFUSED);
         assertThat(ran.err()).contains("no room for the backup").hasLineCount(1);

@@ -196,6 +196,12 @@ class ManyKeysTest {
     }
 
     @Test
+    void otherCommandsKnowThePrefixFlagOfEtcd() {
+        assertThat(server.run("watch", "e/", "--prefix", "--count=0").code()).isZero();
+        assertFails(server.run("get", "e/", "--prefix"), 2, "raft-server range PREFIX");
+    }
+
+    @Test
     void aDryRunShowsWhatWouldHappenAndChangesNothing() throws IOException {
         server.run("import", file(lines("p/n", 600, 1) + "{'key':'p/ab','text':'1'}{'key':'p/b','text':'1'}"));
         server.run("put", "p/c", "2", "--ttl=1h");
@@ -243,6 +249,8 @@ class ManyKeysTest {
                 "then[0].ttl: '6M' is read as minutes");
         assertThat(server.ask("PUT", "/v1/kv/w/c?ttl=6M").path("warnings")).hasSize(1);
         assertThat(server.ask("PUT", "/v1/kv/w/c?ttl=6m").has("warnings")).isFalse();
+        assertFails(server.run("put", "w/c", "1", "--ttl", "6M"), 0, "--ttl '6M' is read as minutes");
+        assertFails(server.run("settings", "idempotencyWindow=10M"), 0, "'10M' is read as minutes");
         server.run("delete", "--prefix=w/");
     }
 
