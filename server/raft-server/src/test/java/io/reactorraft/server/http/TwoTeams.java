@@ -68,7 +68,7 @@ public final class TwoTeams implements AutoCloseable {
             succeed("billing", "PUT", "/v1/" + name + "?session=" + billingsSession + "&request=" + request, "");
         }
         Command job = TextFormat.parse(
-                "job {id:'billing/SECRET' instance:'billing/i1' define {schedule:'daily' next:4102444800000}}",
+                "job {id:'billing/SECRET' instance:'billing/i1' define {schedule:'daily' since:4102444800000 next:4102444800000}}",
                 Command.class);
         assertThat(http.sessions.backend().propose(job).block(HttpFixture.SOON))
                 .asString()

@@ -88,7 +88,7 @@ class PrefixesOverRSocketTest {
             forbidden coordination.propose put {key:'orders/a'}
             invalid coordination.propose beat {} keys {wanted:true}
             done coordination.propose job {}
-            done coordination.propose job {id:'orders/job' instance:'orders/i1' define {schedule:'daily' next:4102444800000}}
+            done coordination.propose job {id:'orders/job' instance:'orders/i1' define {schedule:'daily' since:4102444800000 next:4102444800000}}
             forbidden coordination.propose job {id:'orders/job' instance:'billing/i1' look {owns:true}}
             forbidden coordination.propose job {id:'billing/job'}
             forbidden coordination.propose job {id:'billing/job' pause:true}
