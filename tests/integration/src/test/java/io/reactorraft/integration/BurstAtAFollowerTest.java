@@ -1,5 +1,6 @@
 package io.reactorraft.integration;
 
+import io.reactorraft.wal.WalConfig;
 import static io.reactorraft.integration.RealNodes.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -18,17 +19,19 @@ import reactor.core.publisher.Mono;
 @Tag("slow")
 class BurstAtAFollowerTest {
     private static final int COMMANDS = 256;
-
-    /** The small segments of these nodes hold no entry of 64 KiB. */
-    private static final String ROW = "key=" + "v".repeat(60 << 10);
+    private static final String ROW = "key=" + "v".repeat(64 << 10);
 
     @TempDir
     Path directory;
 
-    /** The times are the defaults, but for the request timeout, which a slow machine would reach. */
+    /**
+     * The settings are the defaults, except for the request timeout, which a slow machine would reach. With small segments, one append
+     * would create dozens of files, and the leader would step down because of its stalled disk.
+     */
     @Test
     void noWriteAndNoReadFails() {
-        try (RealNodes nodes = new RealNodes(directory, RaftConfig.defaults().withRequestTimeout(SOON), 3)) {
+        RaftConfig config = RaftConfig.defaults().withRequestTimeout(SOON);
+        try (RealNodes nodes = new RealNodes(directory, config, WalConfig.defaults(), 3)) {
             nodes.ids().forEach(nodes::start);
             List<Throwable> failures;
             boolean isDisturbed;
@@ -42,7 +45,7 @@ class BurstAtAFollowerTest {
                 isDisturbed = !before.equals(follower.status().leadership());
             } while (isDisturbed && ++bursts < 5);
 
-            assertThat(failures).isEmpty();
+            assertThat(failures.stream().limit(3)).as("the first of %d failures", failures.size()).isEmpty();
         }
     }
 

@@ -25,20 +25,27 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.util.retry.Retry;
 
-/** Nodes in this process, with real logs, snapshots and sockets; segments are small, so that logs are soon compacted. */
+/** Nodes in this process, with real logs, snapshots and sockets. */
 final class RealNodes implements AutoCloseable {
     static final Duration SOON = Duration.ofMinutes(2);
 
     private final Path directory;
     private final RaftConfig config;
+    private final WalConfig walConfig;
     private final List<Member> members = new ArrayList<>();
     private final Map<String, RaftNode<String, Integer>> nodes = new LinkedHashMap<>();
     private final Map<String, ChronicleLogStore> logs = new LinkedHashMap<>();
     private final Map<String, Table> tables = new LinkedHashMap<>();
 
+    /** The segments are small, so that the logs are soon compacted. */
     RealNodes(Path directory, RaftConfig config, int count) {
+        this(directory, config, WalConfig.defaults().withSegmentBytes(256 << 10), count);
+    }
+
+    RealNodes(Path directory, RaftConfig config, WalConfig walConfig, int count) {
         this.directory = directory;
         this.config = config;
+        this.walConfig = walConfig;
         List<Integer> ports = FreePorts.find(count);
         for (int i = 0; i < count; i++) {
             members.add(Member.voter("n" + (i + 1), "127.0.0.1:" + ports.get(i)));
@@ -51,7 +58,7 @@ final class RealNodes implements AutoCloseable {
 
     void start(String id) {
         Table table = new Table();
-        ChronicleLogStore log = new ChronicleLogStore(WalConfig.defaults().withSegmentBytes(256 << 10));
+        ChronicleLogStore log = new ChronicleLogStore(walConfig);
         RaftNode<String, Integer> node = RaftNode.builder(id, table)
                 .dataDir(directory.resolve(id))
                 .members(members)
