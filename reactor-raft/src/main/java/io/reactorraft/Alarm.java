@@ -3,65 +3,83 @@ package io.reactorraft;
 import io.reactorraft.evolution.HashedState;
 
 /**
- * A problem of a node that an operator should know of. It lasts as long as the problem does.
+ * A problem on a node that needs an operator's attention. The alarm stays active until the problem is resolved.
  *
- * @param message what is wrong, and what to do
+ * @param message a description of the problem and how to fix it
  */
 public record Alarm(Kind kind, String message) {
 
     /** The kind of problem that an alarm reports. */
     public enum Kind {
         /**
-         * No append was completed for an election timeout. The node does not lead until the disk answers. After a stop: the log that the
-         * stop has left behind is not closed yet.
+         * No log append has completed for an election timeout. The node cannot be the leader until the disk responds.
+         * On a stopped node, this alarm means that the log is still being closed.
          */
         DISK_STALLED,
-        /** The disk is full, so the node takes no proposals and does not lead. Or the group cannot commit, since other disks are full. */
+        /**
+         * The disk is full, so the node accepts no proposals and cannot be the leader. Also raised if the group cannot
+         * commit because the disks of other members are full.
+         */
         DISK_FULL,
-        /** The state machine has failed on an entry, or see {@link #OUTCOME_DIFFERS}. Nothing more is applied here, while Raft goes on. */
+        /**
+         * The state machine failed on an entry or diverged ({@link #OUTCOME_DIFFERS}). This node applies no more
+         * entries, but still takes part in Raft.
+         */
         APPLIER_HALTED,
         /**
-         * The state machine has not returned for longer than {@link RaftConfig#slowApply}. Nothing else is applied
-         * meanwhile. After a stop: the call that the stop has left behind is not over.
+         * A call to the state machine has exceeded {@link RaftConfig#slowApply}, and nothing else is applied until it
+         * returns. On a stopped node, this alarm means that such a call is still running.
          */
         SLOW_APPLY,
-        /** No snapshot can be taken here, so the log grows until the disk is full, or no entry can be skipped. */
+        /** This node cannot take snapshots, so its log grows until the disk is full, or it cannot skip an entry. */
         SNAPSHOTS_FAIL,
-        /** A member cannot be brought up to date. Its leader says so, and the member too if it knows why. */
+        /** A member cannot catch up. The leader raises this alarm, and so does the member if it knows the cause. */
         MEMBER_BEHIND,
-        /** A subscriber blocks the thread that signals, and other subscribers wait. */
+        /** A subscriber is blocking the node's signal thread, which delays the other subscribers. */
         SUBSCRIBER_BLOCKS,
-        /** A member refuses this node, although the node has a leader: two groups run under one name. */
+        /** Two groups are running under the same name: a member rejects this node although this node has a leader. */
         TWO_GROUPS,
-        /** The group is not bootstrapped yet, or this instance has not found it. The message names those that it waits for. */
+        /** The group is not bootstrapped yet, or this instance has not found it. The message says who is missing. */
         NOT_FOUNDED,
         /** Two processes run as the same member, each with a copy of its data directory. */
         CLONED_DISK,
         /** A member has lost entries that it had acknowledged. */
         LOST_ENTRIES,
-        /** Two members have acknowledged different writes: a data directory was put back from an older copy, or cloned. */
+        /** Two members have acknowledged different writes, because a data directory was restored or cloned. */
         TWO_HISTORIES,
-        /** The log's time is more than a minute ahead of most voters' clocks, and stands still until they reach it. */
+        /** The log's time is over a minute ahead of most voters' clocks, and is paused until they catch up. */
         TIME_AHEAD,
-        /** The group has skipped an entry that this member had applied, and may have acknowledged. It lasts until the node ends. */
+        /**
+         * The group skipped an entry that this member had applied and may have acknowledged. The alarm stays active
+         * until the node terminates.
+         */
         WRITE_UNDONE,
-        /** With discovery: the list cannot be looked up, or does not name this instance. */
+        /** With discovery: the lookup of the instance list fails, or the list does not contain this instance. */
         NOT_LISTED,
-        /** With discovery: the group has no leader, and waits for voters that are listed and do not answer. */
+        /** With discovery: the group has no leader and is waiting for listed voters that do not respond. */
         NO_MAJORITY,
-        /** With discovery: applications of different names share the group, and no cluster id says that they are meant to. */
+        /** With discovery: applications with different names share the group without an explicit cluster id. */
         MIXED_APPLICATIONS,
-        /** With fixed members: the node has known no leader for long. It may have been removed while no member could tell it. */
+        /** With fixed members: no leader has been known for a long time. The node may have been removed unnoticed. */
         NO_LEADER,
-        /** With a store: the group's lease is not renewed, or this instance cannot reach the store. Locks and jobs stop. */
+        /** With a group store: the lease is not being renewed, or the store is unreachable. Locks and jobs stop. */
         NO_LEASE,
-        /** With a store: the state cannot be saved, or will soon be too large for that. With any discovery: a halted member cannot rebuild its state. */
+        /**
+         * The state cannot be saved in the group store, or will soon be too large to save. With any discovery, also
+         * raised if a halted member cannot rebuild its state.
+         */
         STATE_NOT_SAVED,
-        /** With a store: the record or the saved state is damaged, or of a later program. It is not overwritten, and no group begins. */
+        /**
+         * The group's record or saved state in the group store is corrupt, or was written by a newer version. The data
+         * is not overwritten, and no group starts.
+         */
         STORE_UNREADABLE,
-        /** With a store: the record was deleted or replaced by an older one. Two groups may have run, and a firing may be repeated. */
+        /**
+         * The group's record in the group store was deleted or replaced by an older record. Two groups may have run
+         * concurrently, and a job's firing may run twice.
+         */
         STORE_TURNED_BACK,
-        /** A group keeps a shared log from shrinking: it has no node, or its node takes no snapshot. The message names the group. */
+        /** A shared log cannot shrink, because the group named in the message has no node or takes no snapshots. */
         LOG_HELD,
         /**
          * This member has accepted a command that the group rejected, or the other way round. It also raises {@link #APPLIER_HALTED},
@@ -70,9 +88,12 @@ public record Alarm(Kind kind, String message) {
         OUTCOME_DIFFERS,
         /** The {@linkplain HashedState hash} of this member's state differs from the leader's. Either of the two may be wrong. */
         STATE_DIFFERS,
-        /** This node has proposed a command with a property that a member of another release drops. See {@link io.reactorraft.codec.EvolvingCodec#isStrict}. */
+        /**
+         * This node proposed a command with a property that a member running another release drops when decoding. See
+         * {@link io.reactorraft.codec.EvolvingCodec#isStrict}.
+         */
         PROPERTY_DROPPED,
-        /** The disk has too little room to receive this group's store again, so this member could not catch up by a copy. */
+        /** The disk has no space for a second copy of the state, so this member could not catch up from a snapshot. */
         NO_ROOM_FOR_COPY
     }
 }

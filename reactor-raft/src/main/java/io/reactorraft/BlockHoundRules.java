@@ -6,8 +6,8 @@ import reactor.blockhound.BlockHound;
 import reactor.blockhound.integration.BlockHoundIntegration;
 
 /**
- * Tells BlockHound that a node's threads may sleep while they have no work. Some run tasks that may block and tasks that must not, so
- * it also says which they run now. BlockHound finds this class by itself.
+ * Tells BlockHound that a node's threads may park while idle. Some threads run both blocking and non-blocking tasks, so
+ * this class also reports which kind is running. BlockHound loads this class automatically.
  */
 public final class BlockHoundRules implements BlockHoundIntegration {
 

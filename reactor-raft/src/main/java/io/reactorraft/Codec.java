@@ -5,28 +5,29 @@ import java.nio.charset.StandardCharsets;
 import java.util.function.Function;
 
 /**
- * Turns a value into bytes and back. It is called on several threads at once, so it must have no state.
+ * Converts a value to bytes and back. A codec is called concurrently, so it must be stateless.
  *
- * <p>It must be able to read everything that a log or a snapshot still holds, whichever version of it wrote that.
- * {@code io.reactorraft.codec.ProtobufCodec} makes a codec for Protocol Buffers.
+ * <p>A codec must be able to decode everything that is still in a log or a snapshot, including what its earlier
+ * versions wrote. For Protocol Buffers, use {@code io.reactorraft.codec.ProtobufCodec}.
  */
 public interface Codec<T> {
 
-    /** Encodes a value. The buffer belongs to the caller from then on. */
+    /** Encodes a value. The caller takes ownership of the returned buffer. */
     ByteBuffer encode(T value);
 
     /**
-     * Encodes a command that is about to be proposed. A codec may refuse it here if it could not be decoded as it is: later,
-     * that would halt every member. Results are encoded by {@link #encode}, when their command is applied already.
+     * Encodes a command that is about to be proposed. A codec may reject a command here that it could not decode
+     * correctly, because a decoding failure after the commit would halt every member. Results are encoded with
+     * {@link #encode} instead, after their command has been applied.
      */
     default ByteBuffer encodeCommand(T command) {
         return encode(command);
     }
 
-    /** Decodes a value. The buffer is read-only, and valid only during the call: copy what is kept. */
+    /** Decodes a value. The buffer is read-only and valid only during the call, so copy any bytes that you keep. */
     T decode(ByteBuffer bytes);
 
-    /** Makes a codec of two functions. */
+    /** Creates a codec from an encoding function and a decoding function. */
     static <T> Codec<T> of(Function<? super T, ByteBuffer> toBytes, Function<ByteBuffer, ? extends T> fromBytes) {
         return new Codec<>() {
             @Override
@@ -41,19 +42,19 @@ public interface Codec<T> {
         };
     }
 
-    /** Bytes as they are. */
+    /** Returns a codec that leaves bytes unchanged. */
     static Codec<byte[]> bytes() {
         return of(ByteBuffer::wrap, Codec::copy);
     }
 
-    /** Text as UTF-8. */
+    /** Returns a codec that encodes strings as UTF-8. */
     static Codec<String> utf8() {
         return of(
                 text -> ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8)),
                 buffer -> StandardCharsets.UTF_8.decode(buffer).toString());
     }
 
-    /** A long as eight bytes, the highest first. */
+    /** Returns a codec that encodes a long as eight bytes in big-endian order. */
     static Codec<Long> int64() {
         return of(value -> ByteBuffer.allocate(Long.BYTES).putLong(value).flip(), ByteBuffer::getLong);
     }

@@ -5,8 +5,8 @@ import java.time.Instant;
 /**
  * A committed command for the state machine.
  *
- * @param time when the leader appended the entry, by its clock or, if that is wrong, by those of most voters. It never
- *     falls along the log, except after {@link StateMachine#timeSetBack}
- * @param version the rules that {@link StateMachine#apply} has to follow; never falls along the log
+ * @param time when the leader appended the entry, by the leader's clock or, if that is wrong, by the clocks of most
+ *     voters. It never decreases from entry to entry, except after {@link StateMachine#timeSetBack}
+ * @param version the {@link StateMachine#version} that {@link StateMachine#apply} must follow. It never decreases
  */
 public record Committed<C>(long term, long index, Instant time, int version, C command) {}

@@ -2,16 +2,13 @@ package io.reactorraft;
 
 /** The consistency level of a read, which says how fresh the result must be. */
 public enum Consistency {
-    /** Reflects everything that was acknowledged before the read began. A quorum confirms that (thesis §6.4). */
+    /** Sees every write acknowledged before the read started. A quorum confirms the read (Raft thesis §6.4). */
     LINEARIZABLE,
-    /**
-     * The same, but the leader trusts its clock instead of asking a quorum. Without lease reads in the group:
-     * LINEARIZABLE.
-     */
+    /** Like LINEARIZABLE, but if lease reads are enabled, the leader relies on its clock instead of a quorum. */
     LEASE,
     /**
-     * The state of this node, which may be old. Refused if it is none that the group ever had, see {@link
-     * Alarm.Kind#TWO_HISTORIES}.
+     * Reads this node's local state, which may be outdated. The read is rejected if that state has diverged from the
+     * group's ({@link Alarm.Kind#TWO_HISTORIES}).
      */
     STALE
 }

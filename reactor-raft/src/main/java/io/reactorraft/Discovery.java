@@ -8,11 +8,13 @@ import java.util.Set;
 import reactor.core.publisher.Mono;
 
 /**
- * Lists the running instances of an application, so that they can form a group by themselves ({@link RaftNode#builder(Discovery)}).
+ * Lists the running instances of an application, so that they can form a group automatically
+ * ({@link RaftNode#builder(Discovery)}).
  *
- * <p><b>The list decides whether a group may be bootstrapped.</b> Each answer must name every instance that ran at some moment of the last
- * {@linkplain RaftNodeBuilder#settle settle time} less 5 s, whether or not the instance is ready or reachable. More names do no harm. If
- * the list drops a running instance, two groups may run until they meet. A registry that drops silent instances is not fit.
+ * <p><b>The list decides whether a group may be bootstrapped.</b> Each result must include every instance that ran at
+ * any moment within the last {@linkplain RaftNodeBuilder#settle settle time} minus 5 s, even if the instance is not
+ * ready or reachable. Extra addresses are safe. If the list omits a running instance, two groups may run until they
+ * find each other. A registry that removes unresponsive instances is therefore unsuitable.
  */
 @FunctionalInterface
 public interface Discovery {
@@ -21,11 +23,13 @@ public interface Discovery {
     String APPLICATION_TAG = "reactor-raft.application";
 
     /**
-     * Lists all addresses of a DNS name, for instance those of a headless Kubernetes service with {@code publishNotReadyAddresses}. No
-     * answer is cached. The hosts file counts, too, and {@code -Djdk.net.hosts.file} replaces DNS as it does in the JDK.
+     * Lists all addresses of a DNS name, such as a headless Kubernetes service with {@code publishNotReadyAddresses}.
+     * Responses are not cached. The hosts file is also used, and {@code -Djdk.net.hosts.file} replaces DNS as it does
+     * in the JDK.
      *
-     * @param port on which all instances listen for each other
-     * @throws IllegalArgumentException if the name or the port is invalid, or {@code reactor-raft-rsocket} is not on the class path
+     * @param port the port on which every instance listens for other members
+     * @throws IllegalArgumentException if the name or the port is invalid, or {@code reactor-raft-rsocket} is not on
+     *     the class path
      */
     static Discovery dns(String name, int port) {
         return ServiceLoader.load(NameService.class, Discovery.class.getClassLoader())
@@ -37,35 +41,37 @@ public interface Discovery {
     }
 
     /**
-     * Has the instances meet in a store, such as the application's database, instead of a list. One record says which group exists and where
-     * it is. There is no settle time, no silent instance holds a bootstrap up, and the state outlasts the last instance. The group serves only
-     * while its leader reaches the store. Applications that share a store need different {@linkplain RaftNodeBuilder#clusterId cluster ids}.
-     * With TLS, a certificate for the cluster id is accepted from every instance.
+     * Lets the instances find each other through a <em>group store</em>, such as the application's database, instead of
+     * a list. One record identifies the current group and its addresses. There is no settle time, unresponsive
+     * instances do not delay a bootstrap, and the state survives when the last instance stops. The group serves
+     * requests only while its leader can reach the store. Applications that share a store need different
+     * {@linkplain RaftNodeBuilder#clusterId cluster ids}. With TLS, any instance may use a certificate for the cluster
+     * id.
      */
     static StoreDiscovery inStore(GroupStore store) {
         return new StoreDiscovery(store, 0, ReadinessConfig.DEFAULT);
     }
 
     /**
-     * Every running instance as {@code host:port}, this one included. Fails rather than answer in part. The node subscribes about once a
-     * second, on a thread that must not be blocked, and waits 4 s at most.
+     * Emits the {@code host:port} of every running instance, including this one. Must fail rather than emit a partial
+     * list. The node subscribes about once a second on a non-blocking thread, with a timeout of 4 s.
      */
     Mono<Set<String>> addresses();
 
     /**
-     * The names of the service, the full name first; the same on all instances. The full name is the default cluster id. With TLS, a
-     * certificate for one of these names is accepted from every instance.
+     * Returns the names of the service, which must be the same on all instances. The full name comes first and is the
+     * default cluster id. With TLS, any instance may use a certificate for one of these names.
      */
     default List<String> serviceNames() {
         return List.of();
     }
 
-    /** When an instance that finds no leader in this list is ready. */
+    /** Returns the settings that decide when an instance reports readiness although it has found no leader. */
     default ReadinessConfig readiness() {
         return ReadinessConfig.DEFAULT;
     }
 
-    /** The same list with another {@link #readiness}. */
+    /** Returns a discovery with the same list and different {@link #readiness} settings. */
     default Discovery withReadiness(ReadinessConfig readiness) {
         return new ConfiguredDiscovery(this, readiness);
     }

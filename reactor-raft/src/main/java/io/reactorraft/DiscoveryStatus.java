@@ -6,14 +6,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * The progress of an instance in finding its group.
  *
- * @param id of the present membership
- * @param address where other instances reach this one; null until the list has named an address of this machine
- * @param readyToServe whether a readiness probe should pass: the instance has caught up with a leader, or {@link ReadinessConfig} lets it
- *     go on without one. In a store it also waits up to 5 s for a vote that is due. It never becomes false again
- * @param listed the latest answer of the {@link Discovery}, sorted
- * @param waitsFor the addresses that keep this instance from a group; empty for a member
- * @param group the latest group with which this instance has caught up; null: none so far
- * @param savedStates the files in which this instance has saved a state that would have been lost, the latest last; see {@link SavedState}
+ * @param id the instance's current member id
+ * @param address this instance's address, or null until the list contains an address of this machine
+ * @param readyToServe whether a readiness probe should pass: the instance has caught up with a leader, or
+ *     {@link ReadinessConfig} allows it to continue without a leader. With a group store, an instance that is due to
+ *     become a voter also waits up to 5 s for its promotion. Once true, the value stays true
+ * @param listed the latest addresses from the {@link Discovery}, sorted
+ * @param waitsFor the addresses that prevent this instance from forming or joining a group. Empty for a member
+ * @param group the latest group with which this instance has caught up, or null if there is none yet
+ * @param savedStates the files, oldest first, in which this instance saved a state that would otherwise have been lost.
+ *     See {@link SavedState}
  */
 public record DiscoveryStatus(
         Phase phase,
@@ -25,11 +27,11 @@ public record DiscoveryStatus(
         @Nullable GroupBegan group,
         List<String> savedStates) {
 
-    /** The phases of one membership, in their order. */
+    /** The phases that an instance passes through, in order, each time it joins and leaves a group. */
     public enum Phase {
         /** The instance has not started, or has yet to find its own address in the list. Its port is closed. */
         UNLISTED,
-        /** The instance joins a group if it finds one. Nobody bootstraps a group before its settle time is over. */
+        /** The instance joins a group if it finds one. No group is bootstrapped until its settle time has passed. */
         SETTLING,
         /** The instance joins a group if it finds one, and agrees to a bootstrap. */
         SEARCHING,
@@ -37,14 +39,14 @@ public record DiscoveryStatus(
         JOINING,
         /** The instance has the state of a group. */
         MEMBER,
-        /** The membership ends. The next one follows, unless the node stops. */
+        /** The instance is leaving the group. It then searches again, unless the node is stopping. */
         ENDING
     }
 
     /**
-     * An address for which this instance waits.
+     * An address that this instance is waiting for.
      *
-     * @param reason a sentence that names the address, says why, and says what to do
+     * @param reason a message with the address, the reason for waiting, and what an operator can do
      */
     public record Wait(String address, String reason) {}
 }

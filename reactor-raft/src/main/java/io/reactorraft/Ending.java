@@ -1,9 +1,9 @@
 package io.reactorraft;
 
-/** The reason why a node ended without a failure. */
+/** The reason why a node terminated without a failure. */
 public enum Ending {
-    /** It was asked to stop. */
+    /** The node was asked to stop. */
     STOPPED,
-    /** It was removed from its group; its data directory is not to be used again. */
+    /** The node was removed from its group. Its data directory must not be used again. */
     REMOVED
 }

@@ -3,22 +3,22 @@ package io.reactorraft;
 import java.time.Instant;
 
 /**
- * The bootstrap of a self-managed group. Writes from before it may be lost: an application that keeps data in the group fills the data in
- * again when it gets this event.
+ * Reports that a {@link SelfManagedGroup} was bootstrapped. Earlier writes may have been lost, so an application that
+ * keeps data in the group should write that data again when it receives this event.
  *
- * @param time by the clock of the instance that bootstrapped the group
- * @param firstTerm lower than every term of this group's leaders, and higher than the terms of earlier groups
- * @param founderId the id of the member that bootstrapped the group; no other group has this id
- * @param byThisInstance whether this instance bootstrapped the group; all others joined it, perhaps much later
+ * @param time the time of the bootstrap, by the clock of the bootstrapping instance
+ * @param firstTerm a term below those of all leaders of this group, and above the terms of earlier groups
+ * @param founderId the id of the member that bootstrapped the group, which is unique to this group
+ * @param byThisInstance true if this instance bootstrapped the group, false if it joined, possibly much later
  */
 public record GroupBegan(Instant time, long firstTerm, Origin origin, String founderId, boolean byThisInstance) {
 
-    /** The id of the group, which is that of the instance that bootstrapped the group. */
+    /** Returns the group's id, which is the id of the member that bootstrapped it. */
     public String id() {
         return founderId;
     }
 
-    /** The state with which a group begins. */
+    /** The source of a group's initial state. */
     public enum Origin {
         /** No instance had a state. This is the first start, or the state was lost with the last instance. */
         EMPTY("empty"),
@@ -35,7 +35,7 @@ public record GroupBegan(Instant time, long firstTerm, Origin origin, String fou
             this.description = description;
         }
 
-        /** The words that logs and health use. */
+        /** Returns the text that appears in logs and health details. */
         public String description() {
             return description;
         }

@@ -3,20 +3,20 @@ package io.reactorraft;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The leader and the term, as one node sees them.
+ * One node's view of the current leader and term.
  *
- * <p>The term is a fencing token: it never falls, and no two leaders share one. A leader that changes anything outside
- * the group should hand the term along, so that the other side can refuse an older one. With a {@link Discovery}, each group begins at
- * the milliseconds of the clock, so terms rise from group to group.
+ * <p>The term is a fencing token: it never decreases, and no two leaders have the same term. A leader that changes an
+ * external system should pass the term to it, so that the system can reject older terms. With a {@link Discovery}, a
+ * new group's first term is the current time in milliseconds, so terms also increase from one group to the next.
  *
  * @param term the node's current term
- * @param role this node's own role
- * @param leaderId the member that this node believes to lead; null if none is known
+ * @param role this node's role
+ * @param leaderId the id of the member that this node considers the leader, or null if no leader is known
  */
 public record Leadership(
         String groupId, long term, Role role, @Nullable String leaderId) {
 
-    /** Whether this node leads and is caught up. */
+    /** Returns whether this node is the leader and has applied everything that earlier leaders committed. */
     public boolean leading() {
         return role == Role.LEADER;
     }

@@ -7,9 +7,9 @@ import java.util.Map;
 /**
  * A member of the group.
  *
- * @param address where its peers reach it, {@code host:port}
- * @param learner whether it gets the log without having a vote
- * @param tags what all members should know of it, for instance an HTTP URL under {@code http}
+ * @param address the {@code host:port} at which other members reach this member
+ * @param learner whether the member replicates the log without voting
+ * @param tags metadata that all members can read, for example an HTTP URL under the key {@code http}
  */
 public record Member(String id, String address, boolean learner, Map<String, String> tags) {
 
@@ -32,12 +32,12 @@ public record Member(String id, String address, boolean learner, Map<String, Str
         }
     }
 
-    /** A member with a vote. */
+    /** Creates a voting member. */
     public static Member voter(String id, String address) {
         return new Member(id, address, false, Map.of());
     }
 
-    /** A member without a vote. */
+    /** Creates a non-voting member. */
     public static Member learner(String id, String address) {
         return new Member(id, address, true, Map.of());
     }

@@ -6,79 +6,81 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * The members of a group, and how to change them (§6).
+ * Lists and changes the members of a group (Raft paper §6).
  *
- * <p>A change may be requested at any member. It sets the group's target, and every leader goes towards that target by
- * itself. New members learn the log first. Once they have caught up, they get their vote, in one joint step with all
- * other changes of votes. A change that takes longer than the request is not lost: it goes on, and the same request
- * tells how it ended. Later changes build on earlier ones.
+ * <p>You can request a change on any member. The request sets the group's target membership, and every leader works
+ * towards that target automatically. New members first replicate the log as learners. Once they have caught up, they
+ * become voters in one joint-consensus step, together with all other voter changes. If a request times out, the change
+ * continues, and you can repeat the request to learn the result. Later changes build on earlier changes.
  *
- * <p>Errors: {@link RaftException.Rejected}, with {@link RaftException.Rejected#membership}, if nothing has changed;
- * {@link RaftException.OutcomeUnknown} if the change was not done within {@link RaftConfig#requestTimeout}, or the
- * leader was lost; {@link RaftException.NotLeader}, {@link RaftException.Overloaded}, {@link RaftException.Stopped}. A
- * change is refused if no majority of the new voters could be reached, or if it brings an address that can never work.
+ * <p>A change fails with {@link RaftException.Rejected} if nothing was changed, and
+ * {@link RaftException.Rejected#membership} gives the reason. For example, a majority of the new voters may be
+ * unreachable, or an address may be unusable. A change fails with {@link RaftException.OutcomeUnknown} if it exceeds
+ * {@link RaftConfig#requestTimeout} or the leader is lost. It may also fail with {@link RaftException.NotLeader},
+ * {@link RaftException.Overloaded} or {@link RaftException.Stopped}.
  */
 public interface Membership {
 
-    /** The members, as of the entries that this node has applied. Any thread. */
+    /** Returns the members as of this node's last applied entry. Thread-safe. */
     List<Member> members();
 
     /**
-     * Shows all members, this node included, and what this node knows of each. The stream is hot and begins with the
-     * latest value. It emits changes, at once if leadership changed and else about once in an election timeout. A slow
-     * subscriber gets only the latest value. Completes when the node ends, and never fails.
+     * Emits this node's view of all members, including itself. The stream is hot and starts with the latest value.
+     * Leadership changes are emitted immediately, and other changes about once per election timeout. A slow subscriber
+     * receives only the latest value. Completes when the node terminates, and never fails.
      */
     Flux<List<Peer>> peers();
 
     /**
-     * Adds a member. If there is one of this id already, it is changed to the given address and role. A new voter
-     * learns the log first: this completes once it has begun to.
+     * Adds a member, or updates the address and role of the existing member with that id. A new voter first catches up
+     * as a learner. The Mono completes once it has started to catch up.
      */
     Mono<List<Member>> add(Member member);
 
-    /** Gives a learner its vote, once it has caught up. */
+    /** Promotes a learner to voter once it has caught up. */
     Mono<List<Member>> promote(String id);
 
-    /** Removes a member, if there is one of this id. The id may be added again; its data directory never comes back. */
+    /** Removes the member with this id, if any. The id may be added again, but only with a new data directory. */
     Mono<List<Member>> remove(String id);
 
     /**
-     * As {@link #remove(String)}, if the member has this data directory. If the id has come back with another one,
-     * nothing changes.
+     * Like {@link #remove(String)}, but does nothing if the member now has a different data directory.
      *
-     * @param dataId as {@link #dataId} tells it
+     * @param dataId the id of the data directory, as returned by {@link #dataId}
      */
     Mono<List<Member>> remove(String id, String dataId);
 
     /**
-     * Has the group expect a member that has lost its disk to come back with an empty one, under the same id and
-     * address. Completes once the old disk does not count any more.
+     * Allows a member that has lost its data directory to rejoin with an empty directory, under the same id and
+     * address. Completes once the group no longer counts the old directory as a member.
      */
     Mono<List<Member>> replace(String id);
 
     /**
-     * As {@link #replace(String)}, if the member has this data directory. If another one is known by now, nothing
-     * changes.
+     * Like {@link #replace(String)}, but does nothing if the member now has a different data directory.
      *
-     * @param dataId as {@link #dataId} tells it
+     * @param dataId the id of the data directory, as returned by {@link #dataId}
      */
     Mono<List<Member>> replace(String id, String dataId);
 
     /**
-     * The id of the data directory by which the group knows a member, in hexadecimal. Empty if there is no such member,
-     * or none has contacted it yet. Any thread.
+     * Returns the hexadecimal id of a member's data directory, as recorded by the group. The result is empty if the
+     * member does not exist or no other member has contacted it yet. Thread-safe.
      */
     String dataId(String id);
 
     /**
-     * Tells this group from every other group, also from one with the same name and members. It is hexadecimal, and lasts as long as the group. Empty
-     * until this node has applied the group's first entries. Any thread.
+     * Returns a permanent hexadecimal id that distinguishes this group from all others, even those with the same name
+     * and members. The result is empty until this node has applied the group's first entries. Thread-safe.
      */
     default String historyId() {
         return "";
     }
 
-    /** How often a {@link RaftNodeBuilder#forceNewCluster new cluster was forced}, as of the entries that this node has applied. Any thread. */
+    /**
+     * Returns how many times a {@linkplain RaftNodeBuilder#forceNewCluster new cluster was forced}, as of this node's
+     * last applied entry. Thread-safe.
+     */
     default long generation() {
         return 0;
     }

@@ -1,15 +1,15 @@
 package io.reactorraft;
 
-/** The reasons for refusing a membership change, grouped by what the caller can do about them. */
+/** The reasons for rejecting a membership change, grouped by what the caller can do about them. */
 public enum MembershipRefusal {
-    /** Too few of the voters that would be left can be reached: bring members back first, or add some. */
+    /** Too few of the remaining voters are reachable. Bring members back online or add members first. */
     QUORUM_AT_RISK,
-    /** The id, or the disk that asks under it, was used before: take another id, or have the member replaced. */
+    /** The member id or its data directory was used before. Choose another id, or replace the member. */
     ID_USED,
     /** The member cannot be reached at its address: start it, or correct the address. */
     UNREACHABLE,
-    /** There is no member of this id. */
+    /** No member has this id. */
     NOT_A_MEMBER,
-    /** It contradicts what is: the message says what. */
+    /** The change conflicts with the current state of the group. The message gives the details. */
     REFUSED
 }

@@ -5,14 +5,14 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The status of one member, as this node sees it. The member may be this node itself.
+ * This node's view of one member, which may be this node itself.
  *
- * @param active whether the leader heard from it within an election timeout; only a leader knows
- * @param progress how far its log is known to match; null if this node does not lead
- * @param silence the time since it last answered a heartbeat; null if this node does not lead, or it never answered
- * @param contact the connection to it; null for this node itself, and if the transport does not know
- * @param standing its term, role and leader by its own account; null if it has not answered
- * @param succession its priority, and whether it could take the leadership; null if this node has heard nothing of either
+ * @param active whether the leader heard from the member within an election timeout. Known only on the leader
+ * @param progress the member's replication progress, or null if this node is not the leader
+ * @param silence the time since the last heartbeat response, or null if there was none or this node is not the leader
+ * @param contact the connection to the member, or null if the member is this node or the transport has no information
+ * @param standing the term, role and leader that the member reports, or null if it has not responded
+ * @param succession the member's priority and whether it could become the leader, or null if neither is known
  */
 public record Peer(
         Member member,
@@ -23,7 +23,7 @@ public record Peer(
         @Nullable Standing standing,
         @Nullable Succession succession) {
 
-    /** A peer of whose priority nothing is known. */
+    /** Creates a peer without priority information. */
     public Peer(
             Member member,
             boolean active,
@@ -34,7 +34,7 @@ public record Peer(
         this(member, active, progress, silence, contact, standing, null);
     }
 
-    /** A peer of whose connection nothing is known. */
+    /** Creates a peer without connection information. */
     public Peer(Member member, boolean active, @Nullable Progress progress) {
         this(member, active, progress, null, null, null);
     }
@@ -51,11 +51,12 @@ public record Peer(
     /**
      * This node's connection to a peer.
      *
-     * @param since when it became reachable, or unreachable
-     * @param lastFailure why it was last lost or could not be reached, in one line; null if that never happened
-     * @param lastFailureAt when that was
-     * @param roundTrip of the latest probe; null if none was answered since it is reachable
-     * @param clockSkew how far its wall clock is ahead of this node's, negative if it is behind; null as before
+     * @param since when the peer became reachable or unreachable
+     * @param lastFailure a one-line description of the latest connection failure, or null if there was none
+     * @param lastFailureAt the time of that failure
+     * @param roundTrip the latest probe's round-trip time, or null if none succeeded since the peer became reachable
+     * @param clockSkew how far the peer's wall clock is ahead of this node's, negative if it is behind, or null if no
+     *     probe succeeded since the peer became reachable
      */
     public record Contact(
             boolean reachable,
@@ -66,10 +67,10 @@ public record Peer(
             @Nullable Duration clockSkew) {}
 
     /**
-     * The term and the leader, as a member sees them.
+     * The role, term and leader that a member reports.
      *
-     * @param votedFor the member that it voted for in that term; null if it did not vote
-     * @param leaderId the member that it believes to lead; null if none is known
+     * @param votedFor the candidate that the member voted for in that term, or null if it did not vote
+     * @param leaderId the member's current leader, or null if it knows none
      */
     public record Standing(
             Role role,
@@ -78,11 +79,12 @@ public record Peer(
             @Nullable String leaderId) {}
 
     /**
-     * A member as the next leader.
+     * Describes whether a member could become the next leader.
      *
-     * @param priority its {@link RaftNodeBuilder#leaderPriority}; 0 for members up to release 0.5
-     * @param obstacle why a leader would not hand over to it now, for people: {@code it restores a snapshot}, for instance. Null if
-     *     nothing speaks against it. Only a leader knows whether a member is behind or silent
+     * @param priority the member's {@link RaftNodeBuilder#leaderPriority}, or 0 if it runs release 0.5 or earlier
+     * @param obstacle a readable reason why the leader would not hand over to the member now, such as
+     *     {@code it restores a snapshot}, or null if there is none. Only the leader knows whether a member is behind or
+     *     unresponsive
      */
     public record Succession(int priority, @Nullable String obstacle) {}
 }

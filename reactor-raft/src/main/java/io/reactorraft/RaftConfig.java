@@ -5,7 +5,7 @@ import java.util.function.Consumer;
 
 /**
  * The timeouts and limits of a node. Times are {@link Duration}s, and sizes have their unit in the name. The class is
- * immutable: each {@code with} method returns a changed copy, and rejects an invalid value at once.
+ * immutable: each {@code with} method validates its argument and returns a modified copy.
  */
 public final class RaftConfig {
 
@@ -20,141 +20,158 @@ public final class RaftConfig {
         this.values = values;
     }
 
-    /** What suits a group in one data centre. */
+    /** Returns the default configuration, which suits a group within one data centre. */
     public static RaftConfig defaults() {
         return DEFAULTS;
     }
 
     /**
-     * How often a leader shows that it lives while there is work, and the tick of the core; with nothing to do it says so every
-     * third tick, or three times in an election timeout where that is shorter. 100 ms.
+     * The interval between a busy leader's heartbeats, which is also the length of a Raft tick. An idle leader sends a
+     * heartbeat every third tick, but at least three times per election timeout. Default: 100 ms.
      */
     public Duration heartbeatInterval() {
         return values.heartbeatInterval;
     }
 
-    /** A follower that hears nothing for this long, up to twice as long at random, campaigns. 1 s. */
+    /**
+     * The time without contact from a leader after which a follower starts an election. The actual wait is random,
+     * between this value and twice this value. Default: 1 s.
+     */
     public Duration electionTimeout() {
         return values.electionTimeout;
     }
 
-    /** A proposal or read that has no outcome by then fails. 10 s. */
+    /** The time after which an unfinished proposal or read fails. Default: 10 s. */
     public Duration requestTimeout() {
         return values.requestTimeout;
     }
 
-    /** {@link RaftNode#stop} is done by then, whatever hangs. 8 s. */
+    /** The time within which {@link RaftNode#stop} completes, even if an operation hangs. Default: 8 s. */
     public Duration stopGrace() {
         return values.stopGrace;
     }
 
     /**
-     * A batch, a query or a snapshot that keeps the apply thread for longer is warned about, with the thread's stack, and a
-     * leader hands over. 30 s.
+     * How long a batch of commands, a query or a snapshot may occupy the apply thread. After this time, the node logs a
+     * warning with the thread's stack trace, and a leader hands over its leadership. Default: 30 s.
      */
     public Duration slowApply() {
         return values.slowApply;
     }
 
-    /** A session that nobody uses for this long, by the time that the log carries, ends. The leader's counts. 10 min. */
+    /** The idle time, by log timestamps, after which a session expires. The leader's value applies. Default: 10 min. */
     public Duration sessionTimeout() {
         return values.sessionTimeout;
     }
 
-    /** A sync of the log that takes longer is warned about. 1 s. */
+    /** The duration of a log fsync above which the node logs a warning. Default: 1 s. */
     public Duration slowSync() {
         return values.slowSync;
     }
 
     /**
-     * Whether {@link Consistency#LEASE} trusts the leader's lease, and with it all members' clocks to drift apart by no
-     * more than a fifth within two heartbeat intervals. A setting of the group: the leader's counts, until {@link
-     * RaftNode#setLeaseReads} has decided. Off.
+     * Whether {@link Consistency#LEASE} reads rely on the leader's lease. This assumes that the members' clocks drift
+     * apart by at most 20% over two heartbeat intervals. The leader's value applies to the whole group, unless
+     * {@link RaftNode#setLeaseReads} has overridden it. Default: false.
      */
     public boolean leaseReads() {
         return values.leaseReads;
     }
 
-    /** Append messages on their way to one follower. 512. */
+    /** The maximum number of append messages in flight to one follower. Default: 512. */
     public int maxInflightMessages() {
         return values.maxInflightMessages;
     }
 
-    /** Bytes of entries on their way to one follower. 16 MiB. */
+    /** The maximum total size of the entries in flight to one follower. Default: 16 MiB. */
     public long maxInflightBytes() {
         return values.maxInflightBytes;
     }
 
-    /** Bytes of entries in one append message. 1 MiB. A node uses at most half of the transport's limit. A larger entry goes alone. */
+    /**
+     * The maximum total size of the entries in one append message, capped at half of the transport's message limit. A
+     * larger entry is sent in a message of its own. Default: 1 MiB.
+     */
     public long maxAppendBytes() {
         return values.maxAppendBytes;
     }
 
     /**
-     * Bytes of one encoded command; a larger one is {@link RaftException.Rejected}, and so is one that the log of a member cannot
-     * hold. 1.5 MiB.
+     * The maximum size of an encoded command. A command fails with {@link RaftException.Rejected} if it exceeds this
+     * size or is too large for a member's log. Default: 1.5 MiB.
      */
     public long maxProposalBytes() {
         return values.maxProposalBytes;
     }
 
-    /** Proposals that may wait for their outcome on this node, and as many again that others handed over. 16,384. */
+    /**
+     * The maximum number of pending proposals on this node. Proposals forwarded by other members have a separate limit
+     * of the same size. Default: 16,384.
+     */
     public int maxPendingProposals() {
         return values.maxPendingProposals;
     }
 
-    /** Bytes of the commands that may wait for their outcome on this node, and as many again of other members. 64 MiB. */
+    /**
+     * The maximum total size of the pending commands on this node. Commands forwarded by other members have a separate
+     * limit of the same size. Default: 64 MiB.
+     */
     public long maxPendingBytes() {
         return values.maxPendingBytes;
     }
 
-    /** Reads that may wait on this node. 100,000. */
+    /** The maximum number of pending reads on this node. Default: 100,000. */
     public int maxPendingReads() {
         return values.maxPendingReads;
     }
 
     /**
-     * Commands of one {@link RaftNode#proposeAll} that may be on their way. A stream applies at most so many in a round trip. It begins
-     * with 256, and uses more while they are applied quickly and the node has room. 4,096.
+     * The maximum number of commands that one {@link RaftNode#proposeAll} stream has in flight per round trip. The
+     * window starts at 256, and grows while commands are applied quickly and the node has capacity. Default: 4,096.
      */
     public int proposeAllWindow() {
         return values.proposeAllWindow;
     }
 
-    /** Sessions that the group keeps; one more is refused. The leader's counts. 10,000. */
+    /** The number of sessions beyond which the group rejects new ones. The leader's value applies. Default: 10,000. */
     public int maxSessions() {
         return values.maxSessions;
     }
 
     /**
-     * A snapshot is taken when the log after the last one has more bytes, or more than that snapshot itself. 64 MiB. Unless it is
-     * set, the temporary log of a group with a {@link Discovery} uses 2 MiB.
+     * The log growth since the last snapshot that triggers the next snapshot. If the last snapshot is larger, its size
+     * is the threshold instead. Default: 64 MiB, or 2 MiB for the temporary log of a group with a {@link Discovery}.
      */
     public long snapshotLogBytes() {
         return values.snapshotLogBytes;
     }
 
-    /** A snapshot is taken, too, when so many entries were applied since the last one; 0: by bytes alone. 0. */
+    /** The number of entries applied since the last snapshot that also triggers a snapshot. Default: 0 (disabled). */
     public long snapshotEntries() {
         return values.snapshotEntries;
     }
 
     /**
-     * The pause between two snapshots that nobody asked for. 10 s. A temporary log has none, unless this or the entries are set. The
-     * compaction of a {@link DiskStateMachine}'s log copies no state, and does not pause.
+     * The minimum pause between automatic snapshots. Default: 10 s. The temporary log of a group with a
+     * {@link Discovery} has no pause unless this value or {@link #snapshotEntries} is set. Log compaction for a
+     * {@link DiskStateMachine} copies no state and does not pause.
      */
     public Duration snapshotPause() {
         return values.snapshotPause;
     }
 
-    /** Entries that stay in the log before a snapshot, for followers that are a little slow. 5,000. Unless it is set, a temporary log keeps 3 MiB. */
+    /**
+     * The number of entries before a snapshot that stay in the log, so that slightly slow followers can catch up.
+     * Default: 5,000, or 3 MiB of entries for the temporary log of a group with a {@link Discovery}.
+     */
     public long keepEntries() {
         return values.keepEntries;
     }
 
     /**
-     * Whether this member halts when it finds that it has accepted a command that the group rejected, or the other way round. If not,
-     * it only raises {@link Alarm.Kind#OUTCOME_DIFFERS}, and serves from a state that differs from what clients were told. On.
+     * Whether this member halts when it detects that it accepted a command that the group rejected, or vice versa. If
+     * false, it only raises {@link Alarm.Kind#OUTCOME_DIFFERS} and continues to serve from a state that contradicts the
+     * results that clients received. Default: true.
      */
     public boolean haltOnOtherOutcome() {
         return values.haltOnOtherOutcome;
@@ -168,7 +185,7 @@ public final class RaftConfig {
         return with(draft -> draft.electionTimeout = electionTimeout);
     }
 
-    /** Both at once, where changing one alone would not be valid. */
+    /** Sets both values together, for cases in which changing one at a time would fail validation. */
     public RaftConfig withTimeouts(Duration heartbeatInterval, Duration electionTimeout) {
         return with(draft -> {
             draft.heartbeatInterval = heartbeatInterval;
@@ -265,7 +282,7 @@ public final class RaftConfig {
         return with(draft -> draft.haltOnOtherOutcome = haltOnOtherOutcome);
     }
 
-    /** With early snapshots, as far as nothing else was set. */
+    /** Returns a copy that takes snapshots earlier, except where the application has set other values. */
     RaftConfig forTemporaryLog() {
         return with(draft -> {
             if (!draft.hasSnapshotLogBytes) {

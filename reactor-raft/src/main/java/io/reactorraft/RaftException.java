@@ -4,10 +4,10 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The failure of a request. Each kind tells the caller what to do next.
+ * Signals that a request failed. The subclass tells the caller what to do next.
  *
- * <p>{@link NotLeader}, {@link Overloaded}, {@link Rejected} and {@link Stopped} mean that nothing was appended and
- * nothing will be. Only {@link OutcomeUnknown} means that a proposal may still be applied.
+ * <p>{@link NotLeader}, {@link Overloaded}, {@link Rejected} and {@link Stopped} mean that the proposal did not take
+ * effect and never will. Only {@link OutcomeUnknown} means that a proposal may still be applied.
  */
 public abstract sealed class RaftException extends RuntimeException {
     private static final long serialVersionUID = 1;
@@ -16,15 +16,12 @@ public abstract sealed class RaftException extends RuntimeException {
         super(message, cause, true, false); // tells the caller what to do, not where we are: no stack trace
     }
 
-    /**
-     * Whether nothing was appended, and the same request may succeed later. Then it is safe to retry it, with a
-     * backoff.
-     */
+    /** Returns whether it is safe to retry with a backoff: nothing was appended, and the request may succeed later. */
     public static boolean retryable(Throwable error) {
         return error instanceof NotLeader || error instanceof Overloaded;
     }
 
-    /** Not appended: this node does not lead, or no leader is known. Ask the {@link #leader}, or try again. */
+    /** Nothing was appended: this node is not the leader, or no leader is known. Retry, or ask the {@link #leader}. */
     public static final class NotLeader extends RaftException {
         private static final long serialVersionUID = 1;
         private final transient @Nullable Member leader;
@@ -34,13 +31,13 @@ public abstract sealed class RaftException extends RuntimeException {
             this.leader = leader;
         }
 
-        /** The leader; null if none is known. */
+        /** Returns the leader, or null if no leader is known. */
         public @Nullable Member leader() {
             return leader;
         }
     }
 
-    /** Not appended: a queue or the disk is full, or a handover of the leadership takes too long. Try again later. */
+    /** Nothing was appended: a queue or the disk is full, or a leadership handover is taking too long. Retry later. */
     public static final class Overloaded extends RaftException {
         private static final long serialVersionUID = 1;
         private final Duration retryAfter;
@@ -56,23 +53,25 @@ public abstract sealed class RaftException extends RuntimeException {
             this.diskFull = diskFull;
         }
 
-        /** The leader's disk is full: another member leads soon, or somebody makes room. */
+        /** Reports that the leader's disk is full. A retry can succeed once the leader changes or space is freed. */
         public static Overloaded diskFull(String message, Duration retryAfter) {
             return new Overloaded(message, retryAfter, true);
         }
 
-        /** Whether the leader's disk is full, which lasts longer than a full queue. */
+        /** Returns whether the cause is a full disk on the leader, which usually lasts longer than a full queue. */
         public boolean isDiskFull() {
             return diskFull;
         }
 
-        /** A hint when to try again. */
+        /** Returns the suggested delay before a retry. */
         public Duration retryAfter() {
             return retryAfter;
         }
     }
 
-    /** Appended, but leadership was lost or time was over before it was applied. It may still be applied, or never. */
+    /**
+     * The command may or may not be applied. It was appended, but then leadership was lost or the request timed out.
+     */
     public static final class OutcomeUnknown extends RaftException {
         private static final long serialVersionUID = 1;
         private final boolean overtaken;
@@ -90,18 +89,20 @@ public abstract sealed class RaftException extends RuntimeException {
             this.overtaken = overtaken;
         }
 
-        /** Nobody can tell any more whether it was done, because others have asked for something else since. */
+        /**
+         * Reports that the outcome can no longer be determined, because a later request has superseded this request.
+         */
         public static OutcomeUnknown overtaken(String message) {
             return new OutcomeUnknown(message, null, true);
         }
 
-        /** Whether the same request would only undo what others have done since. */
+        /** Returns whether a later request has superseded this request, so that a retry would undo the later change. */
         public boolean isOvertaken() {
             return overtaken;
         }
     }
 
-    /** Refused because of what it asks for: change the request. */
+    /** The request was rejected because of its content. Change the request before sending it again. */
     public static final class Rejected extends RaftException {
         private static final long serialVersionUID = 1;
         private static final String FAILURE = "the state machine failed on this command: ";
@@ -121,45 +122,45 @@ public abstract sealed class RaftException extends RuntimeException {
             this.refusal = refusal;
         }
 
-        /** Refused before it reached the log. So this says nothing of an earlier try of the same command. */
+        /** Reports a rejection before the command reached the log. An earlier attempt may still have been applied. */
         public static Rejected notAppended(String message) {
             return new Rejected(message, false, true, null);
         }
 
-        /** Whether the request was refused before it reached the log. */
+        /** Returns whether the request was rejected before it reached the log. */
         public boolean isNotAppended() {
             return notAppended;
         }
 
-        /** The function of a {@code PureMachine} has a bug, which this command has met. */
+        /** Reports that the command triggered a bug in the function of a {@code PureMachine}. */
         public static Rejected failure(String what, boolean notAppended) {
             return new Rejected(FAILURE + what, false, notAppended, null);
         }
 
         /**
-         * Whether no rule has refused the command, but the function of a {@code PureMachine} has failed on it. The message tells, since
-         * sessions and other members pass only the message on.
+         * Returns whether the function of a {@code PureMachine} failed on the command instead of rejecting it
+         * deliberately. This is derived from the message, because sessions and other members pass on only the message.
          */
         public boolean isFailure() {
             return String.valueOf(getMessage()).startsWith(FAILURE);
         }
 
-        /** A change of the members is refused. */
+        /** Reports a rejected membership change. */
         public static Rejected membership(MembershipRefusal refusal, String message) {
             return new Rejected(message, false, false, refusal);
         }
 
-        /** Why a change of the members was refused; null if it was another request. */
+        /** Returns why a membership change was rejected, or null if the request was not a membership change. */
         public @Nullable MembershipRefusal membership() {
             return refusal;
         }
 
-        /** A command was not applied because its session is over. */
+        /** Reports that a command was not applied because its session has expired. */
         public static Rejected expired(String message) {
             return new Rejected(message, true, false, null);
         }
 
-        /** Whether the command was not applied because its session is over. Another session may propose it. */
+        /** Returns whether the command was not applied because its session expired. You can retry in a new session. */
         public boolean sessionExpired() {
             return sessionExpired;
         }

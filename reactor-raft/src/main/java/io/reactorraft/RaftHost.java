@@ -7,7 +7,8 @@ import java.util.SortedSet;
 import reactor.core.publisher.Mono;
 
 /**
- * One process's members of many groups. They share a port, a log, a snapshot store, their threads, their timers and a budget of memory.
+ * Runs members of many Raft groups in one process. The members share a port, a log, a snapshot store, threads, timers
+ * and a memory budget.
  *
  * <pre>{@code
  * RaftHost host = RaftHost.builder("n1").dataDir(dir).members("n1=a:7001", "n2=b:7001", "n3=c:7001").build();
@@ -15,92 +16,102 @@ import reactor.core.publisher.Mono;
  * orders.start().subscribe();
  * }</pre>
  *
- * <p>A state machine that {@linkplain StateMachine#needsOneThread needs one thread}, which is the default, keeps a thread of its own. A
- * state machine or a subscriber that blocks holds up its own group alone: the host starts another thread for the other groups.
+ * <p>A state machine that {@linkplain StateMachine#needsOneThread needs one thread}, which is the default, gets a
+ * dedicated thread. A state machine or subscriber that blocks delays only its own group, because the host starts
+ * another thread for the other groups.
  *
- * <p>Any thread may call a host. Its publishers do nothing before they are subscribed to, and signal on threads that may block.
+ * <p>A host is thread-safe. Its publishers do nothing until subscribed to, and signal on threads that may block.
  */
 public interface RaftHost {
 
-    /** Begins a host. The id names this process in all of its groups. */
+    /** Returns a builder for a host. The id is this process's member id in all of its groups. */
     static RaftHostBuilder builder(String id) {
         return new RaftHostBuilder(id);
     }
 
     /**
-     * Begins this host's node of a group. The builder has the host's settings. A group may have members, a config, parts and a {@linkplain
-     * RaftNodeBuilder#leaderPriority priority} of its own.
+     * Returns a builder for this host's node in a group. The builder starts with the host's settings. Each group may
+     * have its own members, configuration, parts and {@linkplain RaftNodeBuilder#leaderPriority priority}.
      *
-     * <p>If the host has an {@linkplain RaftHostBuilder#address address}, a group that has data here needs neither members nor {@link
-     * RaftNodeBuilder#join}.
+     * <p>If the host has an {@linkplain RaftHostBuilder#address address}, a group that already has data on this host
+     * needs neither members nor {@link RaftNodeBuilder#join}.
      *
-     * <p>{@link RaftNodeBuilder#build} throws an {@link IllegalStateException} while the group has a node here that has not stopped.
+     * <p>{@link RaftNodeBuilder#build} throws an {@link IllegalStateException} if the group already has a node on this
+     * host that has not stopped.
      */
     <C, R> RaftNodeBuilder<C, R> group(String groupId, StateMachine<C, R> stateMachine);
 
-    /** The same for a group without a state machine, which only elects a leader. */
+    /** Like {@link #group(String, StateMachine)}, but for a group that only elects a leader. */
     RaftNodeBuilder<Void, Void> group(String groupId);
 
     /**
-     * The groups that have data in this host's directory or have {@linkplain #rejoin rejoined}, whether they have a node or not. After a
-     * restart, these are the groups to build again, or to delete.
+     * Emits the ids of the groups that have data on this host or have {@linkplain #rejoin rejoined}, with or without a
+     * node. After a restart, build or delete each of these groups.
      */
     Mono<SortedSet<String>> groups();
 
     /**
-     * This host's nodes at this moment, by the ids of their groups, whether they were started or not. A node that was stopped or removed is
-     * left out. A node that has failed stays until its group gets another node or is deleted, and {@link RaftNode#closed} tells why it
-     * failed. Never blocks.
+     * Returns this host's current nodes by group id, without blocking. Includes nodes that have not started, but not
+     * nodes that were stopped or removed. A failed node is included until its group gets another node or is deleted,
+     * and {@link RaftNode#closed} reports why it failed.
      */
     default SortedMap<String, RaftNode<?, ?>> nodes() {
         return Collections.emptySortedMap();
     }
 
     /**
-     * Sends the measurements of this host to these metrics from now on, also those of nodes that are built already. Does nothing if the host
-     * has metrics, from {@link RaftHostBuilder#metrics} or from an earlier call.
+     * Sends this host's measurements to the given metrics from now on, including those of existing nodes. Does nothing
+     * if the host already has metrics from {@link RaftHostBuilder#metrics} or from an earlier call.
      */
     default void useDefaultMetrics(RaftMetrics metrics) {}
 
     /**
-     * Deletes this host's log, snapshots and store of a group for good. Other hosts keep theirs. A group without data is no error. The host has
-     * then forgotten its votes in that group, so it refuses to start a node of the group until {@link #rejoin} or {@link #reuse}.
+     * Permanently deletes a group's log, snapshots and on-disk state from this host only. Succeeds even if the group
+     * has no data. Because its record of past votes is deleted too, the host refuses to start a node for the group
+     * until you call {@link #rejoin} or {@link #reuse}.
      *
-     * <p>Signals an {@link IllegalStateException} while the group has a node here that has not stopped.
+     * <p>Fails with an {@link IllegalStateException} if the group has a node on this host that has not stopped.
      */
     Mono<Void> delete(String groupId);
 
     /**
-     * Lets this host come back to a group that lives on elsewhere, as a member with a new, empty disk would. The host's other groups keep
-     * their data.
+     * Lets this host rejoin a group that still runs on other hosts, like a member with a new, empty data directory. The
+     * host's other groups keep their data.
      *
      * <ol>
-     *   <li>On another member, call {@link Membership#replace}, or {@link Membership#remove} and later {@link Membership#add}.
-     *   <li>Once the group has committed the replacement or the removal, stop the node here, and {@link #delete} the group.
-     *   <li>Call this method, and build and start the node. It asks its first members, or the seeds of {@link RaftNodeBuilder#join}, to let it
-     *       in. It never bootstraps a group, and gets its vote once it has caught up.
+     *   <li>On another member, call {@link Membership#replace}, or {@link Membership#remove} and later
+     *       {@link Membership#add}.
+     *   <li>Once the group has committed that change, stop the node on this host and {@link #delete} the group.
+     *   <li>Call this method, then build and start the node. The node joins through its initial members or the
+     *       addresses in {@link RaftNodeBuilder#join}. It never bootstraps a group, and becomes a voter once it has
+     *       caught up.
      * </ol>
      *
-     * <p>The group gets a random data id on this host, so no member takes the new node for the earlier voter. The node talks to no member
-     * of release 0.6 or earlier, and those releases refuse this host's directory from now on.
+     * <p>The group gets a random data id on this host, so no member mistakes the new node for the earlier voter. The
+     * node does not communicate with release 0.6 or earlier, and those releases can no longer open this host's
+     * directory.
      *
-     * <p>The group need not have been here before. A second call changes nothing. Signals an {@link IllegalStateException} if the group has
-     * data here, or a node that has not stopped, and an {@link UnsupportedOperationException} if the log or the transport lacks this feature.
+     * <p>The group need not have existed on this host before. A second call has no effect. Fails with an
+     * {@link IllegalStateException} if the group has data on this host or a node that has not stopped, and with an
+     * {@link UnsupportedOperationException} if the log or the transport does not support rejoining.
      */
     default Mono<Void> rejoin(String groupId) {
         return Mono.error(new UnsupportedOperationException(getClass().getName() + " cannot let a group rejoin"));
     }
 
     /**
-     * Allows a new group with the id of a deleted group. Call it only once every member has deleted the old group: a member that had
-     * forgotten its votes could otherwise help two leaders into office. An id that was not deleted is no error.
+     * Allows a new group to use the id of a deleted group. Call it only after every member has deleted the old group.
+     * Otherwise, a member that has lost its record of votes could vote twice and elect two leaders. Does nothing if the
+     * id was not deleted.
      */
     Mono<Void> reuse(String groupId);
 
     /**
-     * Stops all nodes, each of which hands its leadership over. Then closes the port and the files, and ends the threads. Idempotent.
+     * Stops all nodes, each of which hands over its leadership, and then releases the port, files and threads. May be
+     * called repeatedly.
      *
-     * <p>Signals an {@link IllegalStateException} if the port or a store has not closed after 8 s, as with a disk that hangs.
+     * <p>Fails with an {@link IllegalStateException} if the port or a store has not closed after 8 s, for example
+     * because the disk hangs.
      */
     Mono<Void> stop();
 }

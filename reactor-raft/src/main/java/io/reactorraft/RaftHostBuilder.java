@@ -15,8 +15,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Puts a {@link RaftHost} together; made by {@link RaftHost#builder}. Only {@link #dataDir} is needed, and {@link #members} unless each
- * group names its own. Nothing is opened before a node starts, or the groups are listed.
+ * Builds a {@link RaftHost}. Obtain a builder from {@link RaftHost#builder}. {@link #dataDir} is required, and so is
+ * {@link #members} unless each group sets its own. Nothing is opened until a node starts or the groups are listed.
  */
 public final class RaftHostBuilder {
     private static final long DEFAULT_MAX_PENDING_BYTES = 128L << 20;
@@ -35,18 +35,18 @@ public final class RaftHostBuilder {
         this.id = id;
     }
 
-    /** Where the log and the snapshots of all groups lie. It belongs to this host alone, for ever. */
+    /** Sets the directory for the log and snapshots of all groups. No other host may ever use it. */
     public RaftHostBuilder dataDir(Path dataDir) {
         this.dataDir = dataDir;
         return this;
     }
 
-    /** The first members of each group that names no others. See {@link RaftNodeBuilder#members(String...)}. */
+    /** Sets the default initial members of each group. See {@link RaftNodeBuilder#members(String...)}. */
     public RaftHostBuilder members(String... members) {
         return members(Arrays.stream(members).map(Member::parse).toList());
     }
 
-    /** As {@link #members(String...)}. */
+    /** Like {@link #members(String...)}, but takes {@link Member} objects. */
     public RaftHostBuilder members(List<Member> members) {
         List<Member> copy = List.copyOf(members);
         BuilderChecks.distinctIds(copy);
@@ -75,15 +75,16 @@ public final class RaftHostBuilder {
         return this;
     }
 
-    /** Times and limits of each group that has no config of its own. Each limit counts for one group. */
+    /** Sets the default timeouts and limits of each group. Each limit applies per group. */
     public RaftHostBuilder config(RaftConfig config) {
         return forEachNode(node -> node.config(config));
     }
 
     /**
-     * Bytes of proposals that may wait in all groups together; 128 MiB unless set. One group gets half of it at most, and a proposal beyond
-     * that fails with {@link RaftException.Overloaded}. The same number bounds the entries that wait for the disk, and those that wait for
-     * the state machines. It must be at least twice the {@link RaftConfig#maxProposalBytes} of each group.
+     * Sets the maximum total size of the pending proposals of all groups. Default: 128 MiB. One group may use at most
+     * half, and further proposals fail with {@link RaftException.Overloaded}. The same limit applies to entries waiting
+     * to be written, and to entries waiting to be applied. It must be at least twice each group's
+     * {@link RaftConfig#maxProposalBytes}.
      */
     public RaftHostBuilder maxPendingBytes(long maxPendingBytes) {
         if (maxPendingBytes < 1) {
@@ -93,25 +94,25 @@ public final class RaftHostBuilder {
         return this;
     }
 
-    /** Where measurements go. Nowhere unless set. */
+    /** Sets the receiver of the host's measurements. By default, they are discarded. */
     public RaftHostBuilder metrics(RaftMetrics metrics) {
         this.metrics = metrics;
         return this;
     }
 
-    /** Instead of the transport on the class path; the host closes it. */
+    /** Uses this transport instead of the one on the class path. The host closes it. */
     public RaftHostBuilder transport(Transport transport) {
         this.transport = transport;
         return this;
     }
 
-    /** Instead of the log on the class path; the host closes it. */
+    /** Uses this log store instead of the one on the class path. The host closes it. */
     public RaftHostBuilder logStore(LogStore logStore) {
         this.logStore = logStore;
         return this;
     }
 
-    /** Instead of the snapshots on the class path; the host closes them. */
+    /** Uses this snapshot store instead of the one on the class path. The host closes it. */
     public RaftHostBuilder snapshotStore(SnapshotStore snapshotStore) {
         this.snapshotStore = snapshotStore;
         return this;
@@ -123,9 +124,9 @@ public final class RaftHostBuilder {
     }
 
     /**
-     * The host, without any node.
+     * Builds the host, which has no nodes yet.
      *
-     * @throws IllegalArgumentException if something is missing, naming it
+     * @throws IllegalArgumentException if a required setting is missing. The message names the setting
      */
     public RaftHost build() {
         Path directory = dataDir;

@@ -14,32 +14,33 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * A part of the group's state, beside the application's own: a state machine with its own commands ({@link RaftNodeBuilder#part}). What
- * {@link RaftNode} says of publishers holds here, too.
+ * Gives access to a <em>part</em>: an additional state machine with its own commands that shares the group's log
+ * ({@link RaftNodeBuilder#part}). Publishers behave as described in {@link RaftNode}.
  *
- * <p>If the state machine of one part fails on a command, all halt, the application's included: see {@link RaftNode#skip}.
+ * <p>If one part fails on a command, all state machines halt, including the main one. See {@link RaftNode#skip}.
  *
- * @param <S> the state machine
- * @param <C> its commands
- * @param <R> its results
+ * @param <S> the type of the state machine
+ * @param <C> the type of its commands
+ * @param <R> the type of its results
  */
 public interface RaftPart<S extends StateMachine<C, R>, C, R> {
 
     /**
-     * As {@link RaftNode#propose}. While the group does not have the part, because some members do not know it yet, the command waits
-     * for two election timeouts. Then it fails with {@link RaftException.Overloaded}, which names these members.
+     * Proposes a command to this part, like {@link RaftNode#propose}. If the part is not active because some members do
+     * not support it yet, the command waits for up to two election timeouts. It then fails with
+     * {@link RaftException.Overloaded}, which names those members.
      */
     Mono<Applied<R>> propose(C command);
 
-    /** As {@link RaftNode#proposeAll}. */
+    /** Proposes a stream of commands to this part, like {@link RaftNode#proposeAll}. */
     Flux<Applied<R>> proposeAll(Publisher<? extends C> commands);
 
-    /** As {@link RaftNode#session}. It counts among the sessions of the group. */
+    /** Opens a session for this part, like {@link RaftNode#session}. It counts towards the group's session limit. */
     Mono<Session<C, R>> session();
 
     /**
-     * Has {@link RaftNode#stop} do this first, while the node still takes requests. Whatever lasts longer than a ninth of {@link
-     * RaftConfig#stopGrace} is left behind. A node that fails, or is removed, does none of it.
+     * Registers work that {@link RaftNode#stop} runs first, while the node still accepts requests. The node waits for
+     * it for at most a ninth of {@link RaftConfig#stopGrace}. The work does not run if the node fails or is removed.
      */
     void beforeStop(Supplier<? extends Mono<?>> work);
 
@@ -84,17 +85,18 @@ public interface RaftPart<S extends StateMachine<C, R>, C, R> {
     }
 
     /**
-     * About the {@link Committed#time} that a command would get now. It follows the clocks of most voters, as far as this member knows
-     * them. So it tells when a deadline in the state is due, even if this member's clock is wrong. No other member is asked.
+     * Estimates the {@link Committed#time} that a command would get now, without contacting other members. The estimate
+     * follows the clocks of most voters, as last known to this member. Use it to check whether a deadline in the state
+     * has passed, even if this member's clock is wrong.
      */
     default Mono<Instant> time() {
         return Mono.fromSupplier(Instant::now);
     }
 
     /**
-     * The {@link StateMachine#version} of this part on each other member, by the member's id, as the member has last told it. The version
-     * is 0 for a member without the part, and empty for a member that cannot be reached or is still starting. With it, a part can refuse
-     * a request for new rules before it raises its {@link StateMachine#wantedVersion}.
+     * Emits the {@link StateMachine#version} of this part that each other member last reported, by member id. The
+     * version is 0 for a member without the part, and empty for a member that is unreachable or still starting. A part
+     * can use this to reject a request that needs a new version before raising its {@link StateMachine#wantedVersion}.
      */
     default Mono<Map<String, OptionalInt>> versionsOfPeers() {
         return Mono.error(new UnsupportedOperationException("this implementation of RaftPart does not know its peers"));

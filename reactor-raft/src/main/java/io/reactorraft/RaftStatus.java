@@ -6,21 +6,22 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The status of a node. The fields belong together: they were taken at the same moment.
+ * The status of a node. All fields were captured at the same moment.
  *
  * @param firstIndex the lowest index in the log
- * @param lastIndex the highest index in the log, durable or not
+ * @param lastIndex the highest index in the log, whether or not it is durable
  * @param commitIndex the highest index that is known to be committed
- * @param appliedIndex the highest index that is applied; at most {@code commitIndex}
- * @param peers all members, this node included; renewed when leadership or the members change, and else about once in
- *     an election timeout. A sleeping group of a host renews round trips and clock skews once a minute
- * @param alarms problems that an operator should look at
- * @param timers time-outs that are running, which stand still while a group sleeps; null before the node was started
- * @param parts the parts of the group's state that the group has, or that this node was built with, by name
- * @param rules the version of the node's own state machine that is in force, and the latest that this node knows
- * @param catchUps the members that this leader brings up to date, or this member itself while it gets a snapshot
- * @param takenNanos when the status was taken, by {@link System#nanoTime}; a node renews it at least three times in an
- *     election timeout
+ * @param appliedIndex the highest applied index, which is at most {@code commitIndex}
+ * @param peers all members, including this node. Refreshed when the leadership or the members change, and otherwise
+ *     about once per election timeout. While an idle group of a {@link RaftHost} sleeps, round-trip times and clock
+ *     skews are refreshed once a minute
+ * @param alarms the problems that need an operator's attention
+ * @param timers the running timers, which pause while a group sleeps, or null before the node starts
+ * @param parts the additional state machines that the group has or that this node was built with, by name
+ * @param rules the version of the main state machine that is in effect, and the latest that this node supports
+ * @param catchUps the members that this leader is bringing up to date, or this member while it receives a snapshot
+ * @param takenNanos the {@link System#nanoTime} at which the status was captured. A node refreshes its status at least
+ *     three times per election timeout
  */
 public record RaftStatus(
         Leadership leadership,
@@ -37,67 +38,70 @@ public record RaftStatus(
         long takenNanos) {
 
     /**
-     * The time that is left until this node's time-outs, to a tick, which is a heartbeat interval; to three ticks while
-     * the node has nothing to do.
+     * The time remaining on this node's timers, accurate to one heartbeat interval, or three while the node is idle.
      *
-     * @param election until it campaigns, unless it hears of a leader; on a leader, until it checks that it
-     *     still reaches a quorum
-     * @param heartbeat until its next heartbeat; null if it does not lead
+     * @param election the time until the node starts an election unless it hears from a leader. On the leader, the time
+     *     until it checks that it can still reach a quorum
+     * @param heartbeat the time until the next heartbeat, or null if this node is not the leader
      */
     public record Timers(Duration election, @Nullable Duration heartbeat) {}
 
     /**
-     * A part of the group's state ({@link RaftNodeBuilder#part}).
+     * The status of an additional state machine ({@link RaftNodeBuilder#part}).
      *
-     * @param version of its rules that the group follows; 0: the group has not begun with the part
-     * @param heldUpBy ids of the members that keep the group from the latest version that this node wants: they do not know it, or cannot
-     *     be reached
+     * @param version the part's version that is in effect, or 0 if the group has not activated the part
+     * @param heldUpBy the ids of the members that prevent an upgrade to the version that this node wants, because they
+     *     do not support it or are unreachable
      */
     public record Part(String name, int version, List<String> heldUpBy) {}
 
     /**
-     * The rules of the node's own state machine ({@link StateMachine#version}).
+     * The version status of the node's main state machine ({@link StateMachine#version}).
      *
-     * @param version that is in force, as far as this node has applied the log. A program that knows only earlier versions cannot be a
-     *     member any more. 0: the node still starts, or searches for its group
-     * @param latestVersion that this node knows; 0: it has no state machine, or {@code version} is 0
-     * @param heldUpBy ids of the members that keep the group from the latest version: they do not know it, or cannot be reached. With
-     *     {@link VersionedCommands}, the group may stay at an earlier version although nobody holds it up
+     * @param version the version in effect as of this node's last applied entry, or 0 while the node is starting or
+     *     searching for its group. A program that supports only earlier versions can no longer be a member
+     * @param latestVersion the latest version that this node supports, or 0 if it has no state machine or
+     *     {@code version} is 0
+     * @param heldUpBy the ids of the members that prevent an upgrade to the latest version, because they do not support
+     *     it or are unreachable. With {@link VersionedCommands}, the group may stay at an earlier version even if this
+     *     list is empty
      */
     public record Rules(int version, int latestVersion, List<String> heldUpBy) {
-        /** Of a node that has not read its log yet. */
+        /** The value for a node that has not read its log yet. */
         public static final Rules UNKNOWN = new Rules(0, 0, List.of());
     }
 
     /**
-     * A member that is being brought up to date.
+     * The progress of a member that is catching up with the leader.
      *
-     * @param bytes that were sent, received or restored in this phase. In the phases {@code ABSENT} and {@code REPLICATING}, the bytes of
-     *     the entries that the member still lacks
-     * @param expectedBytes the size of the snapshot, or 0 if that is not known. For a store it is the size on disk, so it is an estimate
-     * @param bytesPerSecond how fast the member has got further in the last seconds
-     * @param duration of this phase so far
+     * @param bytes the bytes sent, received or restored in this phase. In the phases {@code ABSENT} and
+     *     {@code REPLICATING}, the size of the entries that the member is still missing
+     * @param expectedBytes the snapshot's size, or 0 if unknown. For state on disk, it is estimated from the file sizes
+     * @param bytesPerSecond the rate of progress over the last few seconds
+     * @param duration the time spent in this phase so far
      */
     public record CatchUp(
             String memberId, Phase phase, long bytes, long expectedBytes, long bytesPerSecond, Duration duration) {
-        /** The phases in their order. The member itself shows {@code RECEIVING} and {@code RESTORING}, and its leader the others. */
+        /**
+         * The phases, in order. The member reports {@code RECEIVING} and {@code RESTORING}, and the leader the rest.
+         */
         public enum Phase {
-            /** The member does not answer, and the leader has put a compaction off in order to keep the entries that it lacks. */
+            /** The member is not responding. The leader has postponed compaction to keep the entries that it needs. */
             ABSENT,
-            /** The member needs a snapshot. Other snapshots go first, or the last attempt has failed, or the snapshot is being taken. */
+            /** The member needs a snapshot, which is queued, still being taken, or waiting for a retry. */
             WAITING,
             /** The leader sends a snapshot. */
             SENDING,
-            /** The member writes that snapshot to a file. */
+            /** The member writes the received snapshot to a file. */
             RECEIVING,
-            /** The member's state machine reads that file. */
+            /** The member's state machine restores the snapshot from the file. */
             RESTORING,
             /** The leader sends the entries that it has kept for the member. */
             REPLICATING
         }
     }
 
-    /** A status that tells of no catch-up. */
+    /** Creates a status without catch-up information. */
     public RaftStatus(
             Leadership leadership,
             long firstIndex,
@@ -125,7 +129,7 @@ public record RaftStatus(
                 takenNanos);
     }
 
-    /** A status that does not tell the version of the rules. */
+    /** Creates a status without the version of the state machine. */
     public RaftStatus(
             Leadership leadership,
             long firstIndex,
@@ -151,7 +155,7 @@ public record RaftStatus(
                 takenNanos);
     }
 
-    /** The status of a node of a group without parts. */
+    /** Creates a status for a group without parts. */
     public RaftStatus(
             Leadership leadership,
             long firstIndex,
@@ -175,7 +179,7 @@ public record RaftStatus(
                 takenNanos);
     }
 
-    /** The age of the status. If it is more than an election timeout, the loop of a running node hangs. */
+    /** Returns the age of this status. On a running node, more than an election timeout means that Raft is stuck. */
     public Duration age() {
         return Duration.ofNanos(Math.max(0, System.nanoTime() - takenNanos));
     }

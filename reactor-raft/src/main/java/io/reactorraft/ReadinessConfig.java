@@ -4,18 +4,19 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The settings that decide when an instance without the state of a group is
- * {@linkplain DiscoveryStatus#readyToServe() ready}. A rollout then goes on, and may stop the last instance that has
- * the state.
+ * Decides when an instance that has not received a group's state reports
+ * {@linkplain DiscoveryStatus#readyToServe() readiness}. A rollout then continues, and may stop the last instance that
+ * has the state.
  *
- * @param early whether it is ready after 5 s if each listed address knows no leader or refuses the connection. The first rollout of an
- *     application needs that. A changed port, a firewall that rejects, and an old list look the same
- * @param patience how long it stays unready otherwise; null: twelve times the settle time. A refused handshake keeps it unready for as
- *     long as that lasts
+ * @param early whether the instance is ready after 5 s if every listed address either knows no leader or refuses the
+ *     connection. An application's first rollout needs this. However, a changed port, a firewall that rejects
+ *     connections and an outdated list have the same symptoms
+ * @param patience the timeout after which the instance is ready in other cases, or null for twelve times the settle
+ *     time. The instance stays unready for as long as a handshake is rejected
  */
 public record ReadinessConfig(boolean early, @Nullable Duration patience) {
 
-    /** Early readiness, and the default patience. */
+    /** Enables early readiness and uses the default timeout. */
     public static final ReadinessConfig DEFAULT = new ReadinessConfig(true, null);
 
     public ReadinessConfig {

@@ -2,12 +2,12 @@ package io.reactorraft;
 
 /** The role of a node in its group. */
 public enum Role {
-    /** It leads, and has applied everything that earlier leaders committed. */
+    /** The node is the leader and has applied everything that earlier leaders committed. */
     LEADER,
-    /** It follows a leader, or waits for one. */
+    /** The node follows a leader or is waiting for a leader. */
     FOLLOWER,
-    /** It campaigns, or has won and not caught up yet. */
+    /** The node is campaigning, or has won the election and is still applying earlier entries. */
     CANDIDATE,
-    /** It gets the log and has no vote. */
+    /** The node replicates the log but does not vote. */
     LEARNER
 }

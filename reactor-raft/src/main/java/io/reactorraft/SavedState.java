@@ -16,23 +16,24 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * Reads a file of {@link RaftNode#backup} or of {@link DiscoveryStatus#savedStates}, for {@link StateMachine#restore} of a new state machine or for {@link
- * RaftNodeBuilder#found}.
+ * Reads a file written by {@link RaftNode#backup} or listed in {@link DiscoveryStatus#savedStates}. Pass the result to
+ * {@link StateMachine#restore} on a new state machine, or to {@link RaftNodeBuilder#found}.
  *
- * <p>The file is a ZIP archive with one entry for each buffer of {@link StateMachine#snapshot}: {@code application/N}, or {@code
- * parts/NAME/N}. A backup has one entry for each state machine instead, such as {@code backup-1/application/buffers}, in which four bytes
- * of length precede each buffer. The streams signal on a thread that may block.
+ * <p>The file is a ZIP archive with one entry for each buffer of {@link StateMachine#snapshot}, named
+ * {@code application/N} or {@code parts/NAME/N}. A backup instead has one entry for each state machine, such as
+ * {@code backup-1/application/buffers}, in which each buffer has a four-byte length prefix. The returned streams signal
+ * on a thread that may block.
  */
 public final class SavedState {
 
     private SavedState() {}
 
-    /** The buffers of the application's own state machine. */
+    /** Emits the snapshot buffers of the application's main state machine. */
     public static Flux<ByteBuffer> read(Path file) {
         return buffers(file, "application/");
     }
 
-    /** The buffers of a part. Errors: {@link IllegalArgumentException} if the file has no such part. */
+    /** Emits the snapshot buffers of a part. Fails with {@link IllegalArgumentException} if the part is missing. */
     public static Flux<ByteBuffer> read(Path file, String part) {
         return buffers(file, "parts/" + part + "/");
     }

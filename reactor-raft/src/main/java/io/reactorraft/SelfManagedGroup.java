@@ -8,96 +8,103 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * The group of a node that was built with a {@link Discovery}, or {@linkplain RaftNode#standalone() standalone}.
+ * The group of a node that uses a {@link Discovery} or is {@linkplain RaftNode#standalone() standalone}.
  *
- * <p>Such a node outlives its memberships. A membership ends if the member is removed, if its group has lost the majority for good, or if
- * it meets a younger group. The node then searches again, with a new {@link RaftNode#id}.
+ * <p>Such a node can join a group several times, and each period as a member is called a <em>membership</em>. A
+ * membership ends if the member is removed, its group permanently loses its majority, or it finds a newer group. The
+ * node then searches for a group again under a new {@link RaftNode#id}, with these effects:
  *
  * <ul>
- *   <li>The streams of the node and its {@link RaftPart}s go on. Terms only rise.
- *   <li>Log indexes begin again in each group, so they are no fencing tokens.
- *   <li>{@link Session}s expire. Proposals that are under way end with {@link RaftException.OutcomeUnknown}.
+ *   <li>The streams of the node and its {@link RaftPart}s continue. Terms keep increasing.
+ *   <li>Log indices restart in each new group, so do not use them as fencing tokens.
+ *   <li>{@link Session}s expire. Proposals in flight fail with {@link RaftException.OutcomeUnknown}.
  *   <li>Proposals and reads fail with {@link RaftException.NotLeader} until the node has the state of its next group.
  * </ul>
  *
- * <p>What {@link RaftNode} says of publishers holds here, too.
+ * <p>Publishers behave as described in {@link RaftNode}.
  */
 public interface SelfManagedGroup {
 
-    /** Where the instance stands. Never blocks. */
+    /** Returns the instance's progress in finding its group. Never blocks. */
     DiscoveryStatus status();
 
     /**
-     * Whether the settle time is over, and a listed address that does not answer keeps this instance from a group. In the first rollout of an
-     * application, its old instances are such addresses. Never blocks.
+     * Returns whether the settle time has passed and an unresponsive listed address prevents this instance from forming
+     * a group. In an application's first rollout, its old instances have this effect. Never blocks.
      */
     default boolean waitsForSilentAddress() {
         return false;
     }
 
     /**
-     * Call this when the node starts, and whenever the application's readiness probe begins to pass, as the Spring Boot starter does.
-     * A list that names an instance only after {@link DiscoveryStatus#readyToServe} may hide instances that are not ready. So that instance
-     * bootstraps no group, unless that moment and the latest call were both more than twice the settle time ago. Never blocks.
+     * Reports a change of readiness. Call this when the node starts and whenever the application's readiness probe
+     * starts to pass, as the Spring Boot starter does. If the list includes this instance only after
+     * {@link DiscoveryStatus#readyToServe} became true, the list may be hiding unready instances. The instance then
+     * does not bootstrap a group, unless both that moment and the latest call were more than twice the settle time ago.
+     * Never blocks.
      */
     default void readinessChanged() {}
 
     /**
-     * For how long no other group than the present one has run, including the time in which all listed instances waited for the
-     * bootstrap. Empty if this instance did not wait with them. Never blocks.
+     * Returns how long no group other than the current one has been running, including the time that all listed
+     * instances spent waiting for the bootstrap. Empty if this instance was not among them. Never blocks.
      */
     default Optional<Duration> onlyGroupFor() {
         return Optional.empty();
     }
 
     /**
-     * Emits each group once, when this instance has caught up with it. The stream is hot and begins with the latest group. A slow
-     * subscriber gets only the latest value. Completes when the node ends.
+     * Emits each group once, when this instance has caught up with it. The stream is hot and starts with the latest
+     * group. A slow subscriber receives only the latest value. Completes when the node terminates.
      */
     Flux<GroupBegan> groups();
 
     /**
-     * Emits the id of each membership, when this instance has caught up. The group may be the same as before. The stream is hot and begins
-     * with the present membership, if that has caught up. Completes when the node ends.
+     * Emits this instance's member id each time it has joined a group, possibly the same group, and caught up. The
+     * stream is hot and starts with the current id if the instance has caught up. Completes when the node terminates.
      */
     Flux<String> memberships();
 
     /**
-     * Has the node cancel work that relies on a membership, each time a membership ends and the node goes on. Requests fail already. The
-     * instance neither agrees to a bootstrap nor joins a group until the Mono has ended, however long that takes: the next group knows
-     * nothing of the locks of this one.
+     * Registers a hook that cancels dependent work whenever the node leaves a group but keeps running. Requests already
+     * fail at that point. The instance waits for the hook, without a timeout, before it agrees to a bootstrap or joins
+     * a group, because the next group does not know the previous group's locks.
      *
-     * @param cancelWork called on the signal thread
-     * @return removes the hook
+     * @param cancelWork the hook, which is called on the signal thread
+     * @return a handle that removes the hook
      */
     Disposable onMembershipEnd(Supplier<? extends Mono<?>> cancelWork);
 
     /**
-     * Says that no member of a group runs at this listed address, so that the instances stop waiting for it. One call on any waiting
-     * instance is enough. It holds until there is a leader again, and for five minutes beyond the settle time at most.
+     * Declares that no group member runs at a listed address, so that the instances stop waiting for it. One call on
+     * any waiting instance is enough. The declaration lasts until there is a leader, and at most for the settle time
+     * plus five minutes.
      *
-     * <p><b>If a member does run there, cut off from the others, two groups may run until they meet.</b>
+     * <p><b>If an unreachable member does run there, two groups may run until they find each other.</b>
      *
-     * <p>Errors: {@link RaftException.Rejected} if the address is not listed, is this instance's own, or the group has a leader.
+     * <p>Fails with {@link RaftException.Rejected} if the address is not listed or belongs to this instance, or if the
+     * group has a leader.
      *
-     * @param address {@code host:port} as it is listed, or the host alone
+     * @param address the {@code host:port} as listed, or only the host
      */
     Mono<Void> bootstrapWithout(String address);
 
-    /** How the group stands with its {@linkplain Discovery#inStore store}; empty if it has none. Never blocks. */
+    /** Returns the status of the {@linkplain Discovery#inStore group store}, or empty without one. Never blocks. */
     default Optional<StoreStatus> store() {
         return Optional.empty();
     }
 
-    /** Whether the present group began with all that earlier groups have {@linkplain Claimant claimed}. Never blocks. */
+    /** Returns whether this group started with all {@linkplain Claimant claims} of earlier groups. Never blocks. */
     default boolean hasAllClaims() {
         return false;
     }
 
     /**
-     * Completes once the store has the {@linkplain Claimant claims} as of this command or a later one; at once if there is no store.
+     * Completes once the group store contains the {@linkplain Claimant claims} as of the given command or a later one.
+     * Completes immediately if there is no group store.
      *
-     * <p>Errors: {@link RaftException.OutcomeUnknown} after {@link RaftConfig#requestTimeout}, or if the command's group has ended.
+     * <p>Fails with {@link RaftException.OutcomeUnknown} after {@link RaftConfig#requestTimeout}, or if the group that
+     * applied the command no longer exists.
      */
     default Mono<Void> awaitStored(Applied<?> command) {
         return Mono.empty();

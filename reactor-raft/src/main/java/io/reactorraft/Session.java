@@ -4,38 +4,40 @@ import io.reactorraft.stream.Positioned;
 import reactor.core.publisher.Mono;
 
 /**
- * A session, whose commands are applied exactly once however often they are tried. Made by {@link RaftNode#session},
- * best as {@code Flux.usingWhen(node.session(), ..., Session::close)}. Opening may be repeated after any error: a session
- * that nobody uses expires.
+ * A session, in which each command is applied only once however often it is retried. Open it with
+ * {@link RaftNode#session}, preferably as {@code Flux.usingWhen(node.session(), ..., Session::close)}. It is safe to
+ * retry opening after any error, because unused sessions expire.
  *
- * <p>Every replica keeps the outcomes of the session's commands in its state and its snapshots. The group forgets a
- * session that was not used for {@link RaftConfig#sessionTimeout}, by the time of the log.
+ * <p>Every replica stores the outcomes of the session's commands in its state and its snapshots. A session expires when
+ * it has been idle for {@link RaftConfig#sessionTimeout}, measured by the timestamps in the log.
  *
- * @param <C> commands of the state machine
- * @param <R> its results
+ * @param <C> the type of the state machine's commands
+ * @param <R> the type of the state machine's results
  */
 public interface Session<C, R> {
 
     /**
-     * Proposes a command. <em>One</em> entry is applied for each Mono that this returns, so {@code retry()} is safe,
-     * even after {@link RaftException.OutcomeUnknown}. Subscribing again after the outcome gives the same outcome.
+     * Proposes a command. Each returned Mono applies its command only <em>once</em>, so {@code retry()} is safe even
+     * after {@link RaftException.OutcomeUnknown}. Subscribing again after the outcome is known returns the same
+     * outcome.
      *
-     * <p>At most 256 commands of a session may be without a certain outcome. Beyond that they fail with {@link
-     * RaftException.Overloaded}.
+     * <p>A session may have 256 commands whose outcome is not yet known. Further commands fail with
+     * {@link RaftException.Overloaded}.
      *
-     * <p>Errors: as {@link RaftNode#propose}. After the session has expired: {@link RaftException.Rejected} if the
-     * command was certainly not applied, {@link RaftException.OutcomeUnknown} if an earlier try may have been.
+     * <p>Otherwise fails like {@link RaftNode#propose}. In an expired session, the error is
+     * {@link RaftException.Rejected} if the command was certainly not applied, or {@link RaftException.OutcomeUnknown}
+     * if an earlier attempt may have been.
      */
     Mono<Applied<R>> propose(C command);
 
-    /** As {@link #propose}. Emits the result with the position of the one entry that was applied, as {@link RaftNode#proposeAt} does. */
+    /** Like {@link #propose}, but also emits the log position of the applied entry. See {@link RaftNode#proposeAt}. */
     default Mono<Positioned<R>> proposeAt(C command) {
         return Mono.error(new UnsupportedOperationException("this implementation of Session has no positions"));
     }
 
     /**
-     * Ends the session, whose outcomes are forgotten. Completes in any case, so that it hides no outcome of a command: a session that
-     * the group could not be told of expires.
+     * Closes the session and discards its stored outcomes. Never fails, so that it cannot mask the outcome of a
+     * command. If the group is unreachable, the session expires later.
      */
     Mono<Void> close();
 }

@@ -7,168 +7,171 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * The state that a group replicates. The same commands, in the same order, must make the same state on every member.
+ * The state that a group replicates. The same commands in the same order must produce the same state on every member.
+ * So do not use a clock (use {@link Committed#time}), randomness, or anything else that differs between nodes.
  *
- * <p>All methods but the codecs' run on one thread, the node's apply thread, which they may block. So plain fields are
- * safe; read them with {@link RaftNode#read}. {@link #needsOneThread} can allow two threads, in turn.
+ * <p>Except for the codecs, all methods run on the node's <em>apply thread</em>, which they may block. Plain fields are
+ * therefore safe if you read them through {@link RaftNode#read}. {@link #needsOneThread} can allow two threads to take
+ * turns. No call starts after {@link RaftNode#stop} has completed.
  *
- * <p>The state machine must be deterministic: it has no clock ({@link Committed#time} is given), no randomness, and nothing
- * that differs between nodes.
+ * <p>For a large state in files, prefer a {@link DiskStateMachine}. An ordinary state machine may also keep its state
+ * in files. At each start, the node resets it by calling {@link #restore} with the latest snapshot or, if there is
+ * none, with what {@link #snapshot} emitted when the data directory was first used. <b>With a new data directory, the
+ * state machine must therefore hold the same state as on every other new member</b>: delete its files whenever you
+ * delete the directory. With a {@link Discovery}, each start uses a new directory. A directory created by release 0.5
+ * has no saved initial state, so until its first snapshot the log is applied to whatever the state machine holds.
  *
- * <p>A large state in files is better off with a {@link DiskStateMachine}. Any other state machine may keep its state in files, too.
- * Each start then brings it to a known state by {@link #restore}: the latest snapshot, or else what
- * {@link #snapshot} emitted at the data directory's first start. So <b>with a new data directory it must hold the same state as on every
- * other new member</b>: delete its files together with the directory. With a {@link Discovery}, each start has a new directory. A directory
- * of release 0.5 has no known state before its first snapshot, and applies its log to whatever the state machine holds.
- *
- * <p>No call begins once {@link RaftNode#stop} has completed.
- *
- * @param <C> commands
- * @param <R> results
+ * @param <C> the type of the commands
+ * @param <R> the type of the results
  */
 public interface StateMachine<C, R> {
 
     /**
-     * For commands. It encodes on the caller's thread. {@link #apply} gets the <em>decoded</em> command on all members,
-     * the proposer's included.
+     * Returns the codec for commands. A command is encoded on the proposer's thread. {@link #apply} receives the
+     * <em>decoded</em> command on every member, including the member that proposed it.
      */
     Codec<C> commandCodec();
 
-    /** For results that travel between members, and for those that sessions keep. */
+    /** Returns the codec for results, which is used when a result is sent to another member or stored in a session. */
     Codec<R> resultCodec();
 
     /**
-     * Applies one command.
+     * Applies one committed command. Other threads use the result, so return an immutable value or a copy.
      *
-     * <p>It must not wait for this node: nothing that is proposed to the node, or read from it, is applied before this
-     * method returns. Such a wait ends with {@link RaftConfig#requestTimeout}, and what it throws then halts the
-     * applier.
+     * <p>Do not wait here for a proposal or read on this node, because neither can complete before this method returns.
+     * Such a wait fails after {@link RaftConfig#requestTimeout}, and the exception halts the state machine.
      *
-     * <p>The result leaves this thread: return a value that never changes, or a copy.
-     *
-     * @throws RaftException.Rejected to refuse the command, before anything has changed. The proposer is told, and
-     *     every replica does the same. Any other exception may differ between replicas, and halts this node's applier.
-     *     A {@link LinkageError} ends the node
+     * @throws RaftException.Rejected to reject the command. Throw it before changing the state. The proposer receives
+     *     the exception, and every replica rejects the command too. Any other exception might not occur on all
+     *     replicas, so this node halts and applies no more entries. A {@link LinkageError} terminates the node
      */
     R apply(Committed<C> entry);
 
     /**
-     * The time of the log was set back, between two commands and on every replica alike, because a leader's clock had
-     * been ahead by more than a minute. If the state holds times of {@link Committed#time}, some may be later than
-     * {@code time}. Correct them, or whatever depends on them waits until the log's time gets there again.
+     * Called when the log's time was set back because a leader's clock had been more than a minute ahead. Every replica
+     * is called between the same two commands. If the state stores values of {@link Committed#time}, correct those that
+     * are later than {@code time}. Otherwise, anything that depends on them waits until the log's time catches up.
      */
     default void timeSetBack(Instant time) {}
 
     /**
-     * The group has begun anew, from an older state: it was restored from a backup, or one member went on alone ({@link
-     * RaftNodeBuilder#forceNewCluster}). Called between two commands, on every replica alike. With a {@link Discovery} it is called at
-     * each bootstrap, on the instance that bootstraps; all other replicas {@link #restore} the result.
+     * Called when the group restarts from an older state, after a restore from a backup or after
+     * {@link RaftNodeBuilder#forceNewCluster}. Every replica is called between the same two commands. With a
+     * {@link Discovery}, it is called at each bootstrap, only on the bootstrapping instance. The other replicas then
+     * {@link #restore} the resulting state.
      *
-     * <p>Commands that came after that state are lost, but what they answered may be known outside. So have every counter
-     * whose numbers must be unique leap beyond all that may have been given out.
+     * <p>The commands after the older state are lost, but clients may have seen their results. So advance every counter
+     * that issues unique numbers beyond any number that it may have issued.
      *
-     * @param version of the rules to follow, as in {@link Committed#version}. Whoever adds this method to a running group
-     *     raises {@link #version}, and does nothing here for earlier ones
+     * @param version the version in effect, as in {@link Committed#version}. If you add this method to a running group,
+     *     increase {@link #version} and do nothing here for earlier versions
      */
     default void begunAnew(int version) {}
 
     /**
-     * Captures the whole state, before it returns. The Flux is subscribed to in the background while {@link #apply}
-     * goes on. It is also called at a start without a snapshot, before any other call changes the state.
+     * Captures the whole state. Capture it before returning, because the node subscribes to the Flux in the background
+     * while {@link #apply} continues. A node that starts without a snapshot also calls this method before any call that
+     * changes the state.
      *
-     * <p>Buffers of 16 to 256 KiB are best. Each is copied as it arrives, and a copy that takes half a region of G1 or more
-     * makes the collector start over and over. The snapshot fails if a buffer has more than 16 MiB, or 64 MiB with a {@link Discovery}.
+     * <p>Buffers of 16 to 256 KiB work best. Each buffer is copied, and copies of half a G1 region or more trigger
+     * frequent garbage collections. The snapshot fails if a buffer exceeds 16 MiB, or 64 MiB with a {@link Discovery}.
      */
     Flux<ByteBuffer> snapshot();
 
     /**
-     * As {@link #snapshot()}, which it calls unless you override it. Override it when the format changes: then write the
-     * format that code of this version reads, so that members with the old code can still load the snapshot.
+     * Captures the whole state in the format of the given version. The default calls {@link #snapshot()}. Override this
+     * method when your snapshot format changes, so that members with the old code can still load the snapshot.
      *
-     * <p>Older code loses what it reads past in a snapshot of newer code. The node ends if {@link #restore} fails on it.
+     * <p>If old code ignores data in a newer snapshot, it loses that data. If {@link #restore} fails, the node
+     * terminates.
      *
-     * @param version of the rules in force, as in {@link Committed#version}
+     * @param version the version in effect, as in {@link Committed#version}
      */
     default Flux<ByteBuffer> snapshot(int version) {
         return snapshot();
     }
 
     /**
-     * Replaces the whole state by a snapshot. Buffers arrive as {@link #snapshot} emitted them, so none arrives if it emitted none.
+     * Replaces the whole state with a snapshot. The buffers arrive exactly as {@link #snapshot} emitted them, so the
+     * Flux may be empty.
      *
-     * <p>The Mono completes after the snapshot was read to its end; else the node fails. Buffers arrive on the apply thread.
-     * Only if this method blocks that thread to wait for them, another one brings them.
+     * <p>The returned Mono must read the whole snapshot before it completes, or the node fails. Buffers arrive on the
+     * apply thread. If this method blocks that thread to wait for them, they arrive on another thread.
      */
     Mono<Void> restore(Flux<ByteBuffer> snapshot);
 
     /**
-     * The latest version of the rules that this code knows. {@link Committed#version} says which version {@link #apply}
-     * has to follow. A group begins with 1. It goes on to a later version once all members have said that they know it,
-     * and never goes back.
+     * Returns the latest version of the state machine's logic (its <em>rules</em>) that this code supports.
+     * {@link #apply} must follow the version in {@link Committed#version}. A group starts at version 1, moves to a
+     * later version once all members report that they support it, and never moves back.
      *
-     * <p>To change what {@code apply} does, have the new code answer one more here, and do as before for commands of
-     * earlier versions. Restart the members with it one at a time, in any order. After the last one the group goes over
-     * to the new version by itself. From then on a member with the old code applies nothing, and says why.
+     * <p>To change what {@code apply} does, increase this number and keep the old behaviour for commands of earlier
+     * versions. Deploy the new code to one member at a time, in any order. After the last member, the group switches to
+     * the new version automatically. From then on, a member with the old code applies nothing and reports the reason.
      *
-     * <p>With {@link VersionedCommands}, the group stays at the old version until a command needs the new one, or {@link
-     * #wantedVersion} asks for it.
+     * <p>With {@link VersionedCommands}, the group stays at the old version until a command or {@link #wantedVersion}
+     * requires the new version.
      */
     default int version() {
         return 1;
     }
 
     /**
-     * The version up to which this member, as the leader, takes the group once all members know it, without a command that needs it.
-     * Rollback stays possible while the group follows the old version. The answer counts for a {@linkplain RaftNodeBuilder#part part}
-     * and for {@link VersionedCommands}; any other state machine always gets its {@link #version}. Called on any thread.
+     * Returns the version to which this member, as the leader, moves the group once all members support it, even if no
+     * command requires it. Rollback remains possible while the group is at the old version. Applies only to a
+     * {@linkplain RaftNodeBuilder#part part} and to {@link VersionedCommands}. Any other state machine always moves to
+     * its {@link #version}. May be called on any thread.
      *
-     * <p>By default it is {@link #version}, but 1 for {@link VersionedCommands}: then only commands raise the version.
+     * <p>The default is {@link #version}. For {@link VersionedCommands} it is 1, so that only commands raise the
+     * version.
      */
     default int wantedVersion() {
         return this instanceof VersionedCommands ? 1 : version();
     }
 
     /**
-     * The version in which a group begins this {@linkplain RaftNodeBuilder#part part}, if all members know it and it is above {@link
-     * #wantedVersion}. A later rise needs an answer from every member, and a new part has no earlier version to roll back to. The answer
-     * has no effect on a group that already has the part, or on a node's own state machine.
+     * Returns the version at which a group starts this {@linkplain RaftNodeBuilder#part part}, provided that all
+     * members support it and it is above {@link #wantedVersion}. Starting high is useful because a later increase needs
+     * every member to respond, and a new part has no earlier version to roll back to. Has no effect on a group that
+     * already has the part, or on a node's main state machine.
      */
     default int firstVersion() {
         return 1;
     }
 
     /**
-     * Whether this is the program's first state machine: all versions before only elected a leader. Answer true if members may still run
-     * such a version with release 0.1 or 0.2 of this library. These skip commands, and do not say that they have no
-     * state machine. So a group without any command so far then takes none until all of them have been restarted. Later releases say it,
-     * and need no answer here.
+     * Returns whether all earlier versions of the application only elected a leader and had no state machine. Return
+     * true if members may still run such a version with release 0.1 or 0.2 of this library. Those members skip commands
+     * without reporting that they have no state machine. With true, the group does not accept its first command until
+     * all of them have been restarted. Later releases report a missing state machine and do not need this method.
      */
     default boolean isFirstStateMachine() {
         return false;
     }
 
     /**
-     * Whether all calls have to come on the same thread. Some libraries insist on that, so it is true unless you answer false.
+     * Returns whether all calls must come from the same thread. The default is true, because some libraries require it.
      *
-     * <p>With false the node answers more reads: the thread that has applied commands also tells who waits for them, and a second
-     * thread takes over if one of the two takes long. Calls still come one after another, and each sees what those before it did,
-     * so plain fields stay safe. With {@link RaftNodeBuilder#signalOn} it makes no difference.
+     * <p>Returning false increases read throughput. The thread that applies commands then also signals the waiting
+     * subscribers, and a second thread takes over if either task is slow. Calls remain sequential, and each call sees
+     * the effects of earlier calls, so plain fields stay safe. Has no effect with {@link RaftNodeBuilder#signalOn}.
      */
     default boolean needsOneThread() {
         return true;
     }
 
     /**
-     * Whether this state machine is made for groups with a {@link Discovery}, whose state is lost with the last instance. If it answers
-     * true, the node needs no {@link RaftNodeBuilder#stateMayBeLost} for it.
+     * Returns whether this state machine is designed for a group with a {@link Discovery}, which loses its state when
+     * the last instance stops. If true, the state machine does not require {@link RaftNodeBuilder#stateMayBeLost}.
      */
     default boolean acceptsLoss() {
         return false;
     }
 
     /**
-     * The index of the latest entry whose effect somebody on another member waits for, or 0. The node asks after it has applied entries.
-     * Followers learn of a commit with the next entries, or up to 5 ms later. If this answer has changed, the leader tells them at once.
+     * Returns the index of the latest entry whose effect a caller on another member is waiting for, or 0. The node
+     * calls this after applying entries. Followers normally learn of a commit with the next entries, or up to 5 ms
+     * later. If the returned index has changed, the leader notifies them immediately.
      */
     default long awaitedIndex() {
         return 0;

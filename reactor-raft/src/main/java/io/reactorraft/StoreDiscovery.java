@@ -5,9 +5,10 @@ import java.util.Set;
 import reactor.core.publisher.Mono;
 
 /**
- * Instances that meet in a store; made by {@link Discovery#inStore}. The node needs this very object, and not one that wraps it.
+ * Discovery through a group store, created by {@link Discovery#inStore}. Pass it to the node without wrapping it.
  *
- * @param port on which an instance without an {@linkplain RaftNodeBuilder#address address} listens; 0: 7001, or a free port if 7001 is taken
+ * @param port the port on which an instance without an {@linkplain RaftNodeBuilder#address address} listens. With 0,
+ *     the instance uses 7001, or a free port if 7001 is in use
  */
 public record StoreDiscovery(GroupStore store, int port, ReadinessConfig readiness) implements Discovery {
 
@@ -17,7 +18,7 @@ public record StoreDiscovery(GroupStore store, int port, ReadinessConfig readine
         }
     }
 
-    /** The same, with this port and no other. Instances may differ in it. */
+    /** Returns a copy that listens on exactly this port. Instances may use different ports. */
     public StoreDiscovery withPort(int fixed) {
         return new StoreDiscovery(store, fixed, readiness);
     }
@@ -27,7 +28,7 @@ public record StoreDiscovery(GroupStore store, int port, ReadinessConfig readine
         return new StoreDiscovery(store, port, other);
     }
 
-    /** Fails: a store knows the members of a group, and not all running instances. */
+    /** Always fails, because a group store records only the members of a group, not all running instances. */
     @Override
     public Mono<Set<String>> addresses() {
         return Mono.error(() -> new UnsupportedOperationException(

@@ -5,12 +5,12 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The status of a group's lease and saved state in its {@linkplain Discovery#inStore store}. A follower knows what its
- * leader has said.
+ * The status of a group's lease and saved state in its {@linkplain Discovery#inStore group store}. A follower shows
+ * what its leader last reported.
  *
- * @param hasLease whether the group of this instance may serve
- * @param savedAt when the saved state was captured; null: there is none, or this instance does not know of it
+ * @param hasLease whether this instance's group holds the lease that allows it to serve requests
+ * @param savedAt when the saved state was captured, or null if this instance knows of no saved state
  * @param savedBytes the size of the saved state
- * @param unsavedFor for how long the group has had changes that the saved state lacks. A crash of all instances loses them
+ * @param unsavedFor how long the group has had unsaved changes, which are lost if all instances crash
  */
 public record StoreStatus(boolean hasLease, @Nullable Instant savedAt, long savedBytes, Duration unsavedFor) {}

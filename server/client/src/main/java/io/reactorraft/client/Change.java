@@ -3,9 +3,9 @@ package io.reactorraft.client;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A put or a delete, as a watch reports it.
+ * A put or a delete that a watch reports.
  *
- * @param value null: the key was deleted
+ * @param value the new value, or null if the key was deleted
  */
 public record Change<V>(String key, @Nullable V value, long revision) {
 

@@ -4,14 +4,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client at one moment.
+ * The status of a client at one moment.
  *
- * @param server the address to which the client is connected; null: none
- * @param leadership null: the client was never connected
- * @param available whether the client is connected, and its server has answered the last linearizable read
- * @param lastFailure why the client is not available; null: it is available, or nothing has failed yet
- * @param members the addresses that the servers have told the client
- * @param connects how many connections the client has had
+ * @param server the address of the connected server, or null if the client is not connected
+ * @param leadership the client's view of the cluster's leader, or null if the client has never connected
+ * @param available whether the client is connected and its server responded to the last linearizable read
+ * @param lastFailure why the client is unavailable, or null if it is available or nothing has failed yet
+ * @param members the server addresses that the client has learned from the cluster
+ * @param connects the number of connections that the client has established
  */
 public record ClientStatus(
         @Nullable String server,

@@ -4,10 +4,10 @@ import io.reactorraft.coordination.ChangeCause;
 import java.util.List;
 
 /**
- * The changes under a prefix that were made together: by a transaction, by a single write, by the end of a session, or by expiry.
+ * The changes under a prefix that one transaction, single write, session end or expiry made atomically.
  *
- * @param changes at least one, in their order
- * @param revision of the last of these changes. To resume, ask for the commits from the next revision on
+ * @param changes one or more changes, in order
+ * @param revision the revision of the last change. To resume, request the commits from this revision plus one
  */
 public record Commit<V>(List<Change<V>> changes, long revision, ChangeCause cause) {
     public Commit {

@@ -10,71 +10,75 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * A client of a cluster of {@code raft-server}. It keeps one connection, and moves to another server when its server fails or hangs. Make
- * one client for each process. Thread-safe.
+ * A client for a {@code raft-server} cluster. It keeps one connection, and fails over to another server if its server
+ * fails or hangs. Create one client per process. Thread-safe.
  *
  * <pre>{@code
  * RaftClient client = RaftClient.builder("raft-1:9001", "raft-2:9001").namespace("orders").build();
  * client.coordination().lock("stock").hold(sale).subscribe();
  * }</pre>
  *
- * <p>Publishers signal on threads that carry no heartbeats. A request is tried again until {@link
- * RaftClientBuilder#requestTimeout} is over. Then it fails with a {@link RaftException}, whose kinds mean what they mean in the engine:
- * only after {@link RaftException.OutcomeUnknown} may a write have been applied.
+ * <p>Publishers never signal on the thread that sends heartbeats. The client retries a request until
+ * {@link RaftClientBuilder#requestTimeout} expires, and then fails it with a {@link RaftException}. As with an embedded
+ * node, a failed write may have been applied only if the error is {@link RaftException.OutcomeUnknown}.
  */
 public interface RaftClient {
 
     /**
-     * Begins a client of the servers at these addresses. One address is enough, since the client learns the others.
+     * Returns a builder for a client of these servers. One address is enough, because the client discovers the others.
      *
-     * @param addresses each {@code host:port}, of a server's {@code --rsocket-listen}
-     * @throws IllegalArgumentException if there is no address, or an address cannot be read
+     * @param addresses the servers' {@code --rsocket-listen} addresses, each as {@code host:port}
+     * @throws IllegalArgumentException if no address is given or an address is invalid
      */
     static RaftClientBuilder builder(String... addresses) {
         return builder(List.of(addresses));
     }
 
-    /** As {@link #builder(String...)}. */
+    /** Like {@link #builder(String...)}, but takes a collection. */
     static RaftClientBuilder builder(Collection<String> addresses) {
         return new RaftClientBuilder(addresses);
     }
 
-    /** What this client is called as a holder, as a leader, and among the instances. */
+    /** Returns the id under which this client appears as a lock holder, as a leader, and in the list of instances. */
     String id();
 
-    /** Locks, leaderships, maps, instances and jobs, within the client's namespace. The first call opens the session. Never blocks. */
+    /**
+     * Returns the locks, leaderships, maps, instances and jobs of the client's namespace. The first call opens the
+     * session. Never blocks.
+     */
     Coordination coordination();
 
-    /** The servers' key-value store, with values of this codec. Keys have no namespace. */
+    /** Returns the cluster's key-value store, using this codec for values. The namespace does not apply to keys. */
     <V> Keys<V> keys(Codec<V> codec);
 
     /**
-     * Which server leads, as this client sees it: now, then at each change. A slow subscriber skips to the latest. Never fails; completes
-     * when the client is closed.
+     * Emits this client's view of which server is the leader, on subscription and after each change. A slow subscriber
+     * skips to the latest value. Never fails, and completes when the client is closed.
      */
     Flux<ClusterLeadership> leadership();
 
     /**
-     * Connects, and completes once the client has a connection. Other methods connect by themselves. Waits for ever while the servers are
-     * down. Fails with {@link RaftException.Rejected} if the client was never connected, and TLS or the token fails with every server.
+     * Connects to a server and completes once connected. This is optional, because other methods connect on demand.
+     * Waits indefinitely while the servers are down. Fails with {@link RaftException.Rejected} if the client has never
+     * connected, and TLS or token authentication fails with every server.
      */
     Mono<Void> ready();
 
-    /** The client at this moment. Never blocks, and opens no connection. */
+    /** Returns the client's current status, without blocking or connecting. */
     ClientStatus status();
 
     /**
-     * Why locks, jobs or maps cannot work even if the client is {@link ClientStatus#available available}: it has asked for a session and has
-     * none, or the store is full. Never blocks.
+     * Returns the reason, if any, why locks, jobs or maps cannot work even if the client is
+     * {@linkplain ClientStatus#available available}: it could not open a session, or the store is full. Never blocks.
      */
     default Optional<String> obstacle() {
         return Optional.empty();
     }
 
     /**
-     * Does nothing without a subscriber, and says so in the log.
-     * Cancels all work under locks and leaderships, ends the session, and closes the connection. Waits at most 3 s for the work and the
-     * servers. Later requests fail with {@link RaftException.Stopped}. Never fails.
+     * Cancels all work under locks and leaderships, ends the session, and closes the connection. You must subscribe to
+     * the returned Mono, or the client stays open and logs a reminder. Waits at most 3 s for the work and the servers,
+     * and never fails. Later requests fail with {@link RaftException.Stopped}.
      */
     Mono<Void> close();
 }

@@ -19,7 +19,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Collects the settings of a {@link RaftClient}. A wrong value throws an {@link IllegalArgumentException}. Not thread-safe. */
+/** Builds a {@link RaftClient}. An invalid value throws an {@link IllegalArgumentException}. Not thread-safe. */
 public final class RaftClientBuilder {
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration SILENCE_TIMEOUT = Duration.ofSeconds(3);
@@ -49,85 +49,94 @@ public final class RaftClientBuilder {
         this.addresses = ServerList.parse(addresses);
     }
 
-    /** Keeps this application's locks, leaderships, maps, instances and jobs apart from those of others. Default: {@code default}. */
+    /**
+     * Sets the namespace that separates this application's locks, leaderships, maps, instances and jobs from those of
+     * other applications. Default: {@code default}.
+     */
     public RaftClientBuilder namespace(String name) {
         namespace = requireName("the namespace", name);
         return this;
     }
 
-    /** Tells this instance from the others of its namespace. Default: the variable {@code HOSTNAME}, and a random suffix. */
+    /** Sets this instance's unique id in its namespace. Default: {@code $HOSTNAME} plus a random suffix. */
     public RaftClientBuilder id(String name) {
         id = requireName("the id", name);
         return this;
     }
 
-    /** Time without a heartbeat until the servers free what this client holds: 5 s to 10 min. Default: 15 s. */
+    /**
+     * Sets the session timeout, from 5 s to 10 min. After this time without a heartbeat, the servers release everything
+     * that this client holds. Default: 15 s.
+     */
     public RaftClientBuilder sessionTime(Duration time) {
         sessionTime = RemoteCoordination.requireSessionTime(time);
         return this;
     }
 
-    /** How long a request is tried, on all servers together. Default: 10 s. */
+    /** Sets the total timeout of a request, including retries on other servers. Default: 10 s. */
     public RaftClientBuilder requestTimeout(Duration time) {
         requestTimeout = requireTime("the request timeout", time, Duration.ofMillis(1));
         return this;
     }
 
-    /** A server that is silent for so long is replaced by another. Default: 3 s, or a fifth of the session time if that is less. */
+    /**
+     * Sets how long a server may be unresponsive before the client fails over to another server. Default: 3 s, or a
+     * fifth of the session timeout if that is shorter.
+     */
     public RaftClientBuilder silenceTimeout(Duration time) {
         silenceTimeout = requireTime("the silence timeout", time, MIN_SILENCE_TIMEOUT);
         return this;
     }
 
-    /** Shows the token in the first line of this file. The file may be replaced while the client runs. */
+    /** Authenticates with the token in the first line of this file. The file may be replaced while the client runs. */
     public RaftClientBuilder tokenFile(Path file) {
         token = ClientToken.of(file);
         return this;
     }
 
-    /** Shows the token of this supplier. The supplier is asked once a second, on a thread that may block. */
+    /** Authenticates with the supplied token. The supplier is called once a second, on a thread that may block. */
     public RaftClientBuilder token(Supplier<String> supplier) {
         token = ClientToken.of(supplier);
         return this;
     }
 
-    /** Speaks TLS. Without {@link #trust}, the client trusts the authorities that Java knows. */
+    /** Enables TLS. Unless {@link #trust} is set, the client uses the JVM's default trust store. */
     public RaftClientBuilder tls() {
         files = files();
         return this;
     }
 
     /**
-     * Speaks TLS with keys and authorities from memory, instead of files. The supplier is asked once a second, on a thread that may block.
-     * It answers the same object until there are new keys or certificates.
+     * Enables TLS with keys and CA certificates from memory instead of files. The supplier is called once a second, on
+     * a thread that may block. It must return the same object until the keys or certificates change.
      */
     public RaftClientBuilder tls(Supplier<TlsManagers> supplier) {
         managers = supplier;
         return this;
     }
 
-    /** Speaks TLS, and trusts the authorities in this PEM file alone. The file may be replaced while the client runs. */
+    /** Enables TLS and trusts only the CAs in this PEM file. The file may be replaced while the client runs. */
     public RaftClientBuilder trust(Path authorities) {
         files = files().trusting(authorities);
         return this;
     }
 
-    /** Speaks TLS, and shows the certificate in these PEM files. The files may be replaced while the client runs. */
+    /** Enables TLS with the client certificate and key in these PEM files, which may be replaced at run time. */
     public RaftClientBuilder certificate(Path certificate, Path key) {
         return certificate(certificate, key, null);
     }
 
     /**
-     * As {@link #certificate(Path, Path)}, for an encrypted key.
+     * Like {@link #certificate(Path, Path)}, but supports an encrypted key.
      *
-     * @param keyPassword a file whose first line is the password; null: the key is not encrypted
+     * @param keyPassword a file whose first line is the password, or null if the key is not encrypted
      */
     public RaftClientBuilder certificate(Path certificate, Path key, @Nullable Path keyPassword) {
         files = files().showing(certificate, key, keyPassword);
         return this;
     }
 
-    /** Makes the client, which reads its files and connects when it is first used. */
+    /** Builds the client, which reads its files and connects when it is first used. */
     public RaftClient build() {
         if (managers != null && files != null && !files.equals(ClientTls.PemFiles.NONE)) {
             throw new IllegalArgumentException("TLS has both files and TlsManagers: give only one of the two");

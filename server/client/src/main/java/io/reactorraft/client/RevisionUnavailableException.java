@@ -1,6 +1,9 @@
 package io.reactorraft.client;
 
-/** The servers have forgotten a revision, or never had it, as after a restore. Read the keys anew, and watch from there. */
+/**
+ * Signals that a revision was compacted or does not exist, for example after a restore. Read the keys again, and
+ * restart the watch from the current revision.
+ */
 public final class RevisionUnavailableException extends RuntimeException {
     private static final long serialVersionUID = 1;
 

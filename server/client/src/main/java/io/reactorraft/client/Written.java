@@ -1,9 +1,9 @@
 package io.reactorraft.client;
 
 /**
- * The result of a write with a condition.
+ * The result of a conditional write.
  *
- * @param applied whether the condition held
- * @param revision of this change; if the condition failed, of the key's last change, or {@link Keys#ABSENT}
+ * @param applied whether the condition was met
+ * @param revision the revision of this change. If the condition failed, the key's revision or {@link Keys#ABSENT}
  */
 public record Written(boolean applied, long revision) {}

@@ -5,8 +5,8 @@ import reactor.blockhound.BlockHound;
 import reactor.blockhound.integration.BlockHoundIntegration;
 
 /**
- * Tells BlockHound that the thread of the coordination may sleep while it has no work. Unlike Reactor's own threads, it ends after a while.
- * BlockHound finds this class by itself.
+ * Tells BlockHound that the coordination thread may park while idle. Unlike Reactor's own threads, this thread
+ * terminates after some idle time. BlockHound loads this class automatically.
  */
 public final class BlockHoundRules implements BlockHoundIntegration {
 

@@ -12,8 +12,8 @@ import org.reactivestreams.Publisher;
 import reactor.core.publisher.Flux;
 
 /**
- * Locks, leaderships, jobs and a small shared map for the instances of one application. They are kept by the Raft group
- * of which each instance is a member. Thread-safe.
+ * Provides locks, named leaderships, jobs and a small shared map to the instances of an application. Their state is
+ * replicated by the Raft group that the instances form. Thread-safe.
  *
  * <pre>{@code
  * RaftNode<Void, Void> node = RaftNode.builder("n1").part("coordination", Coordination.state()). … .build();
@@ -21,18 +21,21 @@ import reactor.core.publisher.Flux;
  * node.start().then(raft.lock("stock").hold(sale)).subscribe();
  * }</pre>
  *
- * <p>While an instance is in touch with the group, it keeps what it has. If it dies, others can have it after 15 seconds, and an election
- * if it led the group.
+ * <p>An instance keeps its locks and leaderships while it is connected to the group. If it crashes, other instances can
+ * acquire them after 15 seconds, plus the time for an election if it was the group's leader.
  */
 public interface Coordination {
 
-    /** A new state for {@link io.reactorraft.RaftNodeBuilder#part}. Each member of the group needs one, under the same name. */
+    /**
+     * Creates the state machine to pass to {@link io.reactorraft.RaftNodeBuilder#part}. Every member of the group must
+     * register one under the same name.
+     */
     static StateMachine<?, ?> state() {
         return new CoordinationState();
     }
 
     /**
-     * The coordination of this instance. Make one for each node, and keep it. It begins once the node runs, and ends with it.
+     * Creates the coordination for a node. Create only one per node and reuse it. It starts and stops with the node.
      *
      * @throws IllegalArgumentException if the node was built without {@link #state}
      */
@@ -41,49 +44,55 @@ public interface Coordination {
     }
 
     /**
-     * The same, with another time for the session than 15 seconds.
+     * Like {@link #of(RaftNode)}, but with a session timeout other than 15 seconds.
      *
-     * @param sessionTime without a heartbeat until this instance counts as dead: 1 s to 10 min. The instance gives up all that it has if
-     *     it is out of touch for four fifths of that time, so choose more than twice the longest election or pause
+     * @param sessionTime the time without a heartbeat after which this instance is considered dead, from 1 s to 10 min.
+     *     The instance gives up its locks and leaderships when it has been disconnected for 80% of this time, so choose
+     *     more than twice the longest expected election or process pause
      */
     static Coordination of(RaftNode<?, ?> node, Duration sessionTime) {
         return LocalCoordination.of(node, sessionTime);
     }
 
-    /** The lock of this name, of up to 512 characters. It takes no room while nobody has it. */
+    /** Returns the lock with this name, which may have up to 512 characters. A free lock uses no storage. */
     FencedLock lock(String name);
 
-    /** The leadership of this name, of up to 512 characters. */
+    /** Returns the leader election with this name, which may have up to 512 characters. */
     Election leadership(String name);
 
     /**
-     * A map that all instances share, for settings and the like: up to 16 MiB for all maps, and 256 KiB a value.
+     * Returns a map that all instances share, for small data such as settings. A value is limited to 256 KiB, and all
+     * maps together to 16 MiB.
      *
-     * @param prefix tells maps apart; all who use one give the same codec
+     * @param prefix identifies the map. All users of a prefix must pass the same codec
      */
     <V> SharedMap<V> map(String prefix, Codec<V> codec);
 
-    /** The ids of the running instances, as this one sees them: now, then at each change. */
+    /** Emits the ids of the running instances as seen by this instance, on subscription and after each change. */
     Flux<Set<String>> instances();
 
     /**
-     * Runs a job on one instance, at most once for each firing. Every instance subscribes to this, with the same job.
+     * Runs a job on one instance, at most once for each firing (scheduled time). Every instance subscribes to the
+     * returned Flux with the same job.
      *
-     * <p>The owner claims each firing in the group before the work begins, and no firing begins beside an open run. The next owner makes
-     * up for a firing that was missed, and several become one. Nothing runs until {@link CoordinationAdmin#remembersJobs} is true.
+     * <p>The instance that owns the job records each firing in the group before it starts the work. No firing starts
+     * while a run is in progress. The next owner runs a missed firing, and merges several missed firings into one run.
+     * Nothing runs until {@link CoordinationAdmin#remembersJobs} is true.
      *
-     * <p>The work begins on a thread of {@link reactor.core.scheduler.Schedulers#parallel()}. Its error is the outcome of the run, and the
-     * job goes on. The run is broken off if the work fails with a {@link java.util.concurrent.CancellationException}. It is cancelled and
-     * broken off if this instance loses its session, if the node stops, or if this Flux is cancelled: {@link Job#until} ends in order.
+     * <p>The work starts on {@link reactor.core.scheduler.Schedulers#parallel()}. If the work fails, the run is
+     * recorded as failed and the job continues. A {@link java.util.concurrent.CancellationException} marks the run as
+     * aborted instead. The run is also cancelled and marked as aborted if this instance loses its session, the node
+     * stops, or the Flux is cancelled. Use {@link Job#until} to stop gracefully.
      *
-     * @return what becomes of the firings that this instance owns. A subscriber without demand loses all but the latest 256 events.
-     *     Completes when the node stops. Fails if this instance runs a job of that id already, or if the schedule throws
+     * @return the events of the firings that this instance owns. Only the latest 256 events are buffered for a
+     *     subscriber without demand. Completes when the node stops. Fails if this instance already runs a job with the
+     *     same id, or if the schedule throws
      */
     default Flux<JobEvent> schedule(Job job, Function<? super Firing, ? extends Publisher<?>> work) {
         return Flux.error(new UnsupportedOperationException(getClass().getName() + " does not run jobs"));
     }
 
-    /** Lists jobs, locks and sessions for an operator, runs and pauses jobs, and frees locks. */
+    /** Returns the operator API, which lists jobs, locks and sessions, triggers and pauses jobs, and frees locks. */
     default CoordinationAdmin admin() {
         throw new UnsupportedOperationException(getClass().getName() + " has no lists of jobs and locks");
     }

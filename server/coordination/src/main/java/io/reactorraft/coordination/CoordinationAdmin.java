@@ -6,99 +6,102 @@ import java.util.List;
 import reactor.core.publisher.Mono;
 
 /**
- * Shows jobs, locks and sessions to an operator, and changes them. Thread-safe.
+ * Lets an operator inspect and manage jobs, locks and sessions. Thread-safe.
  *
- * <p>Lists are linearizable, and fail as {@link RaftNode#read} does. Changes fail as {@link RaftNode#propose} does, and with {@code
- * Rejected} until {@link #remembersJobs} is true.
+ * <p>Listings are linearizable and fail like {@link RaftNode#read}. Changes fail like {@link RaftNode#propose}, and
+ * fail with {@code Rejected} until {@link #remembersJobs} is true.
  */
 public interface CoordinationAdmin {
 
-    /** The jobs that the group remembers, by id. */
+    /** Lists the jobs that are recorded in the group, sorted by id. */
     Mono<Listing<JobStatus>> jobs();
 
-    /** The next 1,000 jobs, whose ids come after this one. Servers of release 0.4 refuse that. */
+    /** Lists the next 1,000 jobs after the given id. Servers of release 0.4 reject this request. */
     default Mono<Listing<JobStatus>> jobsAfter(String id) {
         return Mono.error(new UnsupportedOperationException(getClass().getName() + " lists only the first jobs"));
     }
 
     /**
-     * Has the group forget a job now, and not 7 days after its last instance. The group goes on to version 3 of its rules for this.
+     * Deletes the group's record of a job now, instead of 7 days after the job's last instance has gone. This moves the
+     * group to version 3 of the coordination rules.
      *
-     * @return false if the job stays: a run is open, an instance has the leadership named as the job, or a member lacks version 3
+     * @return false if the job is kept because a run is in progress, an instance holds the leadership with the job's
+     *     name, or a member does not support version 3
      */
     default Mono<Boolean> forget(String job) {
         return Mono.just(false);
     }
 
-    /** The locks that are held, by name. A run of a job holds the lock "ID (run)". */
+    /** Lists the held locks, sorted by name. A running job holds a lock named "ID (run)". */
     Mono<Listing<HeldName>> locks();
 
-    /** The leaderships that are held, by name. */
+    /** Lists the held leaderships, sorted by name. */
     Mono<Listing<HeldName>> leaderships();
 
-    /** The sessions, oldest first. */
+    /** Lists the sessions, oldest first. */
     Mono<Listing<SessionStatus>> sessions();
 
     /**
-     * Has the owner run the job once, after an open run, and also while the job is paused. The schedule stays as it is. Requests that come
-     * before the run begins become one.
+     * Asks the job's owner to run the job once, even if it is paused. A run in progress finishes first. The schedule
+     * does not change. Requests made before the run starts are merged into one run.
      *
-     * @return false if the group knows no such job
+     * @return false if the job does not exist
      */
     Mono<Boolean> runNow(String job);
 
     /**
-     * Skips all firings until {@link #resume}. An open run goes on.
+     * Skips all firings of a job until {@link #resume} is called. A run in progress continues.
      *
-     * @return false if the group knows no such job
+     * @return false if the job does not exist
      */
     Mono<Boolean> pause(String job);
 
     /**
-     * Lets a paused job go on with its next firing.
+     * Resumes a paused job at its next firing.
      *
-     * @return false if the group knows no such job
+     * @return false if the job does not exist
      */
     Mono<Boolean> resume(String job);
 
     /**
-     * Takes a lock from its holder, whose next heartbeats are refused. The lock is granted anew once the holder has ended its work, or at
-     * the latest after the session's time. The holder loses all other locks and leaderships of its session, too.
+     * Forcibly releases a lock by rejecting its holder's next heartbeats. The lock is granted again once the holder has
+     * stopped its work, or at the latest after the session timeout. The holder also loses all other locks and
+     * leaderships of its session.
      *
-     * @return false if nobody holds the lock
+     * @return false if the lock is not held
      */
     Mono<Boolean> freeLock(String name);
 
-    /** Whether all members know jobs, which those of release 0.3 do not. Asks the group's log, so the answer is never stale. */
+    /** Emits whether all members support jobs, which release 0.3 does not. The result is never stale. */
     Mono<Boolean> remembersJobs();
 
     /**
-     * The beginning of a list.
+     * One page of a listing.
      *
-     * @param items the first 1,000
-     * @param total how many there are
+     * @param items up to 1,000 items
+     * @param total the total number of items
      */
     record Listing<T>(List<T> items, int total) {}
 
     /**
-     * A lock or leadership that is held.
+     * A lock or leadership that is currently held.
      *
-     * @param waiting the first 10 that wait for it
-     * @param waitingCount how many there are
+     * @param waiting the first 10 waiters
+     * @param waitingCount the total number of waiters
      */
     record HeldName(String name, Party holder, long fencingToken, List<Party> waiting, int waitingCount) {}
 
-    /** A session that holds a name or waits for it. */
+    /** A session that holds or is waiting for a lock or leadership. */
     record Party(String instance, long session) {}
 
     /**
-     * A session that lives.
+     * An active session.
      *
-     * @param instance the id of a member, or what a client calls itself
-     * @param time without a heartbeat until it ends
-     * @param client whether its owner is no member
-     * @param requests how many names it holds or waits for
-     * @param revoked whether a lock of it was freed, so that it is about to end
+     * @param instance the id of the member or client that owns the session
+     * @param time the session timeout, which is the time without a heartbeat after which the session expires
+     * @param client whether the owner is a client rather than a member
+     * @param requests the number of locks and leaderships that the session holds or is waiting for
+     * @param revoked whether the session is about to end because an operator freed one of its locks
      */
     record SessionStatus(long id, String instance, Duration time, boolean client, int requests, boolean revoked) {}
 }

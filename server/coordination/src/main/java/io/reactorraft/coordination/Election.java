@@ -7,38 +7,40 @@ import org.reactivestreams.Publisher;
 import reactor.core.publisher.Flux;
 
 /**
- * A leadership with a name, for one job. There may be as many as there are jobs. The first instance that asks for a free one gets it.
- * When it is given up, the waiting instance that has the fewest gets it.
+ * A named leadership, which elects one instance for a task. Each task can have its own. A free leadership goes to the
+ * first instance that requests it. A released leadership goes to the waiting instance that holds the fewest.
  */
 public interface Election {
 
     /**
-     * Runs work only while this instance has the leadership, as {@link RaftNode#whileLeader} does for the group's own. The work begins with
-     * each leadership, on a thread of {@link reactor.core.scheduler.Schedulers#parallel()}. When the leadership is lost, the work is
-     * cancelled on a thread of its own, and {@code cancel()} has returned before {@link #leader} shows the loss.
+     * Runs work only while this instance holds the leadership, as {@link RaftNode#whileLeader} does for the Raft
+     * leadership. The work starts on {@link reactor.core.scheduler.Schedulers#parallel()} each time the leadership is
+     * acquired. When it is lost, the work is cancelled on a separate thread, and {@code cancel()} returns before
+     * {@link #leader} reports the loss.
      *
-     * <p>All who call this for one name in one process share the leadership, and give it up when the last one cancels. A later
-     * subscription waits for a new grant. Work that completes is not begun again in the same leadership. An error of the work ends this
-     * Flux and gives the leadership up: add {@code retryWhen} to stand again. When the node stops, the Flux completes.
+     * <p>All subscribers for the same name in one process share the leadership, which is released when the last of them
+     * cancels. A later subscriber must acquire it again. Work that completes is not restarted until the leadership is
+     * next acquired. If the work fails, the Flux fails and releases the leadership: add {@code retryWhen} to campaign
+     * again. The Flux completes when the node stops.
      */
     <T> Flux<T> whileLeader(Function<? super Grant, ? extends Publisher<? extends T>> work);
 
     /**
-     * What this instance was granted, if it has the leadership at this moment, by its own clock. Empty unless {@link #whileLeader} runs
-     * here. Never blocks.
+     * Returns the grant with the fencing token if, judging by its own clock, this instance currently holds the
+     * leadership. Always empty unless {@link #whileLeader} is active on this instance. Never blocks.
      */
     Optional<Grant> grant();
 
-    /** The id of the instance that leads, as this one sees it: now, then at each change. Empty: none does. */
+    /** Emits this instance's view of the leader's id, or empty for no leader, on subscription and after each change. */
     Flux<Optional<String>> leader();
 
-    /** As {@link #leader}, with the fencing token. Also emits when the same instance gets the leadership anew. */
+    /** Like {@link #leader}, but with the fencing token. Also emits when the same instance is elected again. */
     default Flux<Optional<Leader>> leaders() {
         return Flux.error(
                 new UnsupportedOperationException("this implementation of Election does not know the fencing token"));
     }
 
-    /** Whether an instance waits for the leadership while another has it: now, then at each change. */
+    /** Emits whether an instance is waiting while another holds the leadership, on subscription and on each change. */
     default Flux<Boolean> contested() {
         return Flux.just(false);
     }

@@ -1,8 +1,8 @@
 package io.reactorraft.coordination;
 
 /**
- * A value of a {@link SharedMap}.
+ * A value in a {@link SharedMap}.
  *
- * @param revision the number of its last change, higher than that of every change before, of this key and of all others
+ * @param revision the number of the value's last change, which is higher than that of any earlier change to any key
  */
 public record Entry<V>(V value, long revision) {}

@@ -6,52 +6,61 @@ import java.util.function.Function;
 import reactor.core.publisher.Mono;
 
 /**
- * A lock for all instances of an application. A subscription holds it, never a thread. Those who wait get it in the order in which the
- * group heard of them.
+ * A distributed lock for the instances of an application. The lock is held by a subscription, not by a thread. Waiters
+ * acquire it in the order in which the group received their requests.
  *
- * <p>Nobody can be certain to hold a lock: a process that stands still for longer than its session has lost it, and does not know yet.
- * So hand the fencing token, {@link Grant#fence}, to whatever you write to.
+ * <p>A holder can never be certain that it still holds the lock: a process that pauses for longer than its session
+ * timeout loses the lock without noticing. So pass the fencing token, {@link Grant#fence}, to any system that you write
+ * to.
  */
 public interface FencedLock {
 
     /**
-     * Waits for the lock, subscribes to the work, and lets go: when the work is done or fails, and on cancel. The work is subscribed to on
-     * a thread of {@link reactor.core.scheduler.Schedulers#parallel()}.
+     * Acquires the lock, subscribes to the work, and releases the lock when the work completes, fails or is cancelled.
+     * The work starts on {@link reactor.core.scheduler.Schedulers#parallel()}.
      *
-     * <p>If the lock is lost, the work is cancelled on a thread of its own, and {@code cancel()} has returned before anybody is told. A
-     * cancel does not stop a call that blocks on another thread, such as a JDBC statement: use {@link #blocking} for such work.
+     * <p>If the lock is lost, the work is cancelled on a separate thread, and {@code cancel()} returns before the loss
+     * is reported. Cancelling does not stop a blocking call on another thread, such as a JDBC statement. Use
+     * {@link #blocking} for such work.
      *
-     * <p>Errors: the work's own; {@link io.reactorraft.RaftException.OutcomeUnknown} if the lock was lost, or the node stopped, after the
-     * work had begun; {@link io.reactorraft.RaftException.Stopped} if the node stopped before; {@link
-     * io.reactorraft.RaftException.Rejected} at once if work under this lock, or a thread that holds it, asks for it again and would wait
-     * for itself; {@link io.reactorraft.RaftException.Overloaded} if this process waits for too many. A group without a leader is no
-     * error: the lock is waited for.
+     * <p>While the group has no leader, the Mono keeps waiting. It fails with the work's own error, or with:
+     *
+     * <ul>
+     *   <li>{@link io.reactorraft.RaftException.OutcomeUnknown} if the lock is lost or the node stops during the work.
+     *   <li>{@link io.reactorraft.RaftException.Stopped} if the node stops before the work starts.
+     *   <li>{@link io.reactorraft.RaftException.Rejected}, immediately, if the work or thread that holds this lock
+     *       requests it again, which would deadlock.
+     *   <li>{@link io.reactorraft.RaftException.Overloaded} if this process is waiting for too many locks.
+     * </ul>
      */
     <T> Mono<T> hold(Function<? super Grant, ? extends Mono<? extends T>> work);
 
-    /** As {@link #hold(Function)}, for work that writes nowhere else. */
+    /** Like {@link #hold(Function)}, for work that writes to no external system and so needs no fencing token. */
     default <T> Mono<T> hold(Mono<T> work) {
         return hold(grant -> work);
     }
 
     /**
-     * The same lock, for callers who wait no longer than this. Then {@link #hold} fails with a {@link
-     * java.util.concurrent.TimeoutException}. A free lock is acquired however short the patience is, so the group gets at least 500 ms to
-     * say whether the lock is free. With zero the lock is taken only if it is free, and a group that cannot say so is an error.
+     * Returns a view of this lock with an acquisition timeout, after which {@link #hold} fails with a
+     * {@link java.util.concurrent.TimeoutException}. The group always gets at least 500 ms to respond, so that a free
+     * lock is acquired even with a very short timeout. With zero, the lock is acquired only if it is free, and the call
+     * fails if the group cannot confirm that.
      */
     FencedLock within(Duration patience);
 
     /**
-     * The same lock for code that blocks, on virtual threads, too. A thread holds it, and may take it several times.
+     * Returns a reentrant view of this lock for blocking code, held by a platform thread or a virtual thread.
      *
-     * <p>It throws an {@link IllegalStateException} on threads of Reactor that must not block. {@code unlock()}, and taking it once more,
-     * throw {@link io.reactorraft.RaftException.OutcomeUnknown} if it was lost. {@code tryLock} waits as {@link #within} does. It has no
-     * conditions. A thread that ends without {@code unlock()} keeps the lock until the node stops.
+     * <p>The view throws an {@link IllegalStateException} on Reactor's non-blocking threads. If the lock was lost,
+     * {@code unlock()} and reentrant locking throw {@link io.reactorraft.RaftException.OutcomeUnknown}. {@code tryLock}
+     * waits as described in {@link #within}. Conditions are not supported. If a thread terminates without calling
+     * {@code unlock()}, the lock stays held until the node stops.
      */
     Lock blocking();
 
     /**
-     * The {@link Grant#fence} of the calling thread, which holds this lock by {@link #blocking}. Never blocks.
+     * Returns the fencing token of the calling thread, which must hold this lock through {@link #blocking}. Never
+     * blocks.
      *
      * @throws IllegalMonitorStateException if the thread does not hold the lock
      * @throws io.reactorraft.RaftException.OutcomeUnknown if the lock was lost
@@ -61,8 +70,8 @@ public interface FencedLock {
     }
 
     /**
-     * The id of the instance that holds the lock; empty if the lock is free. Reflects everything that was acknowledged before. Errors: as
-     * {@link io.reactorraft.RaftNode#read}.
+     * Emits the id of the instance that holds the lock, or completes empty if the lock is free. The read is
+     * linearizable and fails like {@link io.reactorraft.RaftNode#read}.
      */
     default Mono<String> holder() {
         return Mono.error(

@@ -1,10 +1,10 @@
 package io.reactorraft.coordination;
 
 /**
- * This instance's possession of a lock or of a leadership.
+ * Represents one acquisition of a lock or a named leadership by this instance.
  *
- * @param name of the lock or leadership
- * @param fence the fencing token. It is higher than that of every earlier grant, of any name. Hand it to whatever you write to, so that it
- *     can refuse a lower one
+ * @param name the name of the lock or leadership
+ * @param fence the fencing token, which is higher than that of every earlier grant of any name. Pass it to any system
+ *     that you write to, so that the system can reject lower tokens
  */
 public record Grant(String name, long fence) {}

@@ -15,13 +15,13 @@ import reactor.core.publisher.Mono;
  * a changed copy.
  */
 public final class Job {
-    /** Characters that an id may have. */
+    /** The maximum length of a job id, in characters. */
     public static final int MAX_ID = 400;
 
-    /** How often a run that was broken off may be repeated. */
+    /** The maximum number of times that an aborted run can be repeated. */
     public static final int MAX_REPEATS = 10;
 
-    /** How often a run that has failed may be tried again. */
+    /** The maximum number of times that a failed run can be retried. */
     public static final int MAX_RETRIES = 100;
 
     /** Longer than a deployment, and too short to move a night's work into the day. */
@@ -64,9 +64,10 @@ public final class Job {
     }
 
     /**
-     * A job that is owned by whoever has the leadership named {@code id}.
+     * Creates a job that runs on the instance that holds the leadership named {@code id}, called the job's
+     * <em>owner</em>.
      *
-     * @param id by which the group remembers the job: 1 to {@link #MAX_ID} characters, the same on all instances
+     * @param id the job's id in the group. It has 1 to {@link #MAX_ID} characters and must be the same on all instances
      */
     public static Job of(String id, Schedule schedule) {
         requireLength("the id of a job", id, MAX_ID);
@@ -82,8 +83,9 @@ public final class Job {
     }
 
     /**
-     * The job is owned by whoever has this leadership, which several jobs may share. The leadership moves to an instance that has at least
-     * two fewer, while none of its jobs runs. It stays while {@link Election#whileLeader} of that name runs on its instance.
+     * Makes the holder of the given leadership the job's owner. Several jobs may share a leadership. To balance the
+     * load, the leadership moves to an instance that holds at least two fewer leaderships. It does not move while one
+     * of its jobs is running, or while the holder runs {@link Election#whileLeader} for the same name.
      */
     public Job ownedBy(String leadership) {
         requireLength("the name of a leadership", leadership, Limits.MAX_NAME);
@@ -91,38 +93,43 @@ public final class Job {
     }
 
     /**
-     * This instance owns the job while the latest value is true, as with {@code node.leadership().map(Leadership::leading)}. After false
-     * the instance claims no more firings, and an open run goes on. Two instances that both say true still run each firing once. When the
-     * publisher completes, the job ends as with {@link #until}.
+     * Makes this instance the job's owner while the publisher's latest value is true. An example is
+     * {@code node.leadership().map(Leadership::leading)}. After false, the instance starts no more firings, but a run
+     * in progress continues. Even if two instances both see true, each firing runs only once. When the publisher
+     * completes, the job stops as described in {@link #until}.
      */
     public Job ownedWhile(Publisher<Boolean> owns) {
         return new Job(id, schedule, new Ownership(id, owns), hooks, times, attempts);
     }
 
     /**
-     * Ends the job on this instance in order, once the publisher emits or completes. The instance claims no more firings, lets an open run
-     * end, records its outcome, and gives the leadership back. Then the Flux of {@link Coordination#schedule} completes.
+     * Stops the job gracefully on this instance when the publisher emits or completes. The instance starts no more
+     * firings, waits for a run in progress, records its outcome, and releases the leadership. The Flux of
+     * {@link Coordination#schedule} then completes.
      */
     public Job until(Publisher<?> signal) {
         return with(new Hooks(hooks.ready, signal, hooks.turns));
     }
 
     /**
-     * This instance stands for the job only while the latest value is true. Before that, the group knows the job already, so firings are
-     * made up. After false an open run goes on, and the instance then gives the leadership back.
+     * Lets this instance own the job only while the publisher's latest value is true. The job is registered in the
+     * group even before that, so firings missed in the meantime run later. After false, the instance finishes a run in
+     * progress and then releases the leadership.
      */
     public Job readyWhile(Publisher<Boolean> ready) {
         return with(new Hooks(ready, hooks.stop, hooks.turns));
     }
 
-    /** For work that needs a thread of a pool: each firing is claimed only once a new turn has begun. */
+    /**
+     * Makes each firing wait until a new {@link JobTurn} has reserved a thread, for work that runs in a thread pool.
+     */
     public Job inTurns(Supplier<? extends JobTurn> turns) {
         return with(new Hooks(hooks.ready, hooks.stop, turns));
     }
 
     /**
-     * A firing that cannot begin within this time is reported as missed. Default: one hour, and no limit for a fixed delay or rate. Less
-     * than a second counts as a second.
+     * Sets how late a firing may start before it is reported as missed instead. The default is one hour, or no limit
+     * for a fixed delay or rate. Values below one second are treated as one second.
      */
     public Job maxLateness(Duration limit) {
         if (limit.isNegative()) {
@@ -133,8 +140,9 @@ public final class Job {
     }
 
     /**
-     * A run that takes longer is cancelled, and has failed with a {@link java.util.concurrent.TimeoutException}. That is reported at
-     * once. The run stays open until the work has ended, or an operator frees its lock. Default: no limit.
+     * Sets the maximum duration of a run. A longer run is cancelled and immediately reported as failed with a
+     * {@link java.util.concurrent.TimeoutException}. It still counts as in progress until the work has stopped or an
+     * operator frees its lock. By default there is no limit.
      */
     public Job timeout(Duration limit) {
         if (limit.isNegative() || limit.isZero()) {
@@ -143,12 +151,15 @@ public final class Job {
         return with(new Times(times.lateness, limit.compareTo(MAX_TIMEOUT) > 0 ? MAX_TIMEOUT : limit));
     }
 
-    /** How long a run may take; empty: no limit. */
+    /** Returns the maximum duration of a run, or empty if there is no limit. */
     public Optional<Duration> timeout() {
         return Optional.ofNullable(times.timeout);
     }
 
-    /** A run that was broken off is repeated, up to so many times: 0, the default, to {@link #MAX_REPEATS}. A run that failed is not. */
+    /**
+     * Sets how many times an aborted run is repeated, for example after a crash: from 0 (the default) to
+     * {@link #MAX_REPEATS}. For failed runs, see {@link #retries(int, Duration)}.
+     */
     public Job repeats(int times) {
         if (times < 0 || times > MAX_REPEATS) {
             throw new IllegalArgumentException("a run is repeated 0 to " + MAX_REPEATS + " times, got " + times);
@@ -157,10 +168,10 @@ public final class Job {
     }
 
     /**
-     * A run that has failed is tried again after the delay, by whoever owns the job then. Later firings wait for the retries. The group
-     * goes on to version 3 of its rules for this, which members of release 0.4 do not know.
+     * Retries a failed run after the delay, on the instance that owns the job at that time. Later firings wait for the
+     * retries. This moves the group to version 3 of the coordination rules, which release 0.4 does not support.
      *
-     * @param times 0, the default, to {@link #MAX_RETRIES}
+     * @param times the maximum number of retries, from 0 (the default) to {@link #MAX_RETRIES}
      */
     public Job retries(int times, Duration delay) {
         if (times < 0 || times > MAX_RETRIES) {

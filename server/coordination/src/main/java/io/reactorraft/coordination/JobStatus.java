@@ -4,14 +4,14 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The group's record of a job. All times are those of the log.
+ * The group's record of a job. All times are based on the timestamps in the Raft log.
  *
- * @param schedule its {@link Schedule#description}
- * @param owner the instance that last took the job over; null: that instance is gone, or nobody has
- * @param nextFiring the first firing that is not dealt with. It lies in the past if the job is overdue or paused. Null: the schedule has
- *     no more firings, or a fixed delay waits for the end of the open run
- * @param runRequested whether an operator has asked for a run that has not begun yet
- * @param rememberedSince firings from before this time are unknown
+ * @param schedule the job's {@link Schedule#description}
+ * @param owner the instance that last took over the job, or null if there is none or it is gone
+ * @param nextFiring the earliest unprocessed firing, which is in the past if the job is overdue or paused. Null if the
+ *     schedule has no more firings, or if a fixed-delay job is waiting for its current run to finish
+ * @param runRequested whether an operator has requested a run that has not started yet
+ * @param rememberedSince when the record starts. The group does not know whether earlier firings ran
  */
 public record JobStatus(
         String id,
@@ -26,11 +26,11 @@ public record JobStatus(
         Counts counts) {
 
     /**
-     * A run, as in {@link Firing}.
+     * One run of a job. The first four components are described in {@link Firing}.
      *
-     * @param instance where it began
-     * @param ended null: it is open
-     * @param error the beginning of what a failed run threw
+     * @param instance the instance on which the run started
+     * @param ended when the run ended, or null if it is in progress
+     * @param error the error text of a failed run, possibly truncated
      */
     public record Run(
             Instant scheduledTime,
@@ -45,17 +45,17 @@ public record JobStatus(
 
     /** The outcome of a run. */
     public enum Outcome {
-        /** It has not ended. */
+        /** The run is in progress. */
         OPEN,
         SUCCEEDED,
         FAILED,
-        /** It was cancelled, or its owner died before the outcome was recorded. */
+        /** The run was aborted: it was cancelled, or its owner crashed before the outcome was recorded. */
         BROKEN_OFF,
-        /** It was open in the state from which the group began anew. */
+        /** The group restarted from an older state in which the run was still in progress. */
         UNKNOWN
     }
 
-    /** Runs by their outcome, and firings that had no run of their own: see {@link JobEvent.Kind}. */
+    /** The numbers of runs by outcome, and of firings that did not get their own run. See {@link JobEvent.Kind}. */
     public record Counts(
             long succeeded, long failed, long brokenOff, long merged, long missed, long unknown, long skipped) {}
 }

@@ -5,26 +5,31 @@ import java.util.concurrent.CancellationException;
 import reactor.core.publisher.Mono;
 
 /**
- * The turn of one run on a thread that other work shares: see {@link Job#inTurns}. While a firing waits for its turn it is only due, so a
- * stop leaves it to the next owner. The work finds its turn in Reactor's {@code Context}, under the key {@code JobTurn.class}.
+ * Reserves a shared thread for one run of a job. See {@link Job#inTurns}. A firing that is waiting for its thread is
+ * not yet recorded as started, so the next owner runs it if this instance stops. The work can read its turn from
+ * Reactor's {@code Context} under the key {@code JobTurn.class}.
  */
 public interface JobTurn {
-    /** Emits true once the thread is kept for the run. The firing is claimed then. After false, a new turn is tried a second later. */
+    /** Emits true once a thread is reserved, which lets the firing start. After false, a new turn is tried in 1 s. */
     Mono<Boolean> begin();
 
-    /** The run has exceeded its timeout, and is about to be cancelled. May block. */
+    /** Called when the run has exceeded its timeout and is about to be cancelled. May block. */
     default void interrupt() {}
 
     /**
-     * Asked once work has ended that was cancelled, as it is when the session is lost. Work that cannot be cancelled goes on while its
-     * {@code cancel()} waits for it, and tells its outcome here. Must not block.
+     * Returns the outcome of work that was cancelled, for example because the session was lost. Called after the work
+     * has ended. Work that cannot be cancelled continues while its {@code cancel()} waits, and reports its real outcome
+     * here. Must not block.
      *
-     * @return empty if the work has succeeded, or else why it has failed. A {@link CancellationException} says that it was broken off
+     * @return empty if the work succeeded, or else its error. A {@link CancellationException} marks the run as aborted
      */
     default Optional<Throwable> errorAfterCancel() {
         return Optional.of(new CancellationException());
     }
 
-    /** Called once, whatever became of the turn. If the work still runs, an operator has freed the run. Must not block. */
+    /**
+     * Called exactly once when the turn is over, whatever the outcome. The work can still be running only if an
+     * operator has freed the run's lock. Must not block.
+     */
     default void end() {}
 }

@@ -1,10 +1,12 @@
 package io.reactorraft.coordination;
 
-/** What a {@linkplain SharedMap#register registration} does when somebody deletes its key. It logs a warning in both cases. */
+/**
+ * Decides what happens when a {@linkplain SharedMap#register registered} key is deleted. Both options log a warning.
+ */
 public enum OnDelete {
-    /** Leaves the key absent until the instance's next session. So an operator can take an instance off a list. */
+    /** Leaves the key deleted until the instance's next session, so that an operator can deregister an instance. */
     LEAVE,
 
-    /** Puts the key back, unless somebody else has put it since. */
+    /** Restores the key, unless another caller has written it in the meantime. */
     PUT_BACK
 }

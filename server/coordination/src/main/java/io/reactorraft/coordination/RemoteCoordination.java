@@ -13,48 +13,50 @@ import reactor.core.publisher.Flux;
 import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
 
-/** The entry point through which the client of a server gets its {@link Coordination}. Not for applications. */
+/** Creates the {@link Coordination} for the client library. Applications should not use this class. */
 public final class RemoteCoordination {
-    /** Time without a heartbeat until a process counts as gone, unless the application sets another. */
+    /** The default session timeout: the time without a heartbeat after which a process is considered dead. */
     public static final Duration SESSION_TIME = Limits.DEFAULT_SESSION_TIME;
 
-    /** Bytes of one value of a shared map. */
+    /** The maximum size of a value in a shared map, in bytes. */
     public static final int MAX_VALUE_BYTES = Limits.MAX_VALUE_BYTES;
 
-    /** Characters of a key of a shared map, with the name of the map. */
+    /** The maximum length of a key in a shared map, in characters, including the map's name. */
     public static final int MAX_KEY = Limits.MAX_NAME;
 
     private RemoteCoordination() {}
 
-    /** Opens a session once the backend is ready, and ends with the backend. */
+    /** Creates a coordination that opens a session once the backend is ready, and stops when the backend stops. */
     public static Coordination over(Backend backend, Duration sessionTime) {
         return new LocalCoordination(backend, Workers.start(backend.id()), requireSessionTime(sessionTime)).start();
     }
 
-    /** Answers the time, or throws an {@link IllegalArgumentException} if a client cannot have a session of this time. */
+    /**
+     * Returns the argument if it is a valid session timeout for a client, or throws {@link IllegalArgumentException}.
+     */
     public static Duration requireSessionTime(Duration time) {
         LocalCoordination.requireSessionTime(time, Duration.ofMillis(Limits.MIN_CLIENT_SESSION_MILLIS));
         return time;
     }
 
-    /** Threads for the subscribers of one client. A task may block, and idle threads end by themselves. */
+    /** Creates the scheduler for one client's subscribers. Tasks may block, and idle threads terminate. */
     public static Scheduler callbacks(Scheduler timer) {
         return Schedulers.fromExecutor(
                 new CallbackThreads(CancelThreads.pool("raft-callback", CallbackThreads.MAX_THREADS), timer));
     }
 
-    /** Begins a transaction that goes to this writer. */
+    /** Starts a transaction that commits through the given writer. */
     public static <V> Transaction<V> transaction(KeyWriter writer, Codec<V> codec) {
         return new TransactionBuilder<>(codec, writer);
     }
 
-    /** As {@link SharedMap#register}, in the session of a coordination that {@link #over} has made. */
+    /** Like {@link SharedMap#register}, using the session of a coordination created by {@link #over}. */
     public static <V> Flux<Long> register(
             Coordination coordination, KeyWriter writer, String key, V value, Codec<V> codec) {
         return register(coordination, writer, key, value, codec, OnDelete.LEAVE);
     }
 
-    /** The same, with a choice of what follows a delete. */
+    /** Registers a key like {@link SharedMap#register}, and specifies what happens if the key is deleted. */
     public static <V> Flux<Long> register(
             Coordination coordination, KeyWriter writer, String key, V value, Codec<V> codec, OnDelete onDelete) {
         return ((LocalCoordination) coordination).registrations().register(writer, key, value, codec, onDelete);

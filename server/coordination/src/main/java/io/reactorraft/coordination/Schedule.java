@@ -6,24 +6,24 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The times at which a {@link Job} fires. Times count in whole milliseconds. The methods must not block, and answer the
- * same on every instance.
+ * The times at which a {@link Job} fires, with millisecond precision. The methods must not block, and must return the
+ * same results on every instance.
  */
 public interface Schedule {
 
-    /** The first firing later than {@code after}; null: there is none. */
+    /** Returns the first firing time later than {@code after}, or null if there is none. */
     @Nullable
     Instant next(Instant after);
 
-    /** The schedule for people, in 1 to 256 characters. The group notices a changed schedule by this text. */
+    /** Returns a readable description of 1 to 256 characters. The group compares it to detect a changed schedule. */
     String description();
 
-    /** Whether the firings count from the group's last run, as with a fixed delay or rate. Else they are times of the calendar. */
+    /** Returns true if firings are relative to the last run (fixed delay or rate), or false for calendar times. */
     default boolean isInterval() {
         return this instanceof Interval;
     }
 
-    /** Fires at the times that a function gives, such as that of a cron expression. */
+    /** Creates a schedule from a function that computes the next firing time, for example from a cron expression. */
     static Schedule of(String description, Function<Instant, ? extends @Nullable Instant> next) {
         return new Schedule() {
             @Override
@@ -39,18 +39,20 @@ public interface Schedule {
     }
 
     /**
-     * Fires so long after the group's last run has ended.
+     * Creates a schedule that fires a fixed delay after the end of the last run on any instance.
      *
-     * @param initialDelay before the first run in the group. A restart of an instance does not count it again
+     * @param initialDelay the delay before the first run in the group. It does not apply again when an instance
+     *     restarts
      */
     static Schedule fixedDelay(Duration delay, Duration initialDelay) {
         return new Interval(delay, initialDelay, true);
     }
 
     /**
-     * Fires so long after the scheduled time of the group's last run.
+     * Creates a schedule that fires a fixed period after the scheduled time of the last run on any instance.
      *
-     * @param initialDelay before the first run in the group. A restart of an instance does not count it again
+     * @param initialDelay the delay before the first run in the group. It does not apply again when an instance
+     *     restarts
      */
     static Schedule fixedRate(Duration period, Duration initialDelay) {
         return new Interval(period, initialDelay, false);

@@ -8,69 +8,74 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * A small map that all instances share.
+ * A small replicated map that all instances share.
  *
- * <p>Errors of all methods but {@link #watch}: as {@link io.reactorraft.RaftNode#propose}. {@link io.reactorraft.RaftException.Rejected}
- * says that a key, a value or the map is too large. If the codec cannot decode a stored value, the error is an {@link
- * IllegalStateException} that names the key; {@link #put} and {@link #remove} decode nothing.
+ * <p>All methods except {@link #watch} fail like {@link io.reactorraft.RaftNode#propose}.
+ * {@link io.reactorraft.RaftException.Rejected} means that a key, a value or the map is too large. If the codec cannot
+ * decode a stored value, the error is an {@link IllegalStateException} that names the key. {@link #put} and
+ * {@link #remove} do not decode the stored value.
  */
 public interface SharedMap<V> {
 
-    /** The value of the key; empty if it has none. Reflects everything that was acknowledged before. */
+    /** Emits the key's entry, or completes empty if the key does not exist. The read is linearizable. */
     Mono<Entry<V>> get(String key);
 
-    /** Sets the value of the key, and answers the revision of this change. */
+    /** Sets the key's value and emits the revision of this change. */
     Mono<Long> put(String key, V value);
 
     /**
-     * Sets the value, and answers the revision of this change. The key is deleted after the time to live, which is 1 s to 365 days. No
-     * election and no restart extends that time. A later put replaces the lifetime, and a plain put makes the key permanent.
+     * Sets the key's value and emits the revision of this change. The key is deleted after the time to live, which must
+     * be between 1 s and 365 days. Elections and restarts do not extend that time. A later put replaces the time to
+     * live, and a put without one makes the key permanent.
      */
     default Mono<Long> put(String key, V value, Duration timeToLive) {
         return transaction().put(key, value, timeToLive).commit().map(TransactionResult::revision);
     }
 
     /**
-     * Changes the value of the key, and answers the new entry. If somebody else was faster, the function is called once more, with the newer
-     * value. The updates of one key run one at a time in each process. The key keeps its lifetime.
+     * Atomically updates the key's value and emits the new entry. If another writer changes the key first, the function
+     * is called again with the newer value. Within a process, updates of the same key run one at a time. The key keeps
+     * its expiry time or session.
      *
-     * @param change gets the value, or null if there is none. If it answers null, the key is removed, and the Mono is
-     *     empty. If the answer is encoded as the stored value is, nothing is written
+     * @param change receives the current value, or null if there is none. If it returns null, the key is removed and
+     *     the Mono is empty. If its result encodes to the same bytes as the stored value, nothing is written
      */
     Mono<Entry<V>> update(String key, Function<? super @Nullable V, ? extends @Nullable V> change);
 
-    /** Removes the key, whatever its value is. A key without a value is no error. */
+    /** Removes the key unconditionally. Succeeds even if the key does not exist. */
     default Mono<Void> remove(String key) {
         return update(key, value -> null).then();
     }
 
     /**
-     * The whole map, which never changes: now, then after changes. A slow subscriber skips to the latest. Never fails, unless the codec
-     * does; completes when the node ends.
+     * Emits an immutable copy of the whole map, on subscription and after changes. A slow subscriber skips to the
+     * latest copy. Fails only if the codec fails, and completes when the node terminates.
      */
     Flux<Map<String, Entry<V>>> watch();
 
-    /** Begins a transaction. */
+    /** Starts a transaction. */
     default Transaction<V> transaction() {
         throw new UnsupportedOperationException(getClass().getName() + " has no transactions");
     }
 
     /**
-     * Keeps the key for as long as this subscription and this instance live. The key ends with the instance's session, and is put again in
-     * each new session. A cancel deletes the key. An instance may register 1,000 keys.
+     * Registers an ephemeral key, which exists while this subscription and this instance are alive. The key is deleted
+     * when the instance's session ends, and is written again in each new session. Cancelling deletes the key. An
+     * instance may register up to 1,000 keys.
      *
-     * <p>Give each instance a key of its own. If another registration takes the key, this one logs a warning, and puts its value back
-     * once the other's value has ended or was deleted. After any other delete it logs a warning, and leaves the key alone until its next
-     * session.
+     * <p>Give each instance its own key. If another registration overwrites the key, this registration logs a warning,
+     * and restores its value once the other value has expired or been deleted. If the key is deleted in any other way,
+     * this registration logs a warning and does not write the key again until the next session.
      *
-     * @return the revision of each put. It outlasts outages, fails if a put is {@link io.reactorraft.RaftException.Rejected}, and completes
-     *     when this instance stops or registers the same key again
+     * @return the revision of each put. The Flux survives outages, fails if a put is
+     *     {@link io.reactorraft.RaftException.Rejected}, and completes when this instance stops or registers the same
+     *     key again
      */
     default Flux<Long> register(String key, V value) {
         return Flux.error(new UnsupportedOperationException(getClass().getName() + " cannot register keys"));
     }
 
-    /** As {@link #register(String, Object)}, with a choice of what follows when somebody deletes the key. */
+    /** Like {@link #register(String, Object)}, but specifies what happens if another caller deletes the key. */
     default Flux<Long> register(String key, V value, OnDelete onDelete) {
         return onDelete == OnDelete.LEAVE
                 ? register(key, value)
@@ -78,9 +83,9 @@ public interface SharedMap<V> {
     }
 
     /**
-     * The present entries as {@link ChangeCause#SYNCED}, and then each change with its cause, in order. A subscriber that falls 16 MiB
-     * behind, or whose member has missed changes, gets the difference as {@code SYNCED}. So the changes always add up to the map. Ends as
-     * {@link #watch} does.
+     * Emits the current entries as {@link ChangeCause#SYNCED}, and then each change with its cause, in order. If the
+     * subscriber falls 16 MiB behind or its member misses changes, the difference is emitted as {@code SYNCED}.
+     * Applying all emitted changes therefore always reproduces the map. Terminates like {@link #watch}.
      */
     default Flux<MapChange<V>> changes() {
         return Flux.error(new UnsupportedOperationException(getClass().getName() + " does not report changes"));
