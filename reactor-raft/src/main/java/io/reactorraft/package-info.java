@@ -4,9 +4,9 @@
  * <h2>Why the API looks like this</h2>
  *
  * <ul>
- * <li><b>A node is one group.</b> Command and result types differ by group, so they belong to the node and not to each
+ * <li><b>A node has one group.</b> Command and result types differ by group, so they belong to the node and not to each
  *     call.
- * <li><b>{@code apply} is synchronous.</b> Order and determinism come for free. A {@code Mono} would invite I/O.
+ * <li><b>{@code apply} is synchronous.</b> This keeps it ordered and deterministic. A {@code Mono} would invite I/O.
  * <li><b>{@code read} runs a query on the apply thread,</b> so the state needs no locks.
  * <li><b>Exceptions are named by the caller's next step,</b> not by their cause.
  * <li><b>{@code RaftConfig} is not a record,</b> because a new component would break callers.
@@ -26,22 +26,22 @@
  * <li>{@code proto}: the generated messages for the wire and the disk.
  * </ul>
  *
- * <p>The runtime lies below {@code internal}, and may change with any release. {@link io.reactorraft.RaftNodeBuilder}
+ * <p>The runtime is under {@code internal}, and may change with any release. {@link io.reactorraft.RaftNodeBuilder}
  * and {@code LocalHost} are its entry points. Each package uses only the packages that are listed after it.
  *
  * <ul>
- * <li>{@code discovery.node}: the node that outlives its groups, and runs one membership after another.
+ * <li>{@code discovery.node}: the node that keeps running while it leaves one group and joins the next.
  * <li>{@code discovery.record}: finding the group by its record in a database, and takeovers.
  * <li>{@code discovery.list}: finding or bootstrapping the group by a list of instances, such as a DNS name.
- * <li>{@code discovery}: the classes that both searches share.
+ * <li>{@code discovery}: the classes that both kinds of discovery share.
  * <li>{@code groupstore}: the lease, the claims and the saved state in a database.
  * <li>{@code node}: the start, the stop, requests of peers, each turn of the loop, and the nodes of a host.
  * <li>{@code bootstrap}: opening the log, bootstrapping or restoring a group, and forcing a new cluster.
  * <li>{@code members}: joining, and changes of the members.
- * <li>{@code peers}: refusing peers, and ending a node that does not belong to its group.
+ * <li>{@code peers}: rejecting peers, and terminating a node that does not belong to its group.
  * <li>{@code status}: the status and the gauges.
  * <li>{@code leadership}: the stream of leadership, leader-only work, handovers and priorities.
- * <li>{@code proposal}: the way from a command to an entry, with limits, sessions, forwarding and versions.
+ * <li>{@code proposal}: turning a command into an entry, with limits, sessions, forwarding and versions.
  * <li>{@code snapshot}: taking and sending snapshots, compaction, and backups.
  * <li>{@code stream}: streams of committed commands, and their positions.
  * <li>{@code read}: linearizable reads and leases.

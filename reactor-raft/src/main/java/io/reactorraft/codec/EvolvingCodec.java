@@ -8,39 +8,40 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * A {@link Codec} for commands whose classes change from one release of the application to the next. While members run different
- * releases, a node has the other release read each command before it proposes that command. The codecs of the starter's
- * {@code JsonCodecs} are of this kind.
+ * A {@link Codec} for commands whose classes change between releases of the application. While members run different
+ * releases, a node asks a member of the other release to decode each command before proposing it. The codecs from the
+ * starter's {@code JsonCodecs} implement this interface.
  *
- * <p>A command that the other release cannot decode fails with {@link RaftException.Overloaded}, which names the member and the cause,
- * and never enters the log. Members with release 0.6 of this library or an earlier one cannot be asked. A member that answers no ping,
- * or has halted, is not asked until it answers again. {@link io.reactorraft.evolution.VersionedCommands} protect those, too. If a
- * member answers a ping but does not read the command in time, and no other member of its release does, the command fails in the same
- * way.
+ * <p>If the other release cannot decode a command, the command never enters the log. It fails with
+ * {@link RaftException.Overloaded}, which names the member and the cause. It fails in the same way if a member responds
+ * to pings, but no member of that release decodes the command in time. Members that run release 0.6 of this library or
+ * earlier cannot be asked. Members that have halted or do not respond to pings are skipped until they respond again. To
+ * protect such members too, use {@link io.reactorraft.evolution.VersionedCommands}.
  *
- * <p>The node must get this codec itself from {@link StateMachine#commandCodec}. A codec that only wraps it is an ordinary one.
+ * <p>Return this codec directly from {@link StateMachine#commandCodec}. Wrapping it in a plain codec disables the
+ * check.
  *
- * <p><b>Threads.</b> Any, and several at once.
+ * <p>Implementations must be thread-safe.
  */
 public interface EvolvingCodec<T> extends Codec<T> {
 
     /**
-     * A fingerprint of what this codec can read, such as the properties, subtypes and enum constants of its classes. It must be the
-     * same in every process of one release. Members do not ask each other while their shapes and versions are equal. Called at the
-     * node's start, on a thread that may block.
+     * Returns a fingerprint of the schema that this codec can read, such as the properties, subtypes and enum constants
+     * of its classes. It must be the same in every process of a release. Members with equal fingerprints and versions
+     * skip the check. Called when the node starts, on a thread that may block.
      */
     long shape();
 
     /**
-     * The properties of this command that have a value, and that {@link #decode} would drop. Each is named by its path.
+     * Returns the paths of the command's properties that have a value and that {@link #decode} would drop.
      *
-     * @param command is read-only, and valid only during the call
+     * @param command the encoded command, which is read-only and valid only during the call
      */
     List<String> unknownProperties(ByteBuffer command);
 
     /**
-     * Whether a command is refused if another member would drop one of its properties. Otherwise the command is proposed, and the node
-     * raises {@link Alarm.Kind#PROPERTY_DROPPED}. The answer of the proposing member's codec counts.
+     * Returns whether to reject a command if another member would drop one of its properties. If false, the node
+     * proposes the command and raises {@link Alarm.Kind#PROPERTY_DROPPED}. The proposing member's codec decides.
      */
     boolean isStrict();
 }

@@ -11,10 +11,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes messages of Protocol Buffers, and refuses a message that it could not read back. A command may be nested 100 deep, which is
- * Protobuf's default limit. Any other message, such as a state, may be nested 1,000 deep.
+ * Encodes Protocol Buffers messages, and rejects a message that it could not decode again. Commands may be nested 100
+ * levels deep, which is Protobuf's default limit. Other messages, such as a state, may be nested 1,000 levels deep.
  *
- * <p>Messages of the lite runtime have no descriptors, so the codec sees no change of their schema.
+ * <p>Messages of the lite runtime have no descriptors, so the codec cannot detect changes to their schema.
  */
 public final class ProtobufCodec<T extends MessageLite> implements EvolvingCodec<T> {
     /** The deepest nesting that is read. The parser recurses, so the depth must be limited. */
@@ -31,12 +31,12 @@ public final class ProtobufCodec<T extends MessageLite> implements EvolvingCodec
         this.isStrict = isStrict;
     }
 
-    /** The codec of a message, for instance {@code ProtobufCodec.of(Order.getDefaultInstance())}. */
+    /** Returns a codec for a message type, for example {@code ProtobufCodec.of(Order.getDefaultInstance())}. */
     public static <T extends MessageLite> ProtobufCodec<T> of(T prototype) {
         return new ProtobufCodec<>(prototype, false);
     }
 
-    /** A codec for commands, which has a command refused while a member does not know one of its fields or enum values. */
+    /** Returns a codec that rejects a command while any member does not know one of its fields or enum values. */
     public static <T extends Message> ProtobufCodec<T> strict(T prototype) {
         return new ProtobufCodec<>(prototype, true);
     }

@@ -5,21 +5,23 @@ import io.reactorraft.Committed;
 import io.reactorraft.StateMachine;
 
 /**
- * A {@link StateMachine} whose replicas compare their states. Every node compares which commands were accepted and which were rejected.
- * A hash also finds a command that all members accept, and that has different effects.
+ * A {@link StateMachine} whose replicas compare hashes of their states. Nodes always compare which commands they
+ * accepted and rejected. A hash also detects a command that all members accept but apply differently.
  *
- * <p>The members hash their states at the same index, at most once a minute, and only after new commands. A member whose hash differs
- * from the leader's raises {@link Alarm.Kind#STATE_DIFFERS}. It does not halt, because the leader may be the damaged member.
+ * <p>The members hash their states at the same log index, at most once a minute, and only after new commands. A member
+ * whose hash differs from the leader's raises {@link Alarm.Kind#STATE_DIFFERS}. It does not halt, because the leader's
+ * state may be the incorrect one.
  */
 public interface HashedState {
 
     /**
-     * A hash of the state, which is equal for equal states in every process. So it must not depend on the order of a {@code HashSet},
-     * or on the {@code hashCode} of an enum or of any other object that does not define one.
+     * Returns a hash of the state. Equal states must have equal hashes in every process, so do not rely on the
+     * iteration order of a {@code HashSet}, or on an identity {@code hashCode} such as that of an enum.
      *
-     * <p>It runs on the apply thread, and commands wait meanwhile. For a large state, update the hash in {@code apply}.
+     * <p>This method runs on the apply thread and delays commands. For a large state, update the hash incrementally in
+     * {@code apply}.
      *
-     * @param version of the rules in force, as in {@link Committed#version}. Old and new code must give the same hash for a version
+     * @param version the {@link Committed#version} in effect. For each version, old and new code must agree on the hash
      */
     long stateHash(int version);
 }

@@ -7,38 +7,43 @@ import io.reactorraft.StateMachine;
 import io.reactorraft.codec.EvolvingCodec;
 
 /**
- * A {@link StateMachine} that says which version of its rules each command needs. A command enters the log only once its version is in
- * force, so no member gets a command that it cannot read. Unlike an {@link EvolvingCodec}, this also protects members that are down.
+ * A {@link StateMachine} that declares which version each command requires. A command enters the log only once its
+ * version is in effect, so no member receives a command that it cannot read. Unlike an {@link EvolvingCodec}, this also
+ * protects members that are down.
  *
- * <p><b>The version rises only when something new is used,</b> so a release can be rolled back until then. The leader raises it once all
- * members are reachable and know it, and only in two cases:
+ * <p><b>The version increases only when a new feature is used,</b> so you can roll back a release until then. The
+ * leader increases the version once all members are reachable and support it, and only in two cases:
  *
  * <ul>
- *   <li>A command waits for it. The version rises to that of the command. If some member does not know that version, nothing rises, and
- *       after two election timeouts the command fails with {@link RaftException.Overloaded}, which names those members. Other commands
- *       pass a command that waits.
- *   <li>{@link StateMachine#wantedVersion} asks for it. For a state machine of this kind, that answers 1 unless you override it.
+ *   <li>A command requires it. The group moves to that command's version. If a member does not support it, the version
+ *       stays unchanged, and after two election timeouts the command fails with {@link RaftException.Overloaded}, which
+ *       names those members. Other commands may overtake the waiting command.
+ *   <li>{@link StateMachine#wantedVersion} requests it. For this kind of state machine, that method returns 1 by
+ *       default.
  * </ul>
  *
- * <p>So raising {@link StateMachine#version} alone changes nothing. To put a changed rule for an old command in force, answer the new
- * version from {@code wantedVersion()}. If {@link #versionOf} answers it for that command, updated members refuse the command until the
- * rollout ends. A group that begins empty also follows only the
- * wanted version: once you will not roll back any more, answer the new version there. A group that begins with the state of a survivor or
- * of a store keeps the version of that state. A group that is {@linkplain RaftNodeBuilder#found founded from a backup} follows the latest
- * version that all its members know, because a backup does not say which version it needs.
+ * <p>Increasing {@link StateMachine#version} alone therefore has no effect. To activate new behaviour for an existing
+ * command, return the new version from {@code wantedVersion()}. If you return it from {@link #versionOf} instead,
+ * upgraded members reject that command until the rollout is complete.
  *
- * <p>Rollback also needs snapshots that the old code can read: see {@link StateMachine#snapshot(int)}. {@link RaftStatus#rules} shows
- * the version in force.
+ * <p>A group that starts empty also moves only to the wanted version, so increase {@code wantedVersion()} once you no
+ * longer need a rollback. A group that starts from a surviving instance or from a group store keeps the version of that
+ * state. A group {@linkplain RaftNodeBuilder#found bootstrapped from a backup} uses the latest version that all its
+ * members support, because a backup does not record its version.
  *
- * @param <C> the commands of the state machine
+ * <p>Rollback also requires snapshots that the old code can read: see {@link StateMachine#snapshot(int)}.
+ * {@link RaftStatus#rules} shows the version in effect.
+ *
+ * @param <C> the type of the state machine's commands
  */
 public interface VersionedCommands<C> {
 
     /**
-     * The first {@linkplain StateMachine#version version} whose code reads and applies this command as it is meant. Called on the thread
-     * that proposes, so the answer must depend on the command alone.
+     * Returns the earliest {@linkplain StateMachine#version version} that decodes and applies this command correctly.
+     * Called on the proposing thread, so the result must depend only on the command.
      *
-     * <p>If it throws, or answers more than {@link StateMachine#version}, that proposal alone fails with an {@link IllegalStateException}.
+     * <p>If this method throws or returns more than {@link StateMachine#version}, only that proposal fails, with an
+     * {@link IllegalStateException}.
      */
     int versionOf(C command);
 }

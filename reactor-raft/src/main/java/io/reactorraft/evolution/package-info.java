@@ -1,4 +1,4 @@
-/** Optional interfaces of a state machine, which make the next release of an application safer. */
+/** Optional state machine interfaces that make rolling upgrades of an application safer. */
 @NullMarked
 package io.reactorraft.evolution;
 

@@ -14,8 +14,8 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * A state machine that consists of an immutable state and one function. Snapshots come with it, and a command on which the function fails
- * is rejected and halts no member.
+ * A state machine that consists of an immutable state and one function. Snapshots are built in. If the function throws
+ * an exception, the command is rejected and no member halts.
  *
  * <pre>{@code
  * PureMachine<Long, Long, Long> counter = PureMachine.of(0L, Codec.int64(), Codec.int64(), Codec.int64(),
@@ -23,12 +23,12 @@ import reactor.core.publisher.Mono;
  * Flux<Long> totals = node.watch(counter::state);
  * }</pre>
  *
- * <p>Extend the class to override {@link #version} and the other methods of a {@link StateMachine}, or to implement its optional
- * interfaces. The starter's {@code JsonMachine} is a subclass that derives its codecs from its types.
+ * <p>Extend this class to override {@link #version} or other {@link StateMachine} methods, or to implement the optional
+ * interfaces. The starter's {@code JsonMachine} is a subclass that derives its codecs from its type arguments.
  *
- * @param <S> the state, which nobody changes once it is made
- * @param <C> commands
- * @param <R> results
+ * @param <S> the type of the state, which must be immutable
+ * @param <C> the type of the commands
+ * @param <R> the type of the results
  */
 public abstract class PureMachine<S, C, R> implements StateMachine<C, R> {
     /** A comparison of a state with its decoded copy takes many times the state's memory. */
@@ -40,13 +40,13 @@ public abstract class PureMachine<S, C, R> implements StateMachine<C, R> {
     private final EarlyChecks checks = new EarlyChecks();
     private volatile S state;
 
-    /** {@code first} is the state before the first command. It is one of the rules, so every release must pass the same state. */
+    /** Sets the initial state. The log is replayed from it, so every release must pass the same state. */
     protected PureMachine(S first) {
         this.first = Objects.requireNonNull(first, "the first state must not be null");
         this.state = first;
     }
 
-    /** Makes a state machine of a function, for which the rules of {@link #apply(Object, Committed)} hold. */
+    /** Creates a state machine from a function that follows the contract of {@link #apply(Object, Committed)}. */
     public static <S, C, R> PureMachine<S, C, R> of(
             S first,
             Codec<S> states,
@@ -77,21 +77,22 @@ public abstract class PureMachine<S, C, R> implements StateMachine<C, R> {
     }
 
     /**
-     * Decides one command. The function must depend on its arguments alone, change neither of them, have no other effect, and not block.
-     * It runs on any thread, and more than once for a command: see {@link #tryOut}. So a function that changes the state in place damages
-     * the member that proposes.
+     * Computes the next state and the result for a command. The function must depend only on its arguments, and must
+     * not modify them, have side effects, or block. It may run on any thread and more than once per command (see
+     * {@link #tryOut}), so modifying the state in place corrupts the state of the proposing member.
      *
-     * @throws RaftException.Rejected to refuse the command with a message for its proposer. Any other exception is logged, and also
-     *     rejects the command. An error of the JVM, such as a stack overflow, may not recur on other members, and halts this one
+     * @throws RaftException.Rejected to reject the command with a message for its proposer. Any other exception is
+     *     logged and also rejects the command. A JVM error, such as a stack overflow, might not occur on other members,
+     *     so it halts this member
      */
     public abstract Step<S, R> apply(S state, Committed<C> entry);
 
-    /** For snapshots. It must read what earlier releases wrote. */
+    /** Returns the codec for snapshots of the state. It must be able to read what earlier releases wrote. */
     public abstract Codec<S> stateCodec();
 
     /**
-     * The state of this member, which may be behind the group's. Pass this method to {@code read}, {@code watch} or {@code follow} of the
-     * node for a state that has every acknowledged write.
+     * Returns this member's local state, which may be stale. To see every acknowledged write, pass this method to the
+     * node's {@code read}, {@code watch} or {@code follow}.
      */
     public S state() {
         return state;
@@ -124,14 +125,15 @@ public abstract class PureMachine<S, C, R> implements StateMachine<C, R> {
     }
 
     /**
-     * Calls the function on this member's state, discards the step, and throws what the function throws, except a rejection. The node calls
-     * this before it proposes a command. So a command on which the function fails rarely enters the log, and the function can be fixed
-     * without a new {@link #version}. The state lacks the commands that are still under way. So propose a command that depends on another
-     * after that one's result, or use {@code proposeAll}, whose commands are not tried out.
+     * Performs a dry run of a command on this member's state. Discards the result and rethrows any exception except a
+     * rejection. The node calls this before proposing, so a command that triggers a bug rarely enters the log, and you
+     * can fix the bug without a new {@link #version}. The state does not include commands that are still in flight. If
+     * a command depends on an earlier command, wait for the earlier result or use {@code proposeAll}, which performs no
+     * dry runs.
      *
-     * <p>While the state is young and small, the function first gets a decoded copy of it, to find two mistakes early.
+     * <p>While the state is new and small, the function first runs on a decoded copy, to detect these mistakes early.
      *
-     * @throws RaftException.Rejected if the function has changed that copy, or its new state cannot be encoded and decoded
+     * @throws RaftException.Rejected if the function modified the copy, or its new state cannot be encoded and decoded
      */
     public void tryOut(Committed<C> entry) {
         try {
@@ -149,12 +151,13 @@ public abstract class PureMachine<S, C, R> implements StateMachine<C, R> {
     }
 
     /**
-     * Throws if the codec can write and read this state, but would lose a part of it. A trial then refuses the command. A snapshot logs the
-     * failure and is taken all the same, since a group without snapshots can lose more. Not called for a state above 1 MiB.
+     * Throws if encoding and decoding this state would succeed but lose data. In {@link #tryOut}, the exception rejects
+     * the command. In a snapshot, it is only logged, because a group without snapshots could lose more. Not called for
+     * states above 1 MiB.
      */
     protected void requireSavedWhole(S state) {}
 
-    /** The state after {@link StateMachine#begunAnew}. By default it stays as it is. */
+    /** Returns the state to use after {@link StateMachine#begunAnew}. By default, the state is unchanged. */
     protected S begunAnew(S state, int version) {
         return state;
     }
@@ -164,7 +167,7 @@ public abstract class PureMachine<S, C, R> implements StateMachine<C, R> {
         state = Objects.requireNonNull(begunAnew(state, version), "begunAnew() returned null instead of a state");
     }
 
-    /** The state after {@link StateMachine#timeSetBack}. By default it stays as it is. */
+    /** Returns the state to use after {@link StateMachine#timeSetBack}. By default, the state is unchanged. */
     protected S timeSetBack(S state, Instant time) {
         return state;
     }
@@ -174,7 +177,7 @@ public abstract class PureMachine<S, C, R> implements StateMachine<C, R> {
         state = Objects.requireNonNull(timeSetBack(state, time), "timeSetBack() returned null instead of a state");
     }
 
-    /** The bytes of {@link #stateCodec}, which are made in the background. The snapshot fails if they cannot be decoded. */
+    /** Encodes the state with {@link #stateCodec} in the background. Fails if the result cannot be decoded. */
     @Override
     public Flux<ByteBuffer> snapshot() {
         S captured = state;

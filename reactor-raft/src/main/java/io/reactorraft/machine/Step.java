@@ -4,10 +4,10 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a {@link PureMachine} makes of one command.
+ * The outcome of applying one command in a {@link PureMachine}.
  *
  * @param state the state after the command
- * @param result the answer for whoever proposed the command
+ * @param result the result that the command's proposer receives
  */
 public record Step<S, R extends @Nullable Object>(S state, R result) {
     public Step {

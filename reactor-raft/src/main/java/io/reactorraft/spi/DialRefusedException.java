@@ -3,8 +3,8 @@ package io.reactorraft.spi;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The cause of a {@link Transport.NotSentException} if the other side has refused the call. A request that fails without this cause says
- * nothing of who runs at the address.
+ * The cause of a {@link Transport.NotSentException} if the remote side actively refused the connection. A failure
+ * without this cause reveals nothing about whether a process runs at the address.
  */
 public final class DialRefusedException extends RuntimeException {
     private static final long serialVersionUID = 1;
@@ -13,9 +13,9 @@ public final class DialRefusedException extends RuntimeException {
 
     /** The kind of refusal. */
     public enum Kind {
-        /** The host has answered that nobody listens at the port. */
+        /** The host reported that no process is listening on the port. */
         CONNECTION,
-        /** Somebody listens, and the two sides differ in TLS, authority, cluster or protocol. */
+        /** A process is listening, but its TLS settings, certificate authority, cluster or protocol do not match. */
         HANDSHAKE
     }
 
@@ -24,7 +24,7 @@ public final class DialRefusedException extends RuntimeException {
         this.kind = kind;
     }
 
-    /** What was refused. */
+    /** Returns whether the connection or the handshake was refused. */
     public Kind kind() {
         return kind;
     }

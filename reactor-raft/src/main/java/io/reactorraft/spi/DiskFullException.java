@@ -1,8 +1,8 @@
 package io.reactorraft.spi;
 
 /**
- * A write was refused because the disk has no room for it. Nothing of it was written, and the store goes on: the same write
- * may be tried again once {@link LogStore#isFull} says that there is room.
+ * Signals that a write was rejected because the disk is full. Nothing was written, and the store remains usable. Retry
+ * the write once {@link LogStore#isFull} returns false.
  */
 public final class DiskFullException extends RuntimeException {
     private static final long serialVersionUID = 1;

@@ -7,14 +7,14 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An address, written {@code host:port}, or {@code [::1]:port} for IPv6. Internal: it is public because all modules read their addresses
- * with it, and may change with any release.
+ * An address of the form {@code host:port}, or {@code [::1]:port} for IPv6. This type is internal and may change in any
+ * release. It is public only because all modules use it to parse addresses.
  *
- * <p>{@link #parse} and {@link #objectionTo} are for what a person has typed. {@link #split} is for what a log holds or a peer sends. No
- * method asks a name service.
+ * <p>Use {@link #parse} and {@link #objectionTo} for user input, and {@link #split} for addresses from a log or a peer.
+ * No method performs a DNS lookup.
  *
- * @param host a name or an IP address, without brackets
- * @param port 0 to 65535; a listener takes a free port for 0
+ * @param host a host name or an IP address, without brackets
+ * @param port a port from 0 to 65535. With 0, a listener uses a free port
  */
 public record HostPort(String host, int port) {
 
@@ -33,7 +33,7 @@ public record HostPort(String host, int port) {
     private static final Pattern PORT = Pattern.compile("[0-9]{1,5}");
     private static final Pattern OCTET = Pattern.compile("0*(25[0-5]|2[0-4][0-9]|1?[0-9]?[0-9])");
 
-    /** Reads a typed address, or throws an {@link IllegalArgumentException} that names the cause. IPv6 needs its brackets. */
+    /** Parses user input, or throws an {@link IllegalArgumentException} with the reason. IPv6 requires brackets. */
     public static HostPort parse(String text) {
         String objection = objectionTo(text);
         if (objection != null || (!text.startsWith("[") && hostOf(text).contains(":"))) {
@@ -43,8 +43,8 @@ public record HostPort(String host, int port) {
     }
 
     /**
-     * Reads any text that has a port after its last colon, or throws as {@link #parse} does. Released versions stored all such addresses,
-     * so this must never take less. They fail on any other address in a log, so it must never take more.
+     * Parses any text that has a port after its last colon, or throws like {@link #parse}. The accepted input must
+     * never change: earlier releases may have stored any such address, and they fail on any other address in a log.
      */
     public static HostPort split(String text) {
         int port = portOf(text);
@@ -55,8 +55,8 @@ public record HostPort(String host, int port) {
     }
 
     /**
-     * Returns why no socket can ever have this address, or null if one may. Unlike {@link #parse}, it accepts {@code ::1:7001}, which has
-     * always worked as the address of a node.
+     * Returns why the address can never be valid for a socket, or null if it may be valid. Unlike {@link #parse},
+     * accepts {@code ::1:7001}, which has always worked as a node's address.
      */
     public static @Nullable String objectionTo(String text) {
         if (text.contains("${")) {
@@ -81,7 +81,7 @@ public record HostPort(String host, int port) {
                 : objectionToHost(hostOf(text));
     }
 
-    /** As {@link #objectionTo}, for an address that is dialled. */
+    /** Like {@link #objectionTo}, for an address to connect to. */
     public static @Nullable String objectionToDialling(String text) {
         String objection = objectionTo(text);
         return objection == null && portOf(text) == 0 ? "nobody can connect to port 0: " + PORTS : objection;
@@ -155,12 +155,12 @@ public record HostPort(String host, int port) {
         return new HostPort(host, newPort);
     }
 
-    /** Whether it stands for all addresses of this machine, so that nobody can be told to connect to it. */
+    /** Returns whether this is a wildcard address, which can be bound but cannot be advertised to peers. */
     public boolean isWildcard() {
         return host.equals("0.0.0.0") || host.equals("::") || host.equals("*");
     }
 
-    /** Whether it has no port yet, or no host that others could connect to. */
+    /** Returns whether peers cannot connect to this address, because it has no port yet or no usable host. */
     public boolean isUnreachable() {
         return port == 0 || isWildcard();
     }

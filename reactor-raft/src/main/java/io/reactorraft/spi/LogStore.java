@@ -13,283 +13,295 @@ import reactor.core.Disposable;
 import reactor.core.publisher.Mono;
 
 /**
- * The durable log of every group on this node, with the HardState of each in the same order and under the same sync.
+ * The durable log of every group on this node. Each group's HardState (term, vote and commit index) is written in order
+ * with its entries, under the same fsync. A <em>mark</em> is a record in the log that confirms a snapshot.
  *
- * <p><b>Threads.</b> {@link #hardState} and {@link #view} answer from memory and never block. Everything else may be
- * called from any thread, returns at once, does its work on the store's own thread, and signals there.
+ * <p><b>Threads.</b> {@link #hardState}, {@link #view} and the methods described as <em>in-memory</em> never block, and
+ * the latter may be called from any thread. All other methods may be called from any thread, return immediately, and
+ * work and signal on the store's own thread.
  *
- * <p><b>Subscriptions.</b> Nothing happens before one. Work is done in the order of the first subscriptions, and appends
- * complete in that order. A write is done once;
- * later subscribers get the same outcome.
+ * <p><b>Subscriptions.</b> Nothing happens until a publisher is subscribed to. Operations run in the order of their
+ * first subscriptions, and appends complete in that order. A write runs once, and later subscribers get the same
+ * outcome.
  *
- * <p><b>Errors.</b> A write is refused, with nothing of it written and the store going on, by
+ * <p><b>Errors.</b> After these errors, nothing was written and the store remains usable:
  *
  * <ul>
- *   <li>an {@link IllegalArgumentException}: it asks for the impossible (a gap, an entry too large for any segment, a mark
- *       that goes back) and would be refused again;
- *   <li>an {@link IllegalStateException}: the store is not open, or more writes of this group wait than it takes, which is
- *       far more than a node has outstanding;
- *   <li>a {@link DiskFullException}: there is no room for now.
+ *   <li>{@link IllegalArgumentException}: the write is invalid, and a retry would fail too. Examples are a gap, an
+ *       entry too large for any segment, and a mark older than the current mark.
+ *   <li>{@link IllegalStateException}: the store is not open, or the group has too many queued writes. That limit is
+ *       far above what a node has outstanding.
+ *   <li>{@link DiskFullException}: the disk is currently full.
  * </ul>
  *
- * <p>Any other error of {@link #append} or {@link #mark} is final: what reached the disk is unknown, so the store refuses
- * every later write with the same error and the node that owns it ends. A sync that failed is never retried.
+ * <p>Any other error from {@link #append} or {@link #mark} is fatal, because it is unknown what reached the disk. The
+ * store fails every later write with the same error, and the node terminates. A failed fsync is never retried.
  *
- * <p><b>A full disk.</b> Entries are refused while there is still room set aside for the rest: appends without entries, or
- * with changes of the configuration alone, and marks go on, so that a node can vote, let others lead, take part in a change
- * and mark the snapshot after which a prefix can go. Reads are untouched. The store finds out by itself when there is room
- * again. An append is taken or refused as a whole, its HardState too: append that alone. A store may treat a lack of file handles
- * in the same way; the message of the exception names what is missing.
+ * <p><b>A full disk.</b> The store starts to reject entries while it still has reserved space. Marks, appends without
+ * entries, and appends with only configuration changes continue to succeed. The node can therefore still vote, hand
+ * over, take part in a membership change, and mark a snapshot to allow compaction. Reads are unaffected. The store
+ * detects automatically when space is available again. An append is rejected as a whole, so append its HardState again
+ * without the entries. A store may treat a shortage of file handles in the same way. The exception's message names the
+ * missing resource.
  */
 public interface LogStore {
 
     /**
-     * Where to report {@link Metric#LOG_SYNC_DURATION}, {@link Metric#LOG_READ_BACK_DURATION} and {@link
-     * Metric#LOG_BYTES}, under the empty group id as a log is shared by all groups, and {@link Metric#LOG_CACHE_BYTES} of
-     * each. Called before {@link #open}, if at all; a store may measure nothing.
+     * Sets the receiver of the store's optional metrics. If called, it is called before {@link #open}. Report
+     * {@link Metric#LOG_CACHE_BYTES} per group. Report {@link Metric#LOG_SYNC_DURATION},
+     * {@link Metric#LOG_READ_BACK_DURATION} and {@link Metric#LOG_BYTES} under the empty group id, because all groups
+     * share the log.
      */
     default void measure(RaftMetrics metrics) {}
 
     /**
-     * A store like this one for a directory that is never opened a second time, so that entries need no fsync. Called on a store from the
-     * class path, which is not opened itself.
+     * Returns a similar store for a directory that is never reopened, so that entries need no fsync. Called on the
+     * store that was loaded from the class path, which itself is then never opened.
      */
     default LogStore temporary() {
         return this;
     }
 
-    /** As {@link #temporary()}, with files that are as small as entries of this size allow. */
+    /** Like {@link #temporary()}, but uses the smallest files that can hold entries of this size. */
     default LogStore temporary(long largestEntryBytes) {
         return temporary();
     }
 
-    /** Whether {@link #temporary(long)} made this store. A node keeps such a log short. From any thread, before {@link #open} too. */
+    /**
+     * Returns whether {@link #temporary(long)} created this store. A node keeps such a log short. May be called from
+     * any thread, even before {@link #open}.
+     */
     default boolean isTemporary() {
         return false;
     }
 
     /**
-     * Recovers the log in {@code directory}, or makes a new one where there is none.
+     * Recovers the log in {@code directory}, or creates a log if there is none.
      *
-     * <p>Fails, with one line that names the file and says what to do, where the directory belongs to another node or
-     * cluster, is in use by a live process, cannot be written, or holds damage that is not a torn, never acknowledged
-     * tail. Such an error is a {@link StartRefusedException}. Nothing on disk is changed by a refusal.
+     * <p>Fails with a {@link StartRefusedException} if the directory belongs to another node or cluster, is in use by a
+     * running process, is not writable, or is corrupt. A torn, unacknowledged write at the end does not count as
+     * corruption. The one-line message names the file and the fix. A refused start changes nothing on disk.
      *
-     * @return who this directory belongs to, with the data id it was given when it was made
+     * @return the directory's owner, with the data id that was assigned when the directory was created
      */
     Mono<Owner> open(Path directory, String clusterId, String nodeId);
 
     /**
-     * As {@link #open(Path, String, String)}, but the check can refuse the start by its error. The check may ask for {@link #snapshotMark}
-     * and {@link #view}. A store that writes while it opens runs the check first, so that a refusal changes no file.
+     * Like {@link #open(Path, String, String)}, but an error from {@code check} fails the start. The check may call
+     * {@link #snapshotMark} and {@link #view}. A store that writes while opening must run the check first, so that a
+     * refused start changes no file.
      */
     default Mono<Owner> open(Path directory, String clusterId, String nodeId, Function<Owner, Mono<Void>> check) {
         return open(directory, clusterId, nodeId).delayUntil(check);
     }
 
     /**
-     * The groups that have data in the open log, or have {@linkplain #rejoin rejoined}. Memory only, from any thread. A store that cannot list
-     * its groups names none.
+     * Returns the groups that have data in the open log or have {@linkplain #rejoin rejoined}. A store that cannot list
+     * its groups returns an empty set. In-memory.
      */
     default Set<String> groups() {
         return Set.of();
     }
 
-    /** The last durable HardState of the group; the default instance where it never had one. Memory only. */
+    /** Returns the group's last durable HardState from memory, or the default instance if there is none. */
     HardState hardState(String groupId);
 
-    /** The mark of the newest snapshot of the group; the default instance where there is none. Memory only. */
+    /** Returns the mark of the group's newest snapshot from memory, or the default instance if there is none. */
     SnapshotMetadata snapshotMark(String groupId);
 
     /**
-     * What the core may know of the durable log: always from memory, see {@link LogView}. One view a group.
+     * Returns the {@link LogView} through which the Raft core sees the durable log without I/O. Each group has one.
      *
      * @throws StartRefusedException if the group was {@linkplain #delete deleted}
      */
     LogView view(String groupId);
 
     /**
-     * Whether entries are, or soon will be, refused by a {@link DiskFullException}: a node should take no proposals, hand
-     * over leadership and not campaign until this is false again. Memory only, from any thread: cheap enough to ask every
-     * tick. A store that knows no such state never says so.
+     * Returns whether entries are, or soon will be, rejected with a {@link DiskFullException}. While this is true, a
+     * node should accept no proposals, hand over its leadership and not campaign. A store that cannot detect a full
+     * disk returns false. In-memory, and cheap enough to call on every tick.
      */
     default boolean isFull() {
         return false;
     }
 
-    /** What the store lacks while it {@link #isFull}, with advice; empty: room on the disk. Memory only, from any thread. */
+    /** Names the missing resource while the store {@link #isFull}, with advice. Empty means disk space. In-memory. */
     default String whyFull() {
         return "";
     }
 
     /**
-     * Bytes of full files that stay only because this group still needs something in them. A group that rarely writes may keep much of a
-     * shared log. Memory only, from any thread.
+     * Returns the size of the full log files that are kept only because this group still needs data in them. A group
+     * that rarely writes may retain a large part of a shared log. In-memory.
      */
     default long heldBytes(String groupId) {
         return 0;
     }
 
     /**
-     * The index up to which this group must {@link #compact} its log, so that a log of several groups stays within its budget; 0 if
-     * nothing is due. The node takes a snapshot for that. Memory only, from any thread.
+     * Returns the index up to which this group must {@link #compact} so that a shared log stays within its size budget,
+     * or 0 if no compaction is needed. The node responds by taking a snapshot. In-memory.
      */
     default long indexToCompact(String groupId) {
         return 0;
     }
 
-    /** What the entries cost that this group has not let go of. Memory only, from any thread. */
+    /** Returns the resources used by the entries that this group has not compacted. In-memory. */
     default Kept kept(String groupId) {
         return new Kept(0, 0, false);
     }
 
     /**
-     * Says that the group keeps entries for a member that lacks them, until the result is disposed of. The node limits that itself, so
-     * the group is none of the {@link #holders} meanwhile. Memory only, from any thread.
+     * Declares that the group is retaining entries for a lagging member, until the result is disposed of. The node
+     * limits this retention itself, so the group is not reported in {@link #holders} meanwhile. In-memory.
      */
     default Disposable keepForMember(String groupId) {
         return () -> {};
     }
 
-    /** Says that the group has a node, until the result is disposed of. Memory only, from any thread, before {@link #open} too. */
+    /** Declares that the group has a node, until the result is disposed of. In-memory, and may precede opening. */
     default Disposable attach(String groupId) {
         return () -> {};
     }
 
     /**
-     * The groups that have long kept the log from shrinking, with the largest holder first. Memory only, from any thread: cheap enough for
-     * each node to ask at every tick.
+     * Returns the groups that have prevented the log from shrinking for a long time, largest first. In-memory, and
+     * cheap enough for each node to call on every tick.
      */
     default List<Holder> holders() {
         return List.of();
     }
 
     /**
-     * The size of the largest entry that the store can hold, as protobuf. A node refuses commands that would make a larger one. From
-     * any thread, before {@link #open} too. A store without such a limit says {@link Long#MAX_VALUE}.
+     * Returns the maximum protobuf size of an entry, or {@link Long#MAX_VALUE} if there is no limit. A node rejects
+     * commands that would exceed it. May be called from any thread, even before {@link #open}.
      */
     default long maxEntryBytes() {
         return Long.MAX_VALUE;
     }
 
-    /** Whether entries are durable when an append completes. Else a loss of power may take some of them. From any thread. */
+    /** Returns whether completed appends are durable. If not, a power loss may lose some of them. Thread-safe. */
     default boolean isSynced() {
         return true;
     }
 
     /**
-     * Makes entries and HardState durable together.
+     * Makes the entries and the HardState durable together. When the Mono completes, the view already shows the
+     * entries.
      *
-     * <p>Signals a {@link DiskFullException}, or an {@link IllegalArgumentException} where the entries would leave a gap or
-     * the commit index would run ahead of the log's end; in both cases nothing was written, and the store goes on. Any
-     * other error is the end of the store.
+     * <p>Fails with a {@link DiskFullException}, or with an {@link IllegalArgumentException} if the entries would leave
+     * a gap or the commit index would exceed the last index. In both cases, nothing was written and the store remains
+     * usable. Any other error is fatal for the store.
      *
-     * <p>Entries are contiguous among themselves. Where they begin at or before the last index they replace the log
-     * from their first index on (a conflicting suffix is truncated). A HardState that changes nothing but the commit
-     * index need not be synced, unless that passes a change of the configuration: members that it removed are gone for good,
-     * and whoever forgets it waits for their votes. When the Mono completes the view already shows the entries.
+     * <p>The entries have consecutive indices. If they start at or before the last index, the log is truncated from
+     * their first index. A HardState that changes only the commit index needs no fsync, unless it commits a
+     * configuration change: a node that lost that commit would wait for the votes of members that were permanently
+     * removed.
      *
-     * @param hardState the state to persist; the default instance: unchanged
+     * @param hardState the state to persist, or the default instance to leave it unchanged
      */
     Mono<Void> append(String groupId, HardState hardState, List<Entry> entries);
 
     /**
-     * Makes the mark of a snapshot durable, whose own bytes are durable before this is called.
+     * Durably records the mark of a snapshot. The snapshot's content must already be durable.
      *
-     * <p>Where the log holds the snapshot's last entry, with its term, the log stays as it is: followers may need what
-     * lies before, and {@link #compact} removes it. Else (§7) the snapshot was installed over a log that does not match:
-     * all entries are gone, and the log begins after {@code snapshot.index}.
+     * <p>If the log contains the snapshot's last entry with the same term, the entries are kept, because followers may
+     * need them. {@link #compact} removes them later. Otherwise the snapshot was installed over a log that does not
+     * match (Raft paper §7): all entries are discarded, and the log starts after {@code snapshot.index}.
      */
     Mono<Void> mark(String groupId, SnapshotMetadata snapshot);
 
     /**
-     * Reads entries {@code from} (inclusive) to {@code to} (exclusive), as many as fit into {@code maxBytes} of data
-     * but at least one. Signals an {@link IndexOutOfBoundsException} where {@code from} was compacted.
+     * Reads the entries from {@code from} (inclusive) to {@code to} (exclusive), limited to {@code maxBytes} of data
+     * but at least one entry. Fails with an {@link IndexOutOfBoundsException} if {@code from} was compacted.
      */
     Mono<List<Entry>> read(String groupId, long from, long to, long maxBytes);
 
     /**
-     * Says that entries up to {@code upTo} (inclusive) are applied, and that this node need not send them to a follower. A store need
-     * not keep them in memory, but must still {@link #read} them. A later call may name a lower index. Memory only, from any thread.
+     * Reports that the entries up to {@code upTo} (inclusive) are applied and need not be sent to a follower. The store
+     * may drop them from its cache, but must still be able to {@link #read} them. A later call may pass a lower index.
+     * In-memory.
      */
     default void evict(String groupId, long upTo) {}
 
     /**
-     * Lets go of entries up to {@code upTo} (inclusive), in whole segments. Keeps what it must: everything after the
-     * newest {@link #mark}, and what shares a segment with entries that some group still needs. A node asks for what lies
-     * before the older of the two snapshots it keeps, less what slow followers may need.
+     * Deletes the entries up to {@code upTo} (inclusive), in whole segments. Always keeps the entries after the newest
+     * {@link #mark}, and segments that any group still needs. A node compacts up to the older of its two snapshots,
+     * minus the entries that slow followers may need.
      */
     Mono<Void> compact(String groupId, long upTo);
 
     /**
-     * Deletes all that the log has of a group, durably. Call {@link SnapshotStore#delete} afterwards. A group that is not in the log is no
-     * error.
+     * Durably deletes all data of a group from the log. Call {@link SnapshotStore#delete} afterwards. Succeeds even if
+     * the group is not in the log.
      *
-     * <p>The directory keeps its data id, so other members would take a new node of this group for the member that has voted and
-     * acknowledged. The store therefore remembers the group's id, and refuses its {@link #view} and its writes until {@link #rejoin} or
-     * {@link #reuse}. It forgets the data id that the group had from a rejoin.
+     * <p>The directory keeps its data id, so other members would mistake a new node of this group for the member that
+     * voted and acknowledged entries earlier. The store therefore records the group's id, and rejects its {@link #view}
+     * and its writes until {@link #rejoin} or {@link #reuse} is called. A data id from an earlier rejoin is discarded.
      *
-     * <p>Signals an {@link IllegalStateException} if a node of the group is {@linkplain #attach attached}, and an {@link
-     * UnsupportedOperationException} if the store cannot delete a group.
+     * <p>Fails with an {@link IllegalStateException} if a node of the group is {@linkplain #attach attached}, and with
+     * an {@link UnsupportedOperationException} if the store cannot delete groups.
      */
     default Mono<Void> delete(String groupId) {
         return Mono.error(new UnsupportedOperationException(getClass().getName() + " cannot delete a group"));
     }
 
     /**
-     * Lets a new group have the id of a {@linkplain #delete deleted} group, durably. An id that was not deleted is no error.
+     * Durably allows a new group to use the id of a {@linkplain #delete deleted} group. Does nothing for other ids.
      *
-     * <p>Call this only after <b>every</b> member has deleted the group, in its log and in its snapshots. If the old group lives on anywhere,
-     * it counts on votes and entries that this member has forgotten, and may lose acknowledged writes.
+     * <p>Call this only after <b>every</b> member has deleted the group's log and snapshots. If the old group still
+     * runs anywhere, it relies on votes and entries that this member has deleted, and may lose acknowledged writes.
      */
     default Mono<Void> reuse(String groupId) {
         return Mono.empty();
     }
 
     /**
-     * Gives a group without data a random {@linkplain #rejoinedAs data id of its own}, and allows its id again if it was {@linkplain #delete
-     * deleted}. Both become durable together. From then on the group is one of the {@link #groups}. If the group has such a data id and
-     * still no data, nothing changes: other members may know that id already.
+     * Assigns a random {@linkplain #rejoinedAs data id} to a group without data, and allows the group's id again if it
+     * was {@linkplain #delete deleted}. Both changes become durable atomically, and {@link #groups} then lists the
+     * group. Does nothing if the group already has such an id and still has no data, because other members may know
+     * that id.
      *
-     * <p>Signals an {@link IllegalStateException} if the group has a HardState, an entry, a mark or an {@linkplain #attach attached} node, a
-     * {@link DiskFullException} if there is no room, and an {@link UnsupportedOperationException} if the store cannot keep such an id.
+     * <p>Fails with an {@link IllegalStateException} if the group has a HardState, an entry, a mark or an
+     * {@linkplain #attach attached} node, with a {@link DiskFullException} if the disk is full, and with an
+     * {@link UnsupportedOperationException} if the store cannot keep a data id per group.
      */
     default Mono<Void> rejoin(String groupId) {
         return Mono.error(new UnsupportedOperationException(getClass().getName() + " cannot let a group rejoin"));
     }
 
     /**
-     * The data id that {@link #rejoin} gave the group; empty: the group has that of the {@link Owner}. A store that wraps another store must
-     * pass this call on. Memory only, from any thread.
+     * Returns the data id that {@link #rejoin} assigned to the group, or an empty value if the group uses the id of the
+     * {@link Owner}. A store that wraps another store must delegate this call. In-memory.
      */
     default ByteString rejoinedAs(String groupId) {
         return ByteString.EMPTY;
     }
 
-    /** Syncs what is outstanding, closes files and gives up the directory. Idempotent. */
+    /** Syncs outstanding writes, closes the files and releases the directory. Idempotent. */
     Mono<Void> close();
 
     /**
      * The identity of the member that owns the directory.
      *
-     * @param dataId 16 random bytes made with the directory: an emptied disk is another member
+     * @param dataId 16 random bytes created with the directory, so that a wiped directory counts as a different member
      */
     record Owner(String clusterId, String nodeId, ByteString dataId) {}
 
     /**
-     * A group that keeps the log from shrinking.
+     * A group that prevents the log from shrinking.
      *
-     * @param bytes of the full files that cannot go before this group lets go of them
+     * @param bytes the size of the full log files that cannot be deleted until this group compacts
      * @param hasNode whether a node of the group is {@linkplain #attach attached}
      */
     record Holder(String groupId, long bytes, boolean hasNode) {}
 
     /**
-     * The cost of the entries that a group keeps.
+     * The resources used by the entries that a group retains.
      *
-     * @param bytes of the full files from the oldest one that the group needs, with the entries of other groups in them
-     * @param budgetBytes what the log may take if no member lacks entries
-     * @param fillsMemory whether the log is so long that its index may take no more memory
+     * @param bytes the size of all full files since the oldest that the group needs, including other groups' entries
+     * @param budgetBytes the size that the log may reach when no member is lagging
+     * @param fillsMemory whether the log is so long that its in-memory index has reached its limit
      */
     record Kept(long bytes, long budgetBytes, boolean fillsMemory) {}
 }

@@ -1,119 +1,119 @@
 package io.reactorraft.spi;
 
-/** The metrics that a node records. {@link Kind} says how a value is to be read. */
+/** The metrics that a node records. Each metric's {@link Kind} defines how to interpret its values. */
 public enum Metric {
     /** Proposals that were applied. */
     PROPOSALS_APPLIED(Kind.COUNTER),
-    /** Proposals refused before they were appended. */
+    /** Proposals that were rejected before they were appended. */
     PROPOSALS_REFUSED(Kind.COUNTER),
-    /** Proposals whose outcome the caller was told is unknown. */
+    /** Proposals that failed with an unknown outcome. */
     PROPOSALS_UNKNOWN(Kind.COUNTER),
     /** Proposals of this node that wait for their result. */
     PROPOSALS_PENDING(Kind.GAUGE),
-    /** From subscription to result, of proposals that were applied. */
+    /** The time from subscription to result, for proposals that were applied. */
     PROPOSAL_DURATION(Kind.TIMER),
-    /** Reads that wait, here, for their index. */
+    /** Reads on this node that are waiting for their read index. */
     READS_PENDING(Kind.GAUGE),
-    /** From subscription to answer, of reads. */
+    /** The time from subscription to result, for reads. */
     READ_DURATION(Kind.TIMER),
-    /** One batch on the apply thread. */
+    /** The time to apply one batch of entries. */
     APPLY_DURATION(Kind.TIMER),
-    /** Sessions that are open, as applied here. */
+    /** Open sessions, as of this node's last applied entry. */
     SESSIONS_OPEN(Kind.GAUGE),
-    /** Signals that wait for the thread of the subscribers. */
+    /** Signals that are queued for delivery to subscribers. */
     SIGNALS_WAITING(Kind.GAUGE),
     /** Times that this node handed leadership over because its disk or state machine hung. */
     HANDOVERS(Kind.COUNTER),
-    /** One append of the log, from the order to the answer. */
+    /** The time from submitting a log append until it completes. */
     APPEND_DURATION(Kind.TIMER),
     /** Raft messages from peers that were dropped because the inbox was full. */
     INBOX_DROPPED(Kind.COUNTER),
     /** Changes of the leader as this node saw them. */
     LEADER_CHANGES(Kind.COUNTER),
-    /** The term this node is in. */
+    /** This node's current term. */
     TERM(Kind.GAUGE),
-    /** One where this node leads and is caught up, else zero. */
+    /** 1 if this node is the leader and has caught up, otherwise 0. */
     IS_LEADER(Kind.GAUGE),
-    /** One where a leader is known, else zero. */
+    /** 1 if this node knows a leader, otherwise 0. */
     HAS_LEADER(Kind.GAUGE),
     /** The highest index known to be committed. */
     COMMIT_INDEX(Kind.GAUGE),
-    /** The highest index applied here. */
+    /** The highest index that this node has applied. */
     APPLIED_INDEX(Kind.GAUGE),
-    /** One where the state machine failed on an entry and nothing after it is applied here, else zero. */
+    /** 1 if this node has stopped applying entries because the state machine failed, otherwise 0. */
     APPLIER_HALTED(Kind.GAUGE),
-    /** One where the state machine has not returned for longer than it should take, else zero. */
+    /** 1 if a running call to the state machine has exceeded the slow-apply threshold, otherwise 0. */
     APPLY_SLOW(Kind.GAUGE),
-    /** One where the disk has not answered for an election timeout, else zero. */
+    /** 1 if the disk has not responded for an election timeout, otherwise 0. */
     DISK_STALLED(Kind.GAUGE),
-    /** One where the disk has no room for further entries, else zero. */
+    /** 1 if the disk has no space for more entries, otherwise 0. */
     DISK_FULL(Kind.GAUGE),
-    /** One snapshot of this node's own, from its capture until it is marked. */
+    /** The time from capturing a local snapshot until the log has recorded it. */
     SNAPSHOT_SAVE_DURATION(Kind.TIMER),
-    /** Own snapshots that came to nothing. */
+    /** Local snapshots that failed. */
     SNAPSHOT_SAVE_FAILURES(Kind.COUNTER),
-    /** One snapshot to a peer, until it was durable there. */
+    /** The time to send a snapshot to a peer, until the peer has made it durable. */
     SNAPSHOT_SEND_DURATION(Kind.TIMER),
-    /** Snapshots that did not get to the peer. */
+    /** Snapshot transfers to the peer that failed. */
     SNAPSHOT_SEND_FAILURES(Kind.COUNTER),
-    /** Snapshots of others that could not be taken in. */
+    /** Snapshots from other members that this node failed to receive. */
     SNAPSHOT_RECEIVE_FAILURES(Kind.COUNTER),
-    /** One snapshot of a leader's taking the place of the state here. */
+    /** The time to restore this node's state from a leader's snapshot. */
     SNAPSHOT_RESTORE_DURATION(Kind.TIMER),
-    /** One sync of the log. */
+    /** The duration of an fsync of the log. */
     LOG_SYNC_DURATION(Kind.TIMER),
-    /** Reading the whole log back, once, when it is opened. */
+    /** The time to read the whole log when it is opened. */
     LOG_READ_BACK_DURATION(Kind.TIMER),
-    /** Bytes that the log takes on disk. */
+    /** The size of the log on disk, in bytes. */
     LOG_BYTES(Kind.GAUGE),
     /** Bytes of a group's newest entries that the log keeps in memory. */
     LOG_CACHE_BYTES(Kind.GAUGE),
-    /** Entries that the peer is behind the leader; told by the leader alone. */
+    /** The number of entries by which the peer is behind the leader. Only the leader reports it. */
     PEER_LAG(Kind.GAUGE),
-    /** One where a connection to the peer stands, else zero. */
+    /** 1 if the peer is connected, otherwise 0. */
     PEER_UP(Kind.GAUGE),
-    /** From a question to its answer, of the probes that are sent to the peer. */
+    /** The round-trip time of the probes that are sent to the peer. */
     PEER_ROUND_TRIP(Kind.TIMER),
-    /** How many milliseconds the peer's wall clock is ahead of ours; negative: behind. */
+    /** How many milliseconds the peer's wall clock is ahead of this node's. Negative if it is behind. */
     PEER_CLOCK_SKEW(Kind.GAUGE),
-    /** Appends to the peer that were dropped because their lane was full or no connection stood. */
+    /** Appends to the peer that were dropped because their queue was full or there was no connection. */
     PEER_DROPPED_APPENDS(Kind.COUNTER),
-    /** Heartbeats, votes, answers and reads to the peer that were dropped for the same reasons. */
+    /** Heartbeats, votes, responses and reads that were dropped because of a full queue or a missing connection. */
     PEER_DROPPED_CONTROL(Kind.COUNTER),
-    /** Snapshots to the peer that did not get there. */
+    /** Snapshots that the transport failed to deliver to the peer. */
     PEER_DROPPED_SNAPSHOTS(Kind.COUNTER),
     /** With discovery: groups that this instance bootstrapped without a state. */
     BOOTSTRAPS_EMPTY(Kind.COUNTER),
-    /** With discovery: groups that this instance bootstrapped from the state that it had left of an earlier group. */
+    /** With discovery: groups that this instance bootstrapped from its copy of an earlier group's state. */
     BOOTSTRAPS_FROM_SURVIVOR(Kind.COUNTER),
-    /** With discovery: memberships that ended while the process went on. */
+    /** With discovery: times that this instance left a group while its process kept running. */
     MEMBERSHIPS_ENDED(Kind.COUNTER),
-    /** With discovery: states that this instance saved to a file, because it went over to a group that lacks them. */
+    /** With discovery: times that this instance saved its state to a file because its next group did not have it. */
     STATES_SAVED(Kind.COUNTER),
-    /** With a store: groups that this instance bootstrapped from the saved state. */
+    /** With a group store: groups that this instance bootstrapped from the saved state. */
     BOOTSTRAPS_FROM_SAVED(Kind.COUNTER),
-    /** With a store: one while the group of this instance has its lease, else zero. */
+    /** With a group store: 1 while this instance's group holds its lease, otherwise 0. */
     STORE_LEASE_HELD(Kind.GAUGE),
-    /** With a store: for how many milliseconds the group has had changes that the saved state lacks. */
+    /** With a group store: how many milliseconds the group has had unsaved changes. */
     STORE_UNSAVED_AGE(Kind.GAUGE),
-    /** With a store: bytes of the saved state. */
+    /** With a group store: the size of the saved state, in bytes. */
     STORE_STATE_BYTES(Kind.GAUGE),
-    /** With a store: one call of this instance that the store answered. */
+    /** With a group store: the duration of this instance's calls to which the store responded. */
     STORE_CALL_DURATION(Kind.TIMER),
-    /** With a store: calls of this instance that failed, or got no answer in time. */
+    /** With a group store: this instance's calls that failed or timed out. */
     STORE_CALL_FAILURES(Kind.COUNTER),
-    /** Subscriptions to the committed commands, and watches. */
+    /** Open subscriptions to committed commands and to watches. */
     STREAMS_OPEN(Kind.GAUGE),
     /**
-     * Applied entries that the slowest subscription to the commands has yet to pass, counted from its next command. One that was cancelled
-     * counts for 30 s more.
+     * The number of applied entries by which the slowest subscription to committed commands is behind, counted from its
+     * next command. A cancelled subscription is included for another 30 s.
      */
     STREAMS_LAG(Kind.GAUGE),
-    /** One while this node raises the alarm that a member cannot be brought up to date, else zero. */
+    /** 1 while this node raises the alarm that a member cannot catch up, otherwise 0. */
     MEMBER_BEHIND(Kind.GAUGE),
-    /** One while this node raises the alarm that its disk could not receive the group's store again, else zero. */
+    /** 1 while this node raises the alarm that its disk has no space for a second copy of the state, otherwise 0. */
     NO_ROOM_FOR_COPY(Kind.GAUGE),
-    /** On a host: one while this node sleeps because its group is idle, else zero. */
+    /** On a host with many groups: 1 while this node sleeps because its group is idle, otherwise 0. */
     ASLEEP(Kind.GAUGE);
 
     private final Kind kind;
@@ -122,16 +122,16 @@ public enum Metric {
         this.kind = kind;
     }
 
-    /** How values of this metric are to be read. */
+    /** Returns how to interpret this metric's values. */
     public Kind kind() {
         return kind;
     }
 
-    /** The three ways to read a value. */
+    /** The type of a metric. */
     public enum Kind {
         /** Values are added up. */
         COUNTER,
-        /** The latest value counts. */
+        /** Each value replaces the previous value. */
         GAUGE,
         /** Values are durations in nanoseconds. */
         TIMER

@@ -6,17 +6,16 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The status of a peer, as the transport sees it at the moment of the call. Times are by this node's wall clock, and
- * are only for display.
+ * The transport's current view of a peer. Times come from this node's wall clock and are only for display.
  *
- * @param reachable whether a connection to it stands
- * @param since when it became reachable, or unreachable
- * @param address where it is reached, else where it is looked for; null: nobody said
- * @param lastFailure why it was last lost or could not be reached, in one line; null: that never happened
- * @param lastFailureAt when that was
- * @param roundTrip from the latest question to its answer; null: none was answered yet
- * @param clockSkew how far its wall clock is ahead of ours, negative where behind; null as before
- * @param standing where the group stands there, as it last said; null as before
+ * @param reachable whether the peer is connected
+ * @param since when the peer became reachable or unreachable
+ * @param address the address that the transport is connected to or is trying, or null if none is known
+ * @param lastFailure a one-line description of the latest connection failure, or null if there was none
+ * @param lastFailureAt the time of that failure
+ * @param roundTrip the round-trip time of the latest probe, or null before the first response
+ * @param clockSkew how far the peer's wall clock is ahead (negative if behind), or null before the first response
+ * @param standing the group status that the peer last reported, or null before the first response
  */
 public record PeerStatus(
         String peerId,

@@ -1,34 +1,34 @@
 package io.reactorraft.spi;
 
 /**
- * Supplies the instructions that the node's messages give to an operator. The defaults name calls of the API. A program
- * that has commands or routes for them gives its own words, as a service that {@link java.util.ServiceLoader} finds.
+ * Supplies the instructions that the node's messages give to an operator. The defaults refer to the Java API. A program
+ * with its own commands or endpoints can register an implementation for {@link java.util.ServiceLoader}.
  *
- * <p>Each answer is a phrase that stands in parentheses, and works as it is written.
+ * <p>Each result is shown in parentheses within a message, and must work exactly as written.
  */
 public interface Procedures {
 
-    /** How to add a member at this address. */
+    /** Returns the instruction for adding a member at this address. */
     default String add(String id, String address) {
         return "Membership.add(Member.voter(\"" + id + "\", \"" + address + "\"))";
     }
 
-    /** How to have the group expect a member with an empty data directory. */
+    /** Returns the instruction for letting a member rejoin with an empty data directory. */
     default String replace(String id) {
         return "Membership.replace(\"" + id + "\")";
     }
 
-    /** How to save the state of a member that is quarantined. */
+    /** Returns the instruction for saving the state of a quarantined member. */
     default String saveState() {
         return "RaftNode.inspect";
     }
 
-    /** How to have this member go on alone, whose log ends at this index. */
+    /** Returns the instruction for forcing a new cluster from this member, whose log ends at this index. */
     default String forceNewCluster(String id, long lastIndex) {
         return "build it with forceNewCluster(\"" + id + "\", " + lastIndex + ", ...)";
     }
 
-    /** How to stop waiting for a listed address at which no member runs. */
+    /** Returns the instruction for bootstrapping without a listed address at which no member runs. */
     default String bootstrapWithout(String address) {
         return "SelfManagedGroup.bootstrapWithout(\"" + address + "\")";
     }

@@ -16,14 +16,14 @@ public interface RaftMetrics {
     /**
      * Records one value.
      *
-     * @param peerId the peer it is about, for metrics that have one
-     * @param value a count to add, a level to show, or a duration in nanoseconds, as the metric says
+     * @param peerId the peer that the value refers to, for per-peer metrics
+     * @param value a counter increment, a gauge value or a duration in nanoseconds, depending on the metric's kind
      */
     void record(Metric metric, String groupId, @Nullable String peerId, long value);
 
-    /** The peer has left the group. Its meters should go, or they show their last values for ever. */
+    /** Called when a peer has left the group. Remove its meters, so that they do not keep showing stale values. */
     default void forget(String groupId, String peerId) {}
 
-    /** The host has deleted the group. All its meters should go, or they show a group without a leader for ever. */
+    /** Called when the host has deleted a group. Remove its meters, so that they do not show a leaderless group. */
     default void forgetGroup(String groupId) {}
 }

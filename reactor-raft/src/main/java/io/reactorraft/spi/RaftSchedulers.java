@@ -8,9 +8,9 @@ import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
 
 /**
- * The schedulers for work that keeps a group or a session alive. An application may fill Reactor's shared schedulers, even with threads that
- * wait for the group. These schedulers are for nodes, clients, stores and transports alone. All of those in a process share them, so do not
- * dispose of them.
+ * The schedulers for work that keeps a group or a session alive. They exist because an application may exhaust
+ * Reactor's shared schedulers, even with threads that are waiting for the group. Only nodes, clients, stores and
+ * transports may use them. They are shared across the process, so do not dispose of them.
  */
 public final class RaftSchedulers {
 
@@ -42,17 +42,20 @@ public final class RaftSchedulers {
 
     private RaftSchedulers() {}
 
-    /** Runs time limits and short tasks that never block. */
+    /** Returns the scheduler for timeouts and short non-blocking tasks. */
     public static Scheduler timers() {
         return TIMERS;
     }
 
-    /** Runs tasks that read files or ask the operating system. */
+    /** Returns the scheduler for tasks that read files or make other blocking system calls. */
     public static Scheduler blocking() {
         return BLOCKING;
     }
 
-    /** Runs tasks that call the application: at once, or on {@link #blocking} if the caller is a thread of {@link #timers}. */
+    /**
+     * Returns a scheduler for tasks that call the application. It runs a task on the calling thread, or on
+     * {@link #blocking} if the calling thread belongs to {@link #timers}.
+     */
     public static Scheduler offTimers() {
         return OFF_TIMERS;
     }

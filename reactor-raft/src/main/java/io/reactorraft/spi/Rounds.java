@@ -7,20 +7,21 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets many groups share one wake-up. A thread runs the tasks that are ready as one <em>round</em>, and wakes other threads only at the end
- * of that round. The log then finds the appends of all groups for one fsync, and a socket finds their messages for one write.
+ * Batches the thread wake-ups of many groups. A thread runs its ready tasks as one <em>round</em>, and wakes other
+ * threads only at the end of the round. The log can then cover the appends of all groups with one fsync, and a socket
+ * can send their messages in one write.
  *
- * <p>A log or a transport takes part in two ways, and both are optional. It wakes its own threads through {@link #wake}, and it notifies
- * many callers through {@link #run}.
+ * <p>A log or a transport can optionally use {@link #wake} to wake its own threads, and {@link #run} to notify many
+ * callers.
  *
- * <p>Only the wake-up waits, never the work. Put the work into its queue first, and do not mark the thread as woken before the wake-up
- * runs. Then a round delays no work that comes from other threads.
+ * <p>Defer only the wake-up, never the work. Queue the work first, and do not mark the thread as woken until the
+ * wake-up runs. A round then never delays work that comes from other threads.
  *
- * <p><b>Threads.</b> Any. Each thread has its own round.
+ * <p>This class may be used on any thread. Each thread has its own round.
  */
 public final class Rounds {
 
-    /** A round begins no further task after this time. So a wake-up waits for at most this time and one task. */
+    /** The time after which a round starts no more tasks. A wake-up is delayed by at most this time plus one task. */
     public static final long MAX_NANOS = 4_000_000;
 
     private static final ThreadLocal<@Nullable List<Runnable>> WAKE_UPS = new ThreadLocal<>();
@@ -28,15 +29,15 @@ public final class Rounds {
     private final LongSupplier nanoTime;
     private final Consumer<Throwable> failed;
 
-    /** {@code failed} is told what a wake-up throws, and must not throw. The other wake-ups still run. */
+    /** Passes exceptions from wake-ups to {@code failed}, which must not throw. The other wake-ups still run. */
     public Rounds(LongSupplier nanoTime, Consumer<Throwable> failed) {
         this.nanoTime = nanoTime;
         this.failed = failed;
     }
 
     /**
-     * Runs the wake-up at the end of the calling thread's round, or at once outside a round. A round runs each wake-up once, so pass the
-     * same object at each call, one for each thread or queue that you wake.
+     * Runs the wake-up at the end of the calling thread's round, or immediately outside a round. A round runs each
+     * wake-up object only once, so reuse one object for each thread or queue that you wake.
      */
     public static void wake(Runnable wakeUp) {
         List<Runnable> wakeUps = WAKE_UPS.get();
@@ -48,11 +49,11 @@ public final class Rounds {
     }
 
     /**
-     * Runs one round on the calling thread. The wake-ups also run if a task throws.
+     * Runs one round on the calling thread. The wake-ups run even if a task throws.
      *
-     * @param ready how many tasks wait
-     * @param next runs the next of those tasks, which must not block
-     * @return how many tasks have run: fewer than {@code ready} if the time was over, but then at least one
+     * @param ready the number of waiting tasks
+     * @param next runs the next task, which must not block
+     * @return the number of tasks that ran. If time ran out, this is less than {@code ready} but at least one
      */
     public int run(int ready, Runnable next) {
         List<Runnable> outer = WAKE_UPS.get();

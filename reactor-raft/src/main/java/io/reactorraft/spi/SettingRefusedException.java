@@ -1,30 +1,33 @@
 package io.reactorraft.spi;
 
-/** A builder or a configuration refuses one setting. A framework that has its own names for the settings can then name the right one. */
+/**
+ * Signals that a builder or a configuration rejected a setting. The exception identifies the setting, so that a
+ * framework can report the error under its own property name.
+ */
 public final class SettingRefusedException extends IllegalArgumentException {
     private static final long serialVersionUID = 1;
 
     private final String setting;
     private final String reason;
 
-    /** For a message that is the reason itself. */
+    /** Creates an exception whose message is the reason. */
     public SettingRefusedException(String setting, String reason) {
         this(setting, reason, reason);
     }
 
-    /** For a message that also speaks of the builder's methods. */
+    /** Creates an exception with a separate message, which may mention the builder's methods. */
     public SettingRefusedException(String setting, String reason, String message) {
         super(message);
         this.setting = setting;
         this.reason = reason;
     }
 
-    /** The name that {@code RaftNodeBuilder} or {@code RaftConfig} has for the setting, for instance {@code clusterId}. */
+    /** Returns the setting's name in {@code RaftNodeBuilder} or {@code RaftConfig}, such as {@code clusterId}. */
     public String setting() {
         return setting;
     }
 
-    /** What is wrong. */
+    /** Returns why the setting is invalid. */
     public String reason() {
         return reason;
     }

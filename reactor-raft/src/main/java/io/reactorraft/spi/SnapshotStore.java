@@ -7,130 +7,132 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * Stores snapshots (§7). A snapshot is streamed in and out, and is never held in memory as a whole.
+ * Stores snapshots (Raft paper §7). Snapshots are streamed and are never held in memory as a whole.
  *
- * <p><b>Order.</b> A snapshot counts once its mark in the log is durable, and not before:
+ * <p><b>Order.</b> A snapshot is valid only once the log durably contains its <em>mark</em>. The node calls:
  *
  * <pre>
  *   save ▶ {@link LogStore#mark} with what save returned ▶ marked ▶ {@link LogStore#compact} up to what marked returned
  * </pre>
  *
- * A crash between any two leaves a file without a mark, which {@link #open} removes, or one file too many, which it removes
- * too. The newest two marked are kept, so that a damaged one costs a longer replay and not the state.
+ * <p>A crash between these steps leaves an unmarked or surplus file, which {@link #open} removes. The two newest marked
+ * snapshots are kept, so that a corrupt snapshot causes only a longer replay and no data loss.
  *
- * <p><b>Threads.</b> Callable from any. Work begins with the subscription, is done on the store's own thread, and is
- * signalled there. A content that stands still is an error. If more streams are asked for than the store takes at a time, they wait
- * for their turn. How many may wait is bounded.
+ * <p><b>Threads.</b> Methods may be called from any thread. Work starts on subscription, and runs and signals on the
+ * store's own thread. A content stream that stalls causes an error. Streams beyond the store's concurrency limit wait
+ * in a bounded queue.
  *
- * <p><b>Errors.</b> Other than with a log, a failed write or sync ends that snapshot alone: its file is discarded, and the
- * next one is another file. {@link #open} and {@link #latest} refuse with a {@link StartRefusedException}.
+ * <p><b>Errors.</b> Unlike in the log, a failed write or fsync affects only that snapshot: its file is discarded, and
+ * the next snapshot uses a new file. {@link #open} and {@link #latest} fail with a {@link StartRefusedException}.
  */
 public interface SnapshotStore {
 
     /**
-     * The largest buffer that a node saves or sends. A store may refuse buffers above 16 MiB, as releases up to 0.6 do, but then it cannot
-     * begin a group with every saved state or backup.
+     * The maximum size of a buffer that a node saves or sends. A store may reject buffers above 16 MiB, as releases up
+     * to 0.6 do, but some saved states and backups then cannot be used to bootstrap a group.
      */
     int MAX_BUFFER_BYTES = 64 << 20;
 
     /**
-     * Opens the store and removes what no mark names. Idempotent for one directory.
+     * Opens the store and removes unmarked snapshots. Idempotent for the same directory.
      *
-     * @param owner as the log in the same directory answered
-     * @param log open; its marks say which snapshots count, and its first index how far back one may lie
+     * @param owner the owner that the log in the same directory returned
+     * @param log the open log. Its marks identify the valid snapshots, and its first index limits how old they may be
      */
     Mono<Void> open(Path directory, LogStore.Owner owner, LogStore log);
 
     /**
-     * The snapshot to start from: the marked one; where that is damaged or missing, which is said by name, the one before,
-     * if the log still holds all entries after it. What is answered was read to its end.
+     * Emits the snapshot to start from, after reading it completely to verify it. This is the newest marked snapshot.
+     * If that is corrupt or missing, the store reports its name and falls back to the previous snapshot, provided that
+     * the log still contains all later entries.
      *
-     * @return empty where the state is to be made from the log alone; a {@link StartRefusedException.Kind#DAMAGED} refusal
-     *     where neither a snapshot nor the log has what is needed
+     * @return the snapshot, or empty if the state must be rebuilt from the log alone. Fails with
+     *     {@link StartRefusedException.Kind#DAMAGED} if the snapshots and the log are insufficient to rebuild it
      */
     Mono<SnapshotMetadata> latest(String groupId);
 
     /**
-     * Writes the content to a temporary file, syncs and renames it. Cancelling, or an error of the content, discards it.
+     * Writes the content to a temporary file, syncs it and renames it. Cancellation or an error discards the file.
      *
-     * @param metadata group, index, term and all that replicas hold equal; where it names size and checksum, as that of a
-     *     snapshot received from another member does, what was written must agree with them
-     * @param content its buffers are read while they are being handed over and not kept, at most {@link #MAX_BUFFER_BYTES} each. It may block. A store that
-     *     refuses the snapshot subscribes to the content and cancels, so that the state machine releases what it has captured
-     * @return the metadata with size, checksum and id filled in
+     * @param metadata the group, index, term and other replicated metadata. If it includes a size and a checksum, as
+     *     for a snapshot received from another member, the written content must match them
+     * @param content buffers of at most {@link #MAX_BUFFER_BYTES}, which the store reads during {@code onNext} and does
+     *     not retain. The Flux may block. A store that rejects the snapshot must subscribe and cancel, so that the
+     *     state machine releases the captured state
+     * @return the metadata with the size, checksum and id filled in
      */
     Mono<SnapshotMetadata> save(SnapshotMetadata metadata, Flux<ByteBuffer> content);
 
     /**
-     * The mark of this snapshot is durable: keeps it and the one before, and removes older ones of its group.
+     * Reports that a snapshot's mark is durable. The store keeps it and its predecessor, and removes older snapshots.
      *
-     * <p>A thin snapshot ({@code thin_format}) needs none to fall back on, so a store may also remove a full one before it.
+     * <p>A thin snapshot ({@code thin_format}) only refers to state on disk and needs no fallback, so the store may
+     * also remove the full snapshot before it.
      *
-     * @return up to where the log may be compacted: the index of the older one kept; 0 where there is none
+     * @return the index up to which the log may be compacted: that of the older retained snapshot, or 0 without one
      */
     Mono<Long> marked(SnapshotMetadata snapshot);
 
-    /**
-     * Removes a snapshot that was saved and is never going to be marked. One that was marked meanwhile stays, and one that is
-     * not here is no error.
-     */
+    /** Removes a saved snapshot that will never be marked. Does nothing if it is missing or has been marked since. */
     Mono<Void> discard(SnapshotMetadata snapshot);
 
     /**
-     * Reads a snapshot's buffers as they were emitted, each verified before it is shown; {@code request(n)} paces the
-     * reading. Ends with an error, naming file and offset, at the first damage; what was read so far is then void,
-     * and the snapshot does not count as one of the two that are kept.
+     * Reads a snapshot's original buffers on demand, and verifies each before emitting it. At the first corruption,
+     * fails with an error that names the file and offset. The caller must then discard what it has read, and the
+     * snapshot no longer counts as one of the two that are kept.
      */
     Flux<ByteBuffer> load(SnapshotMetadata snapshot);
 
     /**
-     * Saves, durably and as a whole, the state that a state machine of the group begins with. It replaces an earlier one, needs no mark,
-     * and stays until {@link #delete}. A store that keeps no first states does not subscribe to the content.
+     * Durably and atomically saves the initial state of one of the group's state machines. It replaces any earlier
+     * initial state, needs no mark, and is kept until {@link #delete}. A store that does not support initial states
+     * does not subscribe to the content.
      *
-     * @param part the name of the part; empty for the application's own state machine
-     * @param content as for {@link #save}. It may be empty
+     * @param part the name of the part, or empty for the application's main state machine
+     * @param content the buffers, as for {@link #save}. May be empty
      */
     default Mono<Void> saveFirstState(String groupId, String part, Flux<ByteBuffer> content) {
         return Mono.empty();
     }
 
-    /** What {@link #saveFirstState} has saved, which each subscriber reads anew, as with {@link #load}. Empty if nothing was saved. */
+    /** Emits the content saved by {@link #saveFirstState}, if any. Each subscription to the content reads it again. */
     default Mono<Flux<ByteBuffer>> firstState(String groupId, String part) {
         return Mono.empty();
     }
 
     /**
-     * Removes all snapshots and first states of a group, after {@link LogStore#delete} has completed. A group without any is no error.
-     * Signals an {@link IllegalStateException} if the log still has a mark of the group.
+     * Removes all snapshots and initial states of a group, if any. Call it after {@link LogStore#delete} has completed.
+     * Fails with an {@link IllegalStateException} if the log still contains a mark for the group.
      *
-     * <p>The default does nothing: no mark names the group's snapshots any more, so the next {@link #open} removes them.
+     * <p>The default does nothing. The group's snapshots are no longer marked, so the next {@link #open} removes them.
      */
     default Mono<Void> delete(String groupId) {
         return Mono.empty();
     }
 
     /**
-     * Measures the disk that holds this folder, which is the data directory or the store of a {@code DiskStateMachine}. A node gives a
-     * catch-up up before that disk is full. Empty if the store cannot tell: a node then keeps 256 MiB of log for a member
-     * that gets a snapshot, or twice that snapshot if that is more.
+     * Measures the disk that holds the given directory, which is the data directory or the store of a
+     * {@code DiskStateMachine}. A node aborts a member's catch-up before that disk is full. Completes empty if the
+     * store cannot measure the disk. For a member that receives a snapshot, the node then retains 256 MiB of log or
+     * twice the snapshot's size, whichever is larger.
      */
     default Mono<Space> space(Path folder) {
         return Mono.empty();
     }
 
-    /** Adds up the files in the store of a {@code DiskStateMachine}, which may change meanwhile. Empty if the store cannot tell. */
+    /** Emits the total size of a {@code DiskStateMachine}'s files, which may be changing. Empty if unknown. */
     default Mono<Long> sizeOf(Path folder) {
         return Mono.empty();
     }
 
-    /** Ends what runs, with an error for those who wait for it. Idempotent. */
+    /** Closes the store and fails all running operations. Idempotent. */
     Mono<Void> close();
 
     /**
-     * The room on a disk.
+     * The space on a disk.
      *
-     * @param disk equal for two folders if they take their room from the same disk
-     * @param reserveBytes what snapshots leave free for the log
+     * @param disk an identifier that is equal for directories on the same disk
+     * @param reserveBytes the space that snapshots leave free for the log
      */
     record Space(Object disk, long freeBytes, long totalBytes, long reserveBytes) {}
 }

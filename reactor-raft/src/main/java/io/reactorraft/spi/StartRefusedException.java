@@ -1,10 +1,10 @@
 package io.reactorraft.spi;
 
 /**
- * A log, a snapshot store or a transport refuses to start, and starting it again changes nothing by itself.
+ * Signals that a log, a snapshot store or a transport cannot start, and that a restart alone will not help.
  *
- * <p>The message is one line: what is wrong, where (a file with its offset, a directory, an address), and what to do.
- * The {@link Kind} is for programs, for instance to choose an exit code. A refusal has changed no data.
+ * <p>The one-line message states the problem, its location (a file and offset, a directory or an address) and the fix.
+ * Programs can use the {@link Kind}, for example to choose an exit code. No data has been changed.
  */
 public final class StartRefusedException extends RuntimeException {
     private static final long serialVersionUID = 1;
@@ -21,38 +21,38 @@ public final class StartRefusedException extends RuntimeException {
         this.kind = kind;
     }
 
-    /** Which sort of refusal this is. */
+    /** Returns the category of the problem. */
     public Kind kind() {
         return kind;
     }
 
     /** The reasons for refusing a start, grouped by what an operator can do about them. */
     public enum Kind {
-        /** The directory belongs to another node or another cluster: point this node at its own. */
+        /** The directory belongs to another node or cluster. Configure this node's own directory. */
         FOREIGN,
-        /** A live process, or another store in this one, uses the directory: stop it first. */
+        /** Another process, or another store in this process, is using the directory. Stop it first. */
         LOCKED,
-        /** What was durable is damaged or missing: no restart helps; replace the member or restore a backup. */
+        /** Durable data is corrupt or missing. Replace the member or restore a backup. */
         DAMAGED,
-        /** The group knows this member by another data directory: replace the member, or bring the old one back. */
+        /** The group expects a different data directory. Replace the member, or bring back its original directory. */
         WIPED,
-        /** The group began anew without this member: no restart helps; its data stays, and an empty directory may join. */
+        /** The group was re-created without this member. Its data is kept, but it needs an empty directory to join. */
         LEFT_BEHIND,
-        /** A later version wrote the directory: no restart of this version helps. */
+        /** A newer version wrote the directory, and this version cannot use it. */
         NEWER,
-        /** The JVM forbids what the log needs, or lacks a module or a library; the message names what to add. */
+        /** A JVM flag, module or library that the log needs is missing. The message says what to add. */
         FLAGS,
         /** The directory, or a file in it, cannot be created, read or written. */
         UNWRITABLE,
         /** The address cannot be parsed, resolved or bound. */
         ADDRESS,
-        /** The certificate, its key or the authorities cannot be used: the message names the files. */
+        /** The certificate, its key or the CA certificates cannot be used. The message names the files. */
         CERTIFICATE,
-        /** The group does not let this member in as things stand: once that has changed there, a start succeeds. */
+        /** The group currently does not admit this member. Start it again after resolving the cause in the group. */
         NOT_LET_IN,
         /**
-         * The state machine object serves another node of the group, or holds the state of one that has ended: pass a new one. Or its
-         * {@code restore} has failed on the state of the directory's first start. Or it cannot open the directory's store.
+         * The state machine object is or was used by another node, so pass a new object. Also reported if
+         * {@code restore} fails on the saved initial state, or if the state machine cannot open its store on disk.
          */
         STATE_MACHINE
     }

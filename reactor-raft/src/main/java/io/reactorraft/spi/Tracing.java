@@ -4,23 +4,22 @@ import java.util.Map;
 import reactor.util.context.ContextView;
 
 /**
- * Follows proposals, from the subscription to the result and across members: says where spans begin and end, and knows
- * no tracer.
+ * Traces proposals across members, from subscription to result, independently of any tracing library.
  *
- * <p>What {@link Span#carrier} says travels in the request that hands a proposal to the leader. It never enters an entry:
- * the log is the same whoever watches.
+ * <p>The {@link Span#carrier} is sent with the request that forwards a proposal to the leader. It is never stored in an
+ * entry, so tracing does not affect the log.
  *
- * <p>Called on the caller's, loop, apply and signal threads: it must be quick and must not block. Where it throws, a line in the
- * log says so, and the proposal goes its way.
+ * <p>Methods are called on the caller's thread and the node's threads, so they must be fast and must not block. If a
+ * method throws, the exception is logged and the proposal continues.
  */
 public interface Tracing {
     /**
-     * A key of Reactor's {@code Context}, with any value. Such a proposal joins a trace that is under way, and begins none. Libraries mark
-     * their own writes so, such as heartbeats.
+     * A Reactor {@code Context} key that, with any value, lets a proposal join an existing trace but not start a new
+     * one. Libraries use it for their internal writes, such as heartbeats.
      */
     String BEGINS_NO_TRACE = "io.reactorraft.begins-no-trace";
 
-    /** Follows nothing. */
+    /** Disables tracing. */
     Tracing NONE = new Tracing() {
         @Override
         public Span proposal(String groupId, ContextView context) {
@@ -34,24 +33,24 @@ public interface Tracing {
     };
 
     /**
-     * A proposal of this process begins. A stream of proposals has a span for each piece that is appended as a whole; a
-     * command of a session has one for each try.
+     * Starts a span for a local proposal. A stream of proposals has one span for each appended batch, and a command in
+     * a session has one span for each attempt.
      *
-     * @param context of whoever subscribed; its parent is found there
+     * @param context the subscriber's context, which contains the parent span
      */
     Span proposal(String groupId, ContextView context);
 
     /**
-     * A proposal that another member handed over begins here.
+     * Starts a span for a proposal that another member forwarded to this node.
      *
-     * @param carrier what the other member's {@link Span#carrier} said; empty where it said nothing
+     * @param carrier the other member's {@link Span#carrier}, which may be empty
      */
     Span forwarded(String groupId, Map<String, String> carrier);
 
-    /** One proposal; exactly one of the last three methods is called, once. */
+    /** The span of one proposal. It ends with one call to {@code applied}, {@code failed} or {@code cancelled}. */
     interface Span {
 
-        /** Follows nothing. */
+        /** A span that records nothing. */
         Span NONE = new Span() {
             @Override
             public Map<String, String> carrier() {
@@ -68,18 +67,16 @@ public interface Tracing {
             public void cancelled() {}
         };
 
-        /**
-         * What tells another member of this span, for instance {@code traceparent}. More than 4 KiB of it are not sent.
-         */
+        /** Returns the trace context for another member, such as {@code traceparent}. At most 4 KiB are sent. */
         Map<String, String> carrier();
 
-        /** Committed and applied; the index is that of its last entry. */
+        /** Reports that the proposal was committed and applied. The index is that of its last entry. */
         void applied(long term, long index);
 
-        /** Not applied, or nobody knows: the kind of the failure says which. */
+        /** Reports that the proposal was not applied or has an unknown outcome, depending on the failure's type. */
         void failed(Throwable failure);
 
-        /** Whoever subscribed left before anything was appended. */
+        /** Reports that the subscriber cancelled before anything was appended. */
         void cancelled();
     }
 }

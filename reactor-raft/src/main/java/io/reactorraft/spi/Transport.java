@@ -17,45 +17,42 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * Connects the members of all groups on this node to their peers. Nothing happens before a returned publisher is
- * subscribed to.
+ * Connects the members of all groups on this node to their peers. Returned publishers do nothing until subscribed to.
  *
- * <p><b>Threads.</b> Every method may be called from any thread and returns at once. Receivers are called on the
+ * <p><b>Threads.</b> Every method may be called from any thread and returns immediately. Receivers are called on the
  * transport's own threads and must not block.
  *
- * <p><b>Loss.</b> Messages may be lost, and are then reported as {@link Receiver#unreachable}; messages of one class to
- * one peer, appends or all others, are never reordered; a heartbeat may overtake appends. Raft recovers from loss by itself, so nothing is resent here.
+ * <p><b>Delivery.</b> Messages may be lost, which is reported through {@link Receiver#unreachable}. Appends to a peer
+ * stay in order, and so do all other messages to it, but a heartbeat may overtake appends. The transport never resends
+ * a message, because Raft recovers from message loss.
  */
 public interface Transport {
 
-    /**
-     * Where to report the metrics of {@link Metric} that begin with {@code PEER_}. Called before {@link #start}, if at
-     * all; a transport may measure nothing.
-     */
+    /** Sets the receiver of the optional {@code PEER_} metrics. If called, it is called before {@link #start}. */
     default void measure(RaftMetrics metrics) {}
 
     /**
-     * The members are instances of the service with these names, and have random ids and addresses. A transport with TLS accepts a
-     * certificate for one of the names from every member. Called before {@link #start}, if at all.
+     * Declares that the members are instances of the named service, with random ids and addresses. With TLS, any member
+     * may then use a certificate for one of these names. If called, it is called before {@link #start}.
      */
     default void acceptServiceNames(List<String> names) {}
 
     /**
-     * Whether the host of each address is a name or an IP address. The node then refuses a new address that can never work, such as a URL.
-     * By default the host may be any text.
+     * Returns whether addresses must contain a host name or an IP address. If so, the node rejects new addresses that
+     * can never work, such as URLs. By default, the host may be any text.
      */
     default boolean dialsHosts() {
         return false;
     }
 
     /**
-     * Whether a group may have a data id of its own, which its {@link Receiver#standing} tells. The id stays the same while a receiver has
-     * joined, but the group's next receiver may have another. A transport that supports this promises three things:
+     * Returns whether a group may have its own data id, reported in its {@link Receiver#standing}. The id is constant
+     * while a receiver is joined, but may differ for the group's next receiver. Such a transport guarantees that:
      *
      * <ul>
-     *   <li>The members that it gives to a receiver have their standings in the receiver's group.
-     *   <li>A message arrives only if each side has accepted the other under the data id that the other has now.
-     *   <li>Such a group exchanges nothing with a peer that would ignore its data id.
+     *   <li>The members that it passes to a receiver include their standings for the receiver's group.
+     *   <li>A message is delivered only if each side has accepted the other side's current data id.
+     *   <li>A group with its own data id exchanges nothing with a peer that would ignore that id.
      * </ul>
      */
     default boolean supportsRejoin() {
@@ -63,81 +60,83 @@ public interface Transport {
     }
 
     /**
-     * Checks whether {@link #start} could bind this address, and leaves nothing open. So a node that cannot listen
-     * finds out before it has written anything. Fails as {@code start} would. A transport may have nothing to check.
+     * Checks whether {@link #start} could bind this address, and leaves nothing open. This lets a node detect an
+     * unusable address before it writes any data. Fails as {@code start} would. A transport may skip the check.
      */
     default Mono<Void> probe(String listenAddress) {
         return Mono.empty();
     }
 
     /**
-     * Binds the listener. Idempotent: groups that share a transport share its port. A second start with another cluster, id or
-     * data directory is refused.
+     * Binds the listener. Idempotent, because groups that share a transport share its port. A second start with a
+     * different cluster, id or data directory is rejected.
      *
-     * <p>Fails with a {@link StartRefusedException} where the address cannot be bound.
+     * <p>Fails with a {@link StartRefusedException} if the address cannot be bound.
      *
-     * @param listenAddress {@code host:port}; port 0 picks a free one
+     * @param listenAddress the {@code host:port} to bind. Port 0 selects a free port
      * @return the address that was bound
      */
     Mono<String> start(Identity self, String listenAddress);
 
     /**
-     * A thread on which a node may run its loop, so that messages need not go from thread to thread. It never blocks, and rejects tasks
-     * once the transport is closed. Null, as before the start and by default: the node uses a thread of its own.
+     * Returns a thread on which a node may run its Raft loop, to avoid passing messages between threads. The executor
+     * never blocks, and rejects tasks once the transport is closed. Returns null by default and before the start, in
+     * which case the node uses its own thread.
      */
     default @Nullable Executor loopThread() {
         return null;
     }
 
-    /** The size of the largest message that arrives, as protobuf. A node keeps its appends below it. By default there is no limit. */
+    /** Returns the maximum protobuf size of a message, which also limits a node's appends. Unlimited by default. */
     default long maxMessageBytes() {
         return Long.MAX_VALUE;
     }
 
-    /** Receives what is sent to the group until disposed of. One receiver a group. */
+    /** Registers the group's only receiver, until the result is disposed of. */
     Disposable join(String groupId, Receiver receiver);
 
     /**
-     * Whom the group talks to from now on: the transport dials who is new and, in order, lets go of who is missing. Named by a group
-     * that has joined: a handshake tells where the group stands.
+     * Sets the group's peers. The transport connects to new peers and gracefully disconnects from removed peers. The
+     * group must have joined first, because the handshake includes its {@link Receiver#standing}.
      */
     void peers(String groupId, Collection<Member> peers);
 
-    /** Sends to {@code message.to}, or drops and reports where the peer's queue is full. Never blocks. */
+    /** Sends a message to {@code message.to} without blocking. If the queue is full, drops it and reports the loss. */
     void send(String groupId, Message message);
 
     /**
-     * Streams a snapshot to a peer; completes once the peer has made it durable. An error says that it did not get there,
-     * or may not have.
+     * Streams a snapshot to a peer, and completes once the peer has made it durable. After an error, the snapshot may
+     * or may not have arrived.
      *
-     * @param content read as fast as the peer takes it, and read anew from its beginning whenever a connection broke, so it
-     *     gives the same buffers each time; the peer gets each of them once
+     * @param content read at the peer's pace. It is read again from the start after a connection failure, so it must
+     *     emit the same buffers each time. The peer receives each buffer once
      */
     Mono<Void> sendSnapshot(String peerId, SnapshotMetadata metadata, Flux<ByteBuffer> content);
 
     /**
-     * Like {@link #sendSnapshot}, for a content that comes straight from a store. The metadata has neither a size nor a checksum.
+     * Like {@link #sendSnapshot}, for content read directly from an on-disk state. The metadata has no size or
+     * checksum.
      *
-     * @param content can be read only once: a second subscription fails, and so does the transfer then. Its subscription, requests and
-     *     cancel never block, and its buffers are the subscriber's to keep
+     * @param content can be read only once. A second subscription fails, which fails the transfer. Subscribing,
+     *     requesting and cancelling never block, and the subscriber may retain the buffers
      */
     default Mono<Void> streamSnapshot(String peerId, SnapshotMetadata metadata, Flux<ByteBuffer> content) {
         return sendSnapshot(peerId, metadata, content);
     }
 
     /**
-     * Asks whoever answers at {@code address}, one request and one response. An error of type {@link
-     * NotSentException} says that the request never left this node; after any other it may have been carried out. A
-     * full connection is a reason to wait, and no error: a node takes a leader that it cannot send to for a missing leader.
+     * Sends a request to the process at {@code address} and emits its response. A {@link NotSentException} means that
+     * the request never left this node. After any other error, it may have been executed. If the connection is
+     * congested, wait instead of failing, because a node treats a leader that it cannot send to as lost.
      */
     Mono<ByteBuffer> request(String groupId, String address, ByteBuffer body);
 
     /**
-     * Like {@link #request}, for requests that come in bursts. A transport may let them wait behind other requests, and has no limit on
-     * how many wait or for how long: the caller limits both, and cancels. By default the request does not wait.
+     * Like {@link #request}, for requests that come in bursts. A transport may queue them without limiting their number
+     * or waiting time. The caller enforces both limits, and cancels. By default, requests are not queued.
      *
-     * @param body called at most once, on any thread, when the request is about to leave. Until then it is certainly not carried out. If
-     *     the body is null, nothing is sent and the result is empty.
+     * @param body called at most once, on any thread, just before sending. Until then, the request has certainly not
+     *     been executed. If it returns null, nothing is sent and the result is empty
      */
     default Mono<ByteBuffer> requestInTurn(String groupId, String address, Supplier<@Nullable ByteBuffer> body) {
         return Mono.defer(() -> {
@@ -146,102 +145,106 @@ public interface Transport {
         });
     }
 
-    /** Asks the group's peers anew where they stand; what they say is in a later {@link #status}. */
+    /** Asks the group's peers for their current standing. The responses appear in a later {@link #status}. */
     default void ask(String groupId) {}
 
-    /** What is known of the group's peers, one of each; a transport may know nothing. */
+    /** Returns the status of each of the group's peers. May be empty if the transport does not track peers. */
     default List<PeerStatus> status(String groupId) {
         return List.of();
     }
 
-    /** Lets queued messages out, closes connections and the port. Idempotent. */
+    /** Sends the queued messages, and then closes the connections and the port. Idempotent. */
     Mono<Void> close();
 
     /**
      * The identity that this node presents to its peers, which every handshake checks.
      *
-     * @param generation how often one member alone went on with the group, as far as this node's log tells: who is of an
-     *     earlier one is refused, unless the group {@link Receiver#knows} it. That of {@link Receiver#standing} counts instead if
-     *     it is set, since each group that shares the transport has its own
-     * @param self this member, with its address and the data id of its directory
-     * @param bootId 16 random bytes of this start of the process
+     * @param generation how many times a new cluster was forced, according to this node's log. A peer from an earlier
+     *     generation is rejected unless the group {@link Receiver#knows} it. A generation in {@link Receiver#standing}
+     *     takes precedence, because each group that shares the transport has its own
+     * @param self this member, with its address and the id of its data directory
+     * @param bootId 16 random bytes that identify this start of the process
      */
     record Identity(String clusterId, long generation, Member self, ByteString bootId) {
 
-        /** Of a node that belongs to no group so far. */
+        /** The generation of a node that does not belong to a group yet. */
         public static final long NO_GENERATION = -1;
     }
 
-    /** The group's ear. Called on the transport's threads; never blocks. */
+    /** Receives a group's messages and connection events. Called on the transport's threads, and must not block. */
     interface Receiver {
 
-        /** A message from a peer whose handshake was accepted. */
+        /** Delivers a message from a peer whose handshake was accepted. */
         void receive(Message message);
 
-        /** The last message to the peer was, or may have been, lost. */
+        /** Reports that the last message to the peer was or may have been lost. */
         void unreachable(String peerId);
 
         /**
-         * Reports that the peer's process seems to have ended. No connection to or from the peer is open, and an
-         * attempt to connect is refused, is closed before the handshake is answered, or reaches a restarted process. It
-         * is also called if the process goes on and its member of this group has ended.
+         * Reports that the peer's process appears to have terminated. No connection to or from the peer is open, and a
+         * connection attempt is refused, is closed before the handshake response, or reaches a restarted process. Also
+         * called if the process is still running but its member of this group has terminated.
          *
-         * <p>It is called once for each time that the peer was connected. The report may be wrong, for instance because
+         * <p>Called once for each period in which the peer was connected. The report may be wrong, for example because
          * of a firewall, so treat it only as a hint.
          */
         default void gone(String peerId) {}
 
         /**
-         * What the group has against a peer, from the id and the data id of its handshake; null: nothing. Asked at every
-         * handshake, and of all who are connected whenever the group says who its {@link Transport#peers} are: one that it
-         * refuses then is let go of, in order, and told so when it calls again. {@link HelloReply.Verdict#NOT_YET} where
-         * the group has yet to read who its members are, which is so, too, as long as no group has joined.
+         * Returns why the group rejects a peer with this id and data id, or null to accept the peer. Called at every
+         * handshake, and for all connected peers whenever the group calls {@link Transport#peers}. A connected peer
+         * that is rejected is disconnected gracefully, and receives the reason when it reconnects. The verdict is
+         * {@link HelloReply.Verdict#NOT_YET} until a group has joined and has read its members.
          *
-         * <p>Where several groups share the transport, each judges for itself, and only that group is told.
+         * <p>If several groups share the transport, each decides independently, and only that group is notified.
          */
         default @Nullable Refusal judge(Member peer) {
             return null;
         }
 
         /**
-         * Whether the peer, by the id and the data id of its handshake, is a member of the group as it is now: one that has
-         * yet to hear that the group began anew.
+         * Returns whether the peer with this id and data id is a current member of the group. Such a peer may not have
+         * learned of the group's new generation yet.
          */
         default boolean knows(Member peer) {
             return false;
         }
 
         /**
-         * The peer, which has shown that it is the one that was called, refuses us. Said once for each verdict of that
-         * peer, until it makes us welcome, and again where that is {@linkplain Refusal#isNewsAfter news}; but each time where it has no
-         * verdict yet. The transport goes on dialling it now and then, since a verdict may change.
+         * Reports that a peer, whose identity was verified, rejects this node. Each verdict is reported once until the
+         * peer accepts this node, and again if it carries {@linkplain Refusal#isNewsAfter new information}. An
+         * undecided response is reported every time. The transport keeps reconnecting periodically, because a verdict
+         * may change.
          */
         default void refused(String peerId, Refusal refusal) {}
 
-        /** Where the group stands; what peers are told when they ask. A receiver that returns the same object while nothing changes saves work. */
+        /**
+         * Returns the group's <em>standing</em>: its status on this node, which peers receive on request. Returning the
+         * same object while nothing changes saves work.
+         */
         default Standing standing() {
             return Standing.getDefaultInstance();
         }
 
-        /** A handshake with the peer succeeded; what it said of itself. The standings of other groups may be left out. */
+        /** Reports a successful handshake and the peer's own description, which may omit other groups' standings. */
         void met(Member peer);
 
-        /** Answers a {@link Transport#request}. An error is reported to the caller as one whose fate is unknown. */
+        /** Handles a {@link Transport#request}. The caller sees an error as a request with an unknown outcome. */
         Mono<ByteBuffer> request(ByteBuffer body);
 
         /**
-         * Takes in a snapshot; completes once it is durable. A {@link BusyException} comes before the content is subscribed to, or later if
-         * another snapshot needs the room on the disk. The sender's transport signals one, too.
+         * Receives a snapshot and completes once it is durable. May fail with a {@link BusyException} before
+         * subscribing to the content, or later if another snapshot needs the disk space. The sender's transport then
+         * signals a {@code BusyException} too.
          */
         Mono<Void> snapshot(SnapshotMetadata metadata, Flux<ByteBuffer> content);
     }
 
     /**
-     * The reason why one member refuses to talk to another member.
+     * The reason why one member rejects communication with another member.
      *
-     * @param reason one line for people, which says what to do
-     * @param knownIndex up to where whoever refuses has applied the group's log: what it knows of the members; 0: it does
-     *     not say
+     * @param reason a one-line message that tells an operator what to do
+     * @param knownIndex the rejecting member's applied index, which shows how recent its member list is. 0 if unknown
      */
     record Refusal(HelloReply.Verdict verdict, String reason, long knownIndex) {
 
@@ -251,14 +254,14 @@ public interface Transport {
             }
         }
 
-        /** By one that does not say how much it knows. */
+        /** Creates a refusal without an applied index. */
         public Refusal(HelloReply.Verdict verdict, String reason) {
             this(verdict, reason, 0);
         }
 
         /**
-         * Whether nobody is to end for it: it takes a member for one that left, by a list of which it does not say how old it
-         * is.
+         * Returns whether the peer considers this member removed or replaced, without reporting how recent its member
+         * list is. A node must not terminate because of such a refusal.
          */
         public boolean isUnfounded() {
             boolean left = verdict == HelloReply.Verdict.REMOVED || verdict == HelloReply.Verdict.WIPED;
@@ -266,10 +269,10 @@ public interface Transport {
         }
 
         /**
-         * Whether this is worth telling who was told that before: another verdict, one that rests on more of the log, or one of a peer
-         * that is not sure any more.
+         * Returns whether this refusal adds information to the previous refusal: the verdict differs, it is based on
+         * more of the log, or the peer is no longer certain.
          *
-         * @param last of the same peer; null: it had none
+         * @param last the same peer's previous refusal, or null if there was none
          */
         public boolean isNewsAfter(@Nullable Refusal last) {
             return last == null
@@ -278,13 +281,13 @@ public interface Transport {
                     || (isUnfounded() && !last.isUnfounded());
         }
 
-        /** Nobody has refused anybody so far: the same question is to be asked again soon. */
+        /** Returns whether the peer has not decided yet, so that the handshake should be retried soon. */
         public boolean isNotYet() {
             return verdict == HelloReply.Verdict.NOT_YET;
         }
     }
 
-    /** The receiver of a snapshot takes other snapshots first. That is no failure, and the sender tries again soon. */
+    /** Signals that the receiver is busy with other snapshots. This is not a failure, and the sender retries soon. */
     final class BusyException extends RuntimeException {
         private static final long serialVersionUID = 1;
 
@@ -293,7 +296,7 @@ public interface Transport {
         }
     }
 
-    /** The request never left this node, so it was certainly not carried out. */
+    /** Signals that a request never left this node, so it was certainly not executed. */
     final class NotSentException extends RuntimeException {
         private static final long serialVersionUID = 1;
 
@@ -309,13 +312,13 @@ public interface Transport {
             this.refusal = null;
         }
 
-        /** Whoever answers does not talk to us: asking again rarely helps. */
+        /** Reports that the peer rejects this node, so that a retry is unlikely to help. */
         public NotSentException(Refusal refusal, String message, Throwable cause) {
             super(message, cause);
             this.refusal = refusal;
         }
 
-        /** What it has against us; null: it was something else. */
+        /** Returns why the peer rejected this node, or null if the failure had another cause. */
         public @Nullable Refusal refusal() {
             return refusal;
         }

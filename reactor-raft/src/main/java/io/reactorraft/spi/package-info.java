@@ -1,9 +1,9 @@
 /**
- * The services that the runtime needs: a log, a store of snapshots, a transport, and a receiver of its measurements.
- * Begin with {@code LogStore} and {@code Transport}.
+ * The service provider interfaces for the log, the snapshot store, the transport and metrics. Begin with
+ * {@code LogStore} and {@code Transport}.
  *
- * <p>Implementations are found with {@link java.util.ServiceLoader}, have a no-argument constructor, and do nothing
- * until they are opened. Every call names a group, so that many groups can share one instance.
+ * <p>Implementations are loaded by {@link java.util.ServiceLoader}, need a no-argument constructor, and do nothing
+ * until they are opened. Calls take a group id, so that many groups can share one instance.
  */
 @NullMarked
 package io.reactorraft.spi;

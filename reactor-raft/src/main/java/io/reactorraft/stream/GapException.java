@@ -1,10 +1,10 @@
 package io.reactorraft.stream;
 
 /**
- * The commands after a position cannot be told exactly. Read the state again with {@code RaftNode.readAt}, and go on from the position of
- * that read.
+ * Signals that the exact sequence of commands after a position is not available. Read the state again with
+ * {@code RaftNode.readAt}, and continue from the position of that read.
  *
- * <p>This is no {@code RaftException}, because programs may switch over all kinds of that sealed class.
+ * <p>This is not a {@code RaftException}, because a new subclass would break exhaustive switches over that class.
  */
 public final class GapException extends RuntimeException {
     private static final long serialVersionUID = 1;
@@ -13,7 +13,7 @@ public final class GapException extends RuntimeException {
     public enum Kind {
         /** A snapshot has replaced a command after the position. Another member may still have that command. */
         COMPACTED,
-        /** The position is of another group, or from before a restore, a forced cluster or a new group with discovery. */
+        /** The position belongs to another group, or predates a restore, a forced new cluster or a new bootstrap. */
         OTHER_HISTORY,
         /** The group has skipped an entry at or before the position, and the subscriber may have seen that entry's effect. */
         UNDONE

@@ -5,13 +5,15 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A place in a group's log: after the entry at {@code index}. It means the same on every member, and after every restart.
+ * The position in a group's log directly after the entry at {@code index}. It is valid on every member and across
+ * restarts.
  *
- * <p>Its text, such as {@code 9f3c2a1be07d4c55-1234}, needs no escaping in a URL or in the header {@code Last-Event-ID}.
+ * <p>Its string form, such as {@code 9f3c2a1be07d4c55-1234}, needs no escaping in a URL or a {@code Last-Event-ID}
+ * header.
  *
- * @param history 16 hexadecimal digits that tell this log from the logs of other groups, and from the log that the group had before a
- *     restore or a forced cluster. Such logs use the same indices again. Leave comparing them to the node: after an upgrade from
- *     release 0.5, the last digits may differ between members
+ * @param history 16 hexadecimal digits that distinguish this log from other logs with the same indices: those of other
+ *     groups, and this group's log before a restore or a forced new cluster. Do not compare these values yourself,
+ *     because after an upgrade from release 0.5 the last digits may differ between members
  */
 public record Position(String history, long index) implements Serializable {
     private static final Pattern HISTORY = Pattern.compile("[0-9a-f]{16}");
@@ -30,9 +32,9 @@ public record Position(String history, long index) implements Serializable {
     }
 
     /**
-     * Reads the text of {@link #toString}. White space around it is ignored.
+     * Parses the result of {@link #toString}, ignoring surrounding whitespace.
      *
-     * @throws IllegalArgumentException if the text is no position
+     * @throws IllegalArgumentException if the text is not a valid position
      */
     public static Position parse(String text) {
         Matcher parts = TEXT.matcher(text.strip());
@@ -44,7 +46,7 @@ public record Position(String history, long index) implements Serializable {
         return new Position(parts.group(1), Long.parseLong(parts.group(2)));
     }
 
-    /** The same as {@link #parse}. Spring finds a method of this name, so a header or a parameter can have the type {@code Position}. */
+    /** An alias for {@link #parse} that lets Spring convert a header or request parameter to a {@code Position}. */
     public static Position of(String text) {
         return parse(text);
     }
@@ -56,7 +58,7 @@ public record Position(String history, long index) implements Serializable {
         return begin.replaceAll("[^\\w .,:;=/+\"-]", "?") + (isLong ? "..." : "");
     }
 
-    /** The position after another entry of the same log, such as {@code position.at(committed.index())}. */
+    /** Returns the position after another entry of the same log, as in {@code position.at(committed.index())}. */
     public Position at(long otherIndex) {
         return new Position(history, otherIndex);
     }

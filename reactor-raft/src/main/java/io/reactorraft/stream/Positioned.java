@@ -3,8 +3,8 @@ package io.reactorraft.stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The result of a query or of a command, and where in the log it arose.
+ * The result of a query or command, together with the log position at which it was computed.
  *
- * @param position the value reflects all commands up to this position, and no later one
+ * @param position the position up to which the value reflects all commands. It reflects no later command
  */
 public record Positioned<T extends @Nullable Object>(T value, Position position) {}

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  */
 public sealed interface Update<S extends @Nullable Object, C> {
 
-    /** Where to continue after this update, on any member. */
+    /** Returns the position from which to resume after this update, on any member. */
     Position position();
 
     /** The state at this position. It replaces everything that the subscriber has derived so far. */
@@ -20,13 +20,13 @@ public sealed interface Update<S extends @Nullable Object, C> {
     /**
      * The next command that took effect.
      *
-     * @param time as in {@code Committed}
-     * @param version as in {@code Committed}
+     * @param time the timestamp of the command's log entry, as in {@code Committed}
+     * @param version the state machine version under which the command was applied
      */
     record Next<S extends @Nullable Object, C>(Position position, C command, Instant time, int version)
             implements Update<S, C> {
 
-        /** The simple name of the command's class. JSON shows it as {@code type}, so a browser can tell commands of a sealed type apart. */
+        /** Returns the command's simple class name. In JSON, browsers can use this {@code type} to identify it. */
         public String getType() {
             return command.getClass().getSimpleName();
         }

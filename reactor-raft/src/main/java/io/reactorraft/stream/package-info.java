@@ -1,6 +1,6 @@
 /**
- * Places in a group's log, from which {@code RaftNode.committed} goes on. Begin with {@code Position}. A subscriber
- * gets a {@code GapException} if the commands after its position cannot be delivered exactly.
+ * Positions in a group's log, from which {@code RaftNode.committed} resumes. Begin with {@code Position}. A subscriber
+ * receives a {@code GapException} if the exact sequence of commands after its position is not available.
  */
 @NullMarked
 package io.reactorraft.stream;

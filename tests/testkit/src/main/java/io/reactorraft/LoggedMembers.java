@@ -15,12 +15,12 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the entries of a log, one after the other, make of a group's members: for simulations, which hold nodes to it from
- * outside. Immutable.
+ * The membership that results from applying a log's entries in order. Simulations use it as a reference against which
+ * to check nodes. Immutable.
  */
 public final class LoggedMembers {
 
-    /** Before the first entry: nobody. */
+    /** The empty membership before the first entry. */
     public static final LoggedMembers NONE = new LoggedMembers(Roster.EMPTY);
 
     private final Roster roster;
@@ -29,7 +29,7 @@ public final class LoggedMembers {
         this.roster = roster;
     }
 
-    /** This, once the entry is committed; the same object where the entry is about something else. */
+    /** Returns the membership after the entry is committed, or this object if the entry does not affect it. */
     public LoggedMembers after(Entry entry) {
         if (entry.getType() != EntryType.ENTRY_NORMAL) {
             return new LoggedMembers(roster.after(entry));
@@ -44,17 +44,17 @@ public final class LoggedMembers {
         }
     }
 
-    /** Who votes, and who learns. */
+    /** Returns the voters and the learners. */
     public ConfState confState() {
         return roster.confState();
     }
 
-    /** By id, those that are about to leave included. */
+    /** Returns the members by id, including those that are about to leave. */
     public Map<String, Member> members() {
         return named(roster.members());
     }
 
-    /** By id, whom the group is on its way to; without a goal, whom it has. */
+    /** Returns the target members by id, or the current members if no change is in progress. */
     public Map<String, Member> target() {
         MemberList target = roster.target();
         Map<String, io.reactorraft.proto.Member> wanted = new TreeMap<>();
@@ -71,13 +71,13 @@ public final class LoggedMembers {
         return named;
     }
 
-    /** The disk by which the group knows the member; null: it knows none yet. */
+    /** Returns the id of the member's data directory, or null if the group has not recorded it yet. */
     public @Nullable ByteString dataId(String id) {
         io.reactorraft.proto.Member known = roster.members().get(id);
         return known == null || known.getDataId().isEmpty() ? null : known.getDataId();
     }
 
-    /** Whether a disk was a member's, and may be one's no more. */
+    /** Returns whether the data directory belonged to a former member and may not rejoin. */
     public boolean isGone(ByteString dataId) {
         return roster.dataIds().contains(dataId)
                 && roster.all().stream().noneMatch(member -> member.getDataId().equals(dataId));
@@ -88,7 +88,7 @@ public final class LoggedMembers {
         return roster.removed().containsKey(id);
     }
 
-    /** Whether it is not yet where it was told to go. */
+    /** Returns whether the group has not yet reached its target membership. */
     public boolean isUnderWay() {
         return roster.isUnderWay();
     }

@@ -25,7 +25,7 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
 
-/** Does with one state machine what a node does, with the caller's thread as the apply thread. */
+/** Calls a state machine in the same way as a node does, using the calling thread as the apply thread. */
 public final class StateMachineTrial {
     /** More than any state machine of a simulation needs to restore its snapshot. */
     private static final long PATIENCE_SECONDS = 30;
@@ -33,16 +33,16 @@ public final class StateMachineTrial {
     private StateMachineTrial() {}
 
     /**
-     * Takes the state machine for this node, as the start of a node does. Refused if another one has it. What is returned is told when the
-     * node ends, and whether it has given the state machine anything.
+     * Reserves the state machine for a node, as starting the node does. Fails if another node is using it. When the
+     * node terminates, call the returned consumer with whether the node has passed any data to the state machine.
      */
     public static Consumer<Boolean> take(String node, StateMachine<?, ?> machine) {
         return StateMachineUse.by(node, node, machine)::end;
     }
 
     /**
-     * Why the node would not go on with the restored state; null: it would. The store of a {@link DiskStateMachine} must be open and new,
-     * and is neither committed nor closed here.
+     * Restores a snapshot, and returns the error that would terminate a node, or null on success. The store of a
+     * {@link DiskStateMachine} must be open and new. This method neither commits nor closes it.
      */
     public static @Nullable Throwable restore(StateMachine<?, ?> machine, List<ByteBuffer> snapshot) {
         return restore(machine, snapshot, Math.max(RuntimeState.FIRST_RULES, machine.version()));

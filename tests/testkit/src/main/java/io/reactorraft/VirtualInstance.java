@@ -24,15 +24,15 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * Makes a node that finds its group by itself, with its whole runtime, in a {@link SimulatedProcess}. Programs use {@link
- * RaftNode#builder(Discovery)}.
+ * Creates a complete node with discovery in a {@link SimulatedProcess}. Applications use
+ * {@link RaftNode#builder(Discovery)} instead.
  */
 public final class VirtualInstance {
     private static final String GROUP = "default";
 
     private VirtualInstance() {}
 
-    /** What {@link RaftNodeBuilder} would be told. */
+    /** The settings that an application would pass to {@link RaftNodeBuilder}. */
     public record Settings(
             Discovery discovery,
             Map<String, String> tags,
@@ -41,7 +41,7 @@ public final class VirtualInstance {
             int maxVoters,
             RaftMetrics metrics) {}
 
-    /** The node, not yet started. {@code logs} makes the log of each membership. */
+    /** Creates a node without starting it. {@code logs} supplies a new log each time the node joins a group. */
     public static <C, R> RaftNode<C, R> create(
             SimulatedProcess process,
             Settings settings,
@@ -84,7 +84,7 @@ public final class VirtualInstance {
                         process.nextSeed()));
     }
 
-    /** The id of the group whose snapshot this open log has. The API tells it only once the node has caught up. */
+    /** Returns the group id from this open log's snapshot. The API reports it only after the node has caught up. */
     public static String groupOf(LogStore log) {
         try {
             return GroupOrigin.parseFrom(log.snapshotMark(GROUP).getGroup().getDataIds(0))

@@ -26,18 +26,18 @@ import reactor.core.Disposables;
 import reactor.core.scheduler.Scheduler;
 
 /**
- * Makes a node, with its whole runtime, on threads and clocks that are given: for simulations, in which the same seed
- * must give the same run. Programs use {@link RaftNode#builder}.
+ * Creates a complete node on the given threads and clocks, for simulations that must be reproducible from a seed.
+ * Applications use {@link RaftNode#builder} instead.
  */
 public final class VirtualNode {
 
     private VirtualNode() {}
 
     /**
-     * What a node works with, beside its state machine.
+     * A node's identity, configuration, transport and stores.
      *
-     * @param members those that start the group; {@code self} is none of them where it joins
-     * @param joinVia where to ask to be let in
+     * @param members the initial members, which do not include {@code self} if the node joins an existing group
+     * @param joinVia the addresses through which the node joins
      */
     public record Place(
             Member self,
@@ -49,13 +49,13 @@ public final class VirtualNode {
             SnapshotStore snapshots) {}
 
     /**
-     * What decides when something happens.
+     * The schedulers, clocks and seed that determine a node's timing.
      *
-     * @param loop runs the core
+     * @param loop runs the Raft core
      * @param apply runs the state machine
      * @param signals runs subscribers
      * @param nanoTime the monotonic clock
-     * @param seed of randomised election timeouts
+     * @param seed the seed for randomised election timeouts
      */
     public record Clockwork(
             Scheduler loop,
@@ -88,23 +88,23 @@ public final class VirtualNode {
         }
     }
 
-    /** The state machine of a node that only takes part in elections, as {@link RaftNode#builder(String)} has it. */
+    /** Returns the state machine that {@link RaftNode#builder(String)} uses for a node that only elects a leader. */
     public static StateMachine<Void, Void> electionOnly() {
         return new ElectionOnly();
     }
 
-    /** The node, not yet started. */
+    /** Creates a node without starting it. */
     public static <C, R> RaftNode<C, R> create(Place place, StateMachine<C, R> stateMachine, Clockwork clockwork) {
         return create(place, stateMachine, Map.of(), clockwork);
     }
 
-    /** The same, with parts beside the application's state. */
+    /** Creates an unstarted node with additional state machines (parts). */
     public static <C, R> RaftNode<C, R> create(
             Place place, StateMachine<C, R> stateMachine, Map<String, StateMachine<?, ?>> parts, Clockwork clockwork) {
         return create(place, stateMachine, parts, clockwork, 0);
     }
 
-    /** The same, with a {@link RaftNodeBuilder#leaderPriority}. */
+    /** Creates an unstarted node with parts and a {@link RaftNodeBuilder#leaderPriority}. */
     public static <C, R> RaftNode<C, R> create(
             Place place,
             StateMachine<C, R> stateMachine,
@@ -115,7 +115,7 @@ public final class VirtualNode {
         return create(place, special, new Machines<>(stateMachine, parts), clockwork);
     }
 
-    /** The same, with {@link RaftNodeBuilder#forceNewCluster} for a log that ends at {@code lastIndex}. */
+    /** Creates an unstarted node with {@link RaftNodeBuilder#forceNewCluster} for a log that ends at this index. */
     public static <C, R> RaftNode<C, R> createForced(
             Place place,
             StateMachine<C, R> stateMachine,
@@ -127,10 +127,11 @@ public final class VirtualNode {
     }
 
     /**
-     * A node with a real data directory, which a {@link DiskStateMachine} needs for its store. The directory belongs to the node's log: give
-     * it to each node on that log, and delete it with the log. If you abandon a node to simulate a crash, close its store.
+     * Creates a node with a real data directory, which a {@link DiskStateMachine} needs for its store. Pass the same
+     * directory to every node that uses this log, and delete it together with the log. If you abandon a node to
+     * simulate a crash, close its store.
      *
-     * @param forcedAfter as {@code lastIndex} of {@link #createForced}; 0: no cluster is forced
+     * @param forcedAfter the {@code lastIndex} as in {@link #createForced}, or 0 for a normal start
      */
     public static <C, R> RaftNode<C, R> createIn(
             Path dataDir,
@@ -191,7 +192,7 @@ public final class VirtualNode {
                         clockwork.seed()));
     }
 
-    /** The same builder, whose node runs on real threads, and for which so much more time has passed than for the machine. */
+    /** Moves the clocks of the builder's node ahead by the supplied duration. The node still runs on real threads. */
     public static <C, R> RaftNodeBuilder<C, R> advancedBy(RaftNodeBuilder<C, R> builder, Supplier<Duration> advance) {
         return builder.hostedBy(new AdvancedNodes(advance));
     }

@@ -1,8 +1,8 @@
 /**
  * A reactive client of {@code raft-server}, over RSocket. Begin with {@link io.reactorraft.client.RaftClient}.
- * {@code WiredClient} puts the parts below {@code internal} together.
+ * {@code WiredClient} assembles the components in {@code internal}.
  *
- * <p>Each client stays on one thread of Netty, {@code raft-client-…}, which carries its socket and its timers.
+ * <p>Each client uses one Netty thread, {@code raft-client-…}, for its socket and its timers.
  * Subscribers run on {@code raft-callback}.
  *
  * <h2>The packages of this module</h2>
@@ -13,8 +13,8 @@
  * <li>This package's wiring: {@code RaftClient}, {@code RaftClientBuilder} and {@code WiredClient}.
  * <li>{@code internal.coordination}: the servers as the backend of locks, jobs and maps.
  * <li>{@code internal.keys}: keys, transactions, numbered writes, and watches that resume.
- * <li>{@code internal.calls}: bounds, retries and timeouts, and whether an outcome is known.
- * <li>{@code internal.servers}: when to leave a server, and which server to take.
+ * <li>{@code internal.calls}: limits, retries and timeouts, and whether an outcome is known.
+ * <li>{@code internal.servers}: when to fail over, and which server to choose.
  * <li>{@code internal.connection}: one connection, with TLS and the token.
  * <li>This package's API: {@code Keys} and its results.
  * </ul>

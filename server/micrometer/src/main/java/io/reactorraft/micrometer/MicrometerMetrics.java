@@ -23,14 +23,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes each measurement of a node a meter: {@code raft.proposals.applied} for {@link Metric#PROPOSALS_APPLIED} and so on,
- * with the tags {@code group} and, where it is about one, {@code peer}. The names, units and what to alert on are in {@code
- * server/docs/operating/metrics.md}.
+ * Publishes a node's measurements as Micrometer meters. For example, {@link Metric#PROPOSALS_APPLIED} becomes
+ * {@code raft.proposals.applied}. Meters have the tag {@code group} and, where applicable, {@code peer}. See
+ * {@code server/docs/operating/metrics.md} for names, units and suggested alerts.
  *
- * <p>The counters of a group, and those of a peer, are registered with the first value that concerns it, and any other meter with
- * its own first value. From then on they are looked up without a lock.
+ * <p>All counters of a group or peer are registered when the first value for that group or peer is recorded. Other
+ * meters are registered with their own first value. Later lookups are lock-free.
  *
- * <p><b>Threads.</b> Any; never blocks but for the registration.
+ * <p>This class is thread-safe, and blocks only while it registers a meter.
  */
 public final class MicrometerMetrics implements RaftMetrics {
 
@@ -63,12 +63,12 @@ public final class MicrometerMetrics implements RaftMetrics {
         }
     }
 
-    /** Measures into this registry. */
+    /** Creates metrics that register up to 10,000 meters in the given registry. */
     public MicrometerMetrics(MeterRegistry registry) {
         this(registry, MAX_METERS);
     }
 
-    /** The same with another limit than 10,000 meters, for a host with many groups. */
+    /** Creates metrics with a custom limit on the number of meters, for a host with many groups. */
     public MicrometerMetrics(MeterRegistry registry, int maxMeters) {
         if (maxMeters < 1) {
             throw new IllegalArgumentException("maxMeters must be positive, got " + maxMeters);

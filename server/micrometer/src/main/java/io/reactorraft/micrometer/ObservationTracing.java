@@ -13,15 +13,15 @@ import java.util.Map;
 import reactor.util.context.ContextView;
 
 /**
- * An {@link Observation} over each proposal: {@code raft.proposal} from the subscription to the result, {@code
- * raft.proposal.forwarded} on the member that leads, where another one handed the proposal over. What they are tagged
- * with is in {@code server/docs/operating/metrics.md}.
+ * Records an {@link Observation} for each proposal. {@code raft.proposal} lasts from the subscription to the result.
+ * The leader also records {@code raft.proposal.forwarded} for a proposal that another member forwarded. See
+ * {@code server/docs/operating/metrics.md} for the tags.
  *
- * <p>The parent is the observation in the Reactor {@code Context}, under the key that Micrometer and Spring use; without
- * one, the current observation of the thread that subscribes. A tracer that writes itself into {@link SenderContext}s and
- * reads itself from {@link ReceiverContext}s, as those of Micrometer Tracing do, is taken along to the leader.
+ * <p>The parent is the observation in the Reactor {@code Context} under Micrometer's standard key, or else the current
+ * observation of the subscribing thread. The trace propagates to the leader if the tracer supports
+ * {@link SenderContext} and {@link ReceiverContext}, as Micrometer Tracing does.
  *
- * <p><b>Threads.</b> Any; no scope is opened on any of them.
+ * <p>This class is thread-safe and opens no observation scopes.
  */
 public final class ObservationTracing implements Tracing {
 
@@ -33,7 +33,7 @@ public final class ObservationTracing implements Tracing {
 
     private final ObservationRegistry registry;
 
-    /** Observes with this registry. */
+    /** Creates a tracing that records its observations in the given registry. */
     public ObservationTracing(ObservationRegistry registry) {
         this.registry = registry;
     }

@@ -1,6 +1,6 @@
 /**
- * The measurements and traces of a node, for Micrometer. Begin with {@code MicrometerMetrics}, which makes the meters.
- * {@code ObservationTracing} observes proposals.
+ * Integrates a node with Micrometer. Begin with {@code MicrometerMetrics}, which publishes the meters.
+ * {@code ObservationTracing} traces proposals.
  */
 @NullMarked
 package io.reactorraft.micrometer;

@@ -2,7 +2,7 @@ package io.reactorraft.sql;
 
 import org.jspecify.annotations.Nullable;
 
-/** A call to the database has failed. A change may have taken effect all the same. */
+/** Signals that a database call failed. A write may nevertheless have taken effect. */
 public class DatabaseException extends RuntimeException {
 
     private static final long serialVersionUID = 1L;

@@ -6,8 +6,8 @@ import javax.sql.DataSource;
 public final class JdbcGroupStore extends Table implements SqlGroupStore {
 
     /**
-     * Creates a store, which connects at its first call. The data source must lead to the primary server, and must stay
-     * open until the store is closed.
+     * Creates a store that connects on first use. The data source must point to the primary database server, and must
+     * stay open until the store is closed.
      */
     public JdbcGroupStore(DataSource dataSource) {
         super(threads -> JdbcLink.connector(dataSource, threads));

@@ -10,7 +10,7 @@ public final class R2dbcGroupStore extends Table implements SqlGroupStore {
     private final @Nullable String host;
 
     /**
-     * Creates a store, which connects at its first call. The factory must lead to the primary server, and must stay
+     * Creates a store that connects on first use. The factory must point to the primary database server, and must stay
      * open until the store is closed.
      */
     public R2dbcGroupStore(ConnectionFactory connectionFactory) {

@@ -3,8 +3,8 @@ package io.reactorraft.sql;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Signals that the table, its primary key or a right to the table is missing. The message ends with the
- * {@link #statement()} that mends the fault.
+ * Signals that the table, its primary key or a required privilege is missing. The message ends with the
+ * {@link #statement()} that fixes the problem.
  */
 public final class SchemaException extends DatabaseException {
 

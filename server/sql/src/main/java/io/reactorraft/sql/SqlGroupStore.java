@@ -4,24 +4,24 @@ import io.reactorraft.spi.GroupStore;
 import reactor.core.publisher.Mono;
 
 /**
- * A {@link GroupStore} in the table {@code reactor_raft} of PostgreSQL, MySQL, MariaDB or H2. The scripts that create
- * the table are on the class path: {@code io/reactorraft/sql/schema-postgresql.sql} and its siblings, and
+ * A {@link GroupStore} in the table {@code reactor_raft} of PostgreSQL, MySQL, MariaDB or H2. The class path contains a
+ * schema script for each database, such as {@code io/reactorraft/sql/schema-postgresql.sql}, and
  * {@code io/reactorraft/sql/changelog.xml} for Liquibase.
  *
- * <p>The store takes one connection at its first call and keeps that connection, so an exhausted pool does not delay
- * later calls. The store replaces a connection that has failed a call, hangs, or is 30 minutes old. Each statement
- * commits by itself, outside the caller's transaction. On MySQL and MariaDB the user must not have the right to write
- * to a read-only server, or a leader goes on writing to a former primary.
+ * <p>The store obtains one connection on first use and keeps it, so an exhausted pool does not delay later calls. It
+ * replaces a connection that fails, hangs, or is 30 minutes old. Statements are auto-committed, outside the caller's
+ * transaction. On MySQL and MariaDB, the user must not have the privilege to write to a read-only server. Otherwise,
+ * the leader continues to write to the former primary after a failover.
  *
- * <p>A call fails with a {@link SchemaException} if the table, its key or a right is missing, with an
+ * <p>A call fails with a {@link SchemaException} if the table, its key or a privilege is missing, with an
  * {@link UnsupportedDatabaseException} if the database is not supported, and otherwise with a
  * {@link DatabaseException}.
  *
- * <p><b>Threads.</b> Any thread may call. Publishers signal on a thread of the store, which must not be blocked.
+ * <p>The store is thread-safe. Its publishers signal on the store's own thread, which must not be blocked.
  */
 public interface SqlGroupStore extends GroupStore {
 
-    /** Creates the table, unless it exists. Several instances may do so at once. */
+    /** Creates the table if it does not exist. Several instances may call this concurrently. */
     Mono<Void> createTable();
 
     /** Completes if the store can read and write the table. It changes no row. */
@@ -30,6 +30,6 @@ public interface SqlGroupStore extends GroupStore {
     /** Emits whether the database is H2 and runs inside this process. */
     Mono<Boolean> isEmbedded();
 
-    /** Gives the connection back. Unanswered and later calls fail. */
+    /** Releases the connection. Pending and later calls fail. */
     Mono<Void> close();
 }

@@ -1,6 +1,6 @@
 package io.reactorraft.sql;
 
-/** The database is none of PostgreSQL, MySQL, MariaDB and H2. Trying again does not help. */
+/** Signals that the database is not PostgreSQL, MySQL, MariaDB or H2. Retrying does not help. */
 public final class UnsupportedDatabaseException extends UnsupportedOperationException {
 
     private static final long serialVersionUID = 1L;

@@ -1,11 +1,11 @@
 /**
- * Lets a group meet in a table of PostgreSQL, MySQL, MariaDB or H2, through JDBC or R2DBC.
+ * Lets instances find their group through a table in PostgreSQL, MySQL, MariaDB or H2, using JDBC or R2DBC.
  *
- * <p>Begin with {@code SqlGroupStore}. {@code Table} has the statements, and {@code Dialect} has the differences
- * between the databases. {@code KeptConnection} replaces a connection that fails, and {@code Diagnosis} explains the
- * errors of drivers.
+ * <p>Begin with {@code SqlGroupStore}. {@code Table} contains the statements, and {@code Dialect} the differences
+ * between the databases. {@code KeptConnection} replaces a failed connection, and {@code Diagnosis} explains driver
+ * errors.
  *
- * <p><b>Threads.</b> An SQL store orders its calls on {@code reactor-raft-sql}, and calls the driver on
+ * <p><b>Threads.</b> An SQL store serialises its calls on {@code reactor-raft-sql}, and calls the driver on
  * {@code reactor-raft-sql-driver}, which may block.
  */
 @NullMarked

@@ -15,11 +15,12 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs bare cores, without the runtime, under the faults of {@link SimulatedCluster} and those that only a core knows:
- * membership changes in single steps and joint ones, learners, transfers, snapshots with compaction, disks that are lost
- * for good, tiny limits, and both ways of writing to the disk.
+ * Simulates the Raft core without the node's runtime. In addition to the faults of {@link SimulatedCluster}, it covers
+ * single-step and joint membership changes, learners, leadership transfers, snapshots with compaction, permanently lost
+ * disks, very small limits, and both modes of writing to disk.
  *
- * <p>For those who work on the core; a state machine is tested with {@link SimulatedCluster}. Runs on the caller's thread.
+ * <p>This class is for developers of the core, and runs on the calling thread. To test a state machine, use
+ * {@link SimulatedCluster}.
  */
 public final class CoreCluster {
     private static final long FAULTS_NANOS = TimeUnit.SECONDS.toNanos(15);
@@ -38,10 +39,10 @@ public final class CoreCluster {
     }
 
     /**
-     * Runs one seed to its end, or to its first violation.
+     * Runs one seed until it finishes or violates an invariant.
      *
-     * @param nodes voters at the beginning
-     * @param listener is told what happens, line by line; null: nobody
+     * @param nodes the initial number of voters
+     * @param listener receives a line for each event. May be null
      */
     public static SimulationReport run(FaultMode mode, int nodes, long seed, @Nullable Consumer<String> listener) {
         return new CoreCluster(new CoreGroup(nodes, seed, listener), seed).run(mode);

@@ -33,13 +33,14 @@ import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
 /**
- * What every {@link DiskStateMachine} owes its node. Extend it, and say how to make one, how to change its state, and how to read it.
+ * Contract tests for a {@link DiskStateMachine}. Extend this class, and implement the methods that create the state
+ * machine, change its state and read its state.
  *
- * <p>A crash is a copy of the store's directory, taken while the store is open. A copy has all that the store has written, with or without
- * fsync. So these tests cannot tell whether a commit outlasts a loss of power.
+ * <p>The tests simulate a crash by copying the directory of the open store. The copy contains everything that the store
+ * has written, with or without fsync, so the tests cannot verify that a commit survives a power loss.
  *
- * @param <M> the state machine
- * @param <C> its commands
+ * @param <M> the type of the state machine
+ * @param <C> the type of its commands
  */
 @DisplayName("A state machine on disk")
 public abstract class DiskStateMachineContract<M extends DiskStateMachine<C, ?>, C> {
@@ -52,29 +53,29 @@ public abstract class DiskStateMachineContract<M extends DiskStateMachine<C, ?>,
     private final List<M> machines = new ArrayList<>();
     private Path root = Path.of("");
 
-    /** A new state machine that was not opened. Several are open at once, each in a directory of its own. */
+    /** Creates an unopened state machine. Tests open several at the same time, each in its own directory. */
     protected abstract M stateMachine();
 
     /**
-     * A command that the state machine accepts after those with lower numbers, and that changes its {@link #state}.
+     * Creates a command that changes the {@link #state} and is accepted after the commands with lower numbers.
      *
-     * @param number counts from 0
-     * @param text 4 KiB for the store to keep. If commands cannot carry it, a large transaction needs many more of them, and takes long
+     * @param number the command's sequence number, starting at 0
+     * @param text a 4 KiB payload to store. Without it, a large transaction needs many more commands and is slow
      */
     protected abstract C command(int number, String text);
 
     /**
-     * Reads the state, as a query of {@code RaftNode.read} would. The answer never changes, and is compared with {@code equals}. A count
-     * and a checksum are enough. Include what the state machine caches in memory.
+     * Reads the state, like a query of {@code RaftNode.read}. The result must be immutable and is compared with
+     * {@code equals}. A count and a checksum are enough. Include anything that the state machine caches in memory.
      */
     protected abstract Object state(M machine) throws Exception;
 
-    /** How many bytes of commands the largest transaction has. Raise it if the store's write buffer is larger. */
+    /** Returns the total command size of the largest transaction. Increase it if the store's write buffer is larger. */
     protected int largeTransactionBytes() {
         return 48 << 20;
     }
 
-    /** How long a transaction is left open, to find a store that commits on a timer. */
+    /** Returns how long a transaction is left open, to detect a store that commits on a timer. */
     protected Duration idleTime() {
         return Duration.ofSeconds(2);
     }

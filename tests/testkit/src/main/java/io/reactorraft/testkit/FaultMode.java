@@ -1,9 +1,9 @@
 package io.reactorraft.testkit;
 
-/** Which faults a simulation meets. Either finds at once what the other hardly ever finds: run both. */
+/** How a simulation injects faults. Run both modes, because each quickly finds bugs that the other rarely finds. */
 public enum FaultMode {
     /** Random faults at random times. */
     UNIFORM,
-    /** A nemesis: one hard situation after another, with clients on every side of it. */
+    /** A sequence of deliberately difficult scenarios, with clients on every side of each fault. */
     PHASED
 }

@@ -13,18 +13,18 @@ import java.util.function.IntUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Loopback ports for nodes of a test, that nobody listens on. They come from below the range that the kernel gives to
- * outgoing connections: there, a peer that dials a node which is down can be given the node's own port, is then connected
- * to itself, and the node finds its address in use when it starts.
+ * Finds unused loopback ports for the nodes of a test. The ports are below the kernel's ephemeral range. Within that
+ * range, a peer that connects to a stopped node can be assigned the node's own port and connect to itself. The node
+ * would then find its address in use when it restarts.
  *
- * <p>Up to 40 JVMs of one machine each take their ports in turn from a block of their own, so tests that run at once get different
- * ports. A further JVM, or one whose block is in use, takes ports at random.
+ * <p>Up to 40 JVMs on a machine each allocate ports sequentially from their own block, so concurrent tests get
+ * different ports. Additional JVMs, and JVMs whose block is in use, choose ports at random.
  */
 public final class FreePorts {
-    /** The lowest port that is given. */
+    /** The lowest port that can be returned. */
     public static final int LOWEST = 20_000;
 
-    /** Ports are below this one, and so below {@code ip_local_port_range} as Linux has it by default. */
+    /** The exclusive upper limit for ports, which is below Linux's default {@code ip_local_port_range}. */
     public static final int HIGHEST = 32_000;
 
     private static final int ATTEMPTS = 1_000;
@@ -33,7 +33,7 @@ public final class FreePorts {
 
     private FreePorts() {}
 
-    /** So many different ports, free at this moment. */
+    /** Returns the given number of distinct ports that are currently free. */
     public static List<Integer> find(int count) {
         PortBlock own = ownBlock();
         return firstFree(
@@ -41,15 +41,15 @@ public final class FreePorts {
                 attempt -> own != null && attempt < PortBlock.SIZE ? own.next() : any(ThreadLocalRandom.current()));
     }
 
-    /** One port, free at this moment. */
+    /** Returns a port that is currently free. */
     public static int one() {
         return find(1).get(0);
     }
 
     /**
-     * So many different ports, free at this moment. They come from the whole range, so another test may be given them too.
+     * Returns distinct free ports chosen at random from the whole range, so another test may receive them too.
      *
-     * @throws IllegalStateException nearly all are taken
+     * @throws IllegalStateException if nearly all ports are in use
      */
     public static List<Integer> find(int count, Random random) {
         return firstFree(count, attempt -> any(random));

@@ -15,19 +15,19 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * What a {@link LogStore} that knows of full disks owes the nodes that write to it, beside all of {@link LogStoreContract}.
- * Extend it, and say how the disk becomes full and how there is room again.
+ * Extends {@link LogStoreContract} with tests for a {@link LogStore} that detects a full disk. Extend this class, and
+ * implement the methods that fill the disk and free space again.
  */
 public abstract class FullDiskContract extends LogStoreContract {
 
     /**
-     * Makes the disk so full that the store refuses entries.
+     * Fills the disk until the store rejects entries.
      *
-     * @return the last index that it took of {@link #GROUP}, all in term 1, from 1 on
+     * @return the index of the last accepted entry of {@link #GROUP}. The entries must start at 1 and have term 1
      */
     protected abstract long fill(LogStore store) throws Exception;
 
-    /** Makes room, and returns once the store, which looks by itself, has begun to use it. */
+    /** Frees disk space, and returns once the store has detected the space and started to use it. */
     protected abstract void makeRoom(LogStore store) throws Exception;
 
     @Test

@@ -25,7 +25,10 @@ import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
-/** What a {@link LogStore} and a {@link SnapshotStore} owe if they list and delete groups, and let them rejoin. Extend it, and say how to make them. */
+/**
+ * Contract tests for a {@link LogStore} and a {@link SnapshotStore} that support listing, deleting and rejoining
+ * groups. Extend this class and implement the methods that create the stores.
+ */
 @DisplayName("Stores that delete groups")
 public abstract class GroupDeletionContract {
     private static final Duration SOON = Duration.ofSeconds(60);
@@ -38,10 +41,10 @@ public abstract class GroupDeletionContract {
     private @Nullable LogStore log;
     private @Nullable SnapshotStore snapshots;
 
-    /** A log that was not opened. Logs of one test find each other's files. */
+    /** Creates an unopened log store. The stores of one test must see each other's files. */
     protected abstract LogStore logStore();
 
-    /** The same for snapshots. */
+    /** Creates an unopened snapshot store. The stores of one test must see each other's files. */
     protected abstract SnapshotStore snapshotStore();
 
     @BeforeEach

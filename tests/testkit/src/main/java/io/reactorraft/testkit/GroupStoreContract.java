@@ -18,19 +18,19 @@ import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
 /**
- * What every {@link GroupStore} owes the nodes that meet in it. Extend it, and say how to make one. Each test takes new group names and
- * leaves its records behind. Outages and durability depend on the server, and need tests of your own.
+ * Contract tests for a {@link GroupStore}. Extend this class and implement {@link #store}. Each test uses new group
+ * names and does not delete its records. Outages and durability depend on the server, so test them separately.
  */
 public abstract class GroupStoreContract {
 
-    /** The longest that anything here may take. */
+    /** The timeout for each operation in these tests. */
     protected static final Duration SOON = Duration.ofSeconds(60);
 
     private static final String NAME = "group";
 
     private final String group = UUID.randomUUID() + "/orders";
 
-    /** A store as another instance of the application would have it. Stores of one test share their records. You close them. */
+    /** Creates a store for one application instance. A test's stores share their records, and you must close them. */
     protected abstract GroupStore store();
 
     @Test
@@ -184,7 +184,7 @@ public abstract class GroupStoreContract {
         return items.collectList().blockOptional(SOON).orElseThrow();
     }
 
-    /** A record with this text. */
+    /** Creates a record with this version and text. */
     protected static Versioned value(long version, String text) {
         return new Versioned(version, StandardCharsets.UTF_8.encode(text));
     }

@@ -1,6 +1,6 @@
 package io.reactorraft.testkit;
 
-/** What is counted in a simulation, because a run without it proves little. */
+/** The events that a simulation counts, to show which situations a run has covered. */
 public enum Happening {
     /** A node became leader of a term. */
     ELECTION,
@@ -14,65 +14,65 @@ public enum Happening {
     JOINT_CHANGE,
     /** One member was added, removed, promoted or demoted in a single step. */
     SIMPLE_CHANGE,
-    /** Somebody asked for a change of the members. */
+    /** A membership change was requested. */
     CHANGE_ASKED,
-    /** It was told that the change is made. */
+    /** A membership change was reported as complete. */
     CHANGE_DONE,
-    /** It was told that the change is refused, or is not done yet. */
+    /** A membership change was reported as rejected or not yet complete. */
     CHANGE_NOT_DONE,
-    /** A process that asked to join was refused for good, or found nobody. */
+    /** A process that tried to join was permanently rejected or reached no member. */
     JOIN_REFUSED,
-    /** One that was removed, or whose place another disk has, was told so and ended. */
+    /** A removed or replaced member was rejected by its peers and terminated. */
     REFUSED_FOR_GOOD,
-    /** One that was removed found out, and ended in order. */
+    /** A removed member detected its removal and stopped gracefully. */
     REMOVED_ENDED,
-    /** Leadership was asked to go to a named member. */
+    /** A leadership transfer to a specific member was requested. */
     TRANSFER,
     /** A process was killed. */
     CRASH,
-    /** A process was killed while it had handed its disk what was not yet synced, and lost it. */
+    /** A process was killed and lost writes that had not been synced. */
     LOSSY_CRASH,
     /** A disk was emptied, and its member replaced by another one. */
     WIPED_DISK,
-    /** One whose disk was emptied came back with the list of members that founded the group. */
+    /** A member with a wiped disk restarted with the group's initial member list. */
     FIRST_FLAGS_AGAIN,
-    /** A directory was put back from an older copy, and its member was sent away. */
+    /** A data directory was restored from an older copy, and its member was rejected. */
     OLDER_COPY_REFUSED,
-    /** The clone of a machine was started beside the original, and was sent away. */
+    /** A clone of a machine was started alongside the original, and was rejected. */
     CLONE_REFUSED,
-    /** Directories were put back from copies of different moments, and a member was kept apart that had committed something else. */
+    /** Data directories were restored from different times, and a member with a diverged log was quarantined. */
     HISTORY_KEPT_APART,
     /** A member was started at another address. */
     MEMBER_MOVED,
-    /** A sync failed, and the node ended. */
+    /** An fsync failed, and the node terminated. */
     DISK_FAILURE,
-    /** The network was divided, in both directions or in one. */
+    /** The network was partitioned in one or both directions. */
     PARTITION,
-    /** A whole process stood still for a while. */
+    /** A whole process was paused. */
     PAUSE,
     /** A proposal was acknowledged as applied. */
     WRITE_ACKNOWLEDGED,
-    /** A proposal's outcome was told to be unknown. */
+    /** A proposal failed with an unknown outcome. */
     OUTCOME_UNKNOWN,
-    /** A proposal was told never to be applied. */
+    /** A proposal failed with the guarantee that it will never be applied. */
     NOT_APPLIED,
-    /** A client left before it had an outcome; at once, or while its command was on its way. */
+    /** A client cancelled before receiving an outcome, either immediately or while its command was in flight. */
     CLIENT_LEFT,
-    /** A read was answered, linearizable by a quorum or by a lease. */
+    /** A linearizable read succeeded, confirmed by a quorum or by a lease. */
     READ_ANSWERED,
-    /** One of them was asked for by lease, in a group that has leases. */
+    /** A lease read succeeded in a group that has lease reads enabled. */
     LEASE_READ_ANSWERED,
-    /** A command of a session was tried again, and had an outcome. */
+    /** A command in a session was retried and received an outcome. */
     RETRY_SETTLED,
     /** A stream of commands ended before all of it was applied. */
     STREAM_BROKEN,
     /** A stream of commands was applied to its end. */
     STREAM_COMPLETED,
-    /** Work that only a leader does began. */
+    /** Leader-only work started. */
     LEADER_WORK,
-    /** A leader whose disk gave no answer handed over. */
+    /** A leader with an unresponsive disk handed over its leadership. */
     STALLED_LEADER_REPLACED,
-    /** A member took a peer's process for gone, rightly or not. */
+    /** A member concluded, correctly or not, that a peer's process had terminated. */
     PROCESS_GONE,
     /** A leader was killed, and another one led within half an election timeout. */
     FAST_FAILOVER,
@@ -82,6 +82,6 @@ public enum Happening {
     MESSAGE_DUPLICATED,
     /** A whole history of clients was found to be linearizable with respect to its model. */
     HISTORY_LINEARIZABLE,
-    /** A history was too hard to decide within the limit; that the log's order explains it was checked anyway. */
+    /** The linearizability search reached its limit. The history was still checked against the order of the log. */
     HISTORY_UNDECIDED
 }

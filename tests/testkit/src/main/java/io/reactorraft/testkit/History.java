@@ -5,31 +5,31 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records what concurrent clients ask and are told, in the order in which it happens.
+ * Records the requests and responses of concurrent clients in the order in which they occur.
  *
- * <p>Safe for any number of threads. Record an invocation before the request leaves and a return after the answer came,
- * or the history claims more than was observed.
+ * <p>Thread-safe. Record an invocation before sending the request, and record its return after receiving the response.
+ * Otherwise, the history implies an ordering that was not observed.
  */
 public final class History<I, O> {
 
-    /** No history is longer, unless its maker says otherwise. */
+    /** The default maximum number of operations in a history. */
     public static final int MAX_OPERATIONS = 1_000_000;
 
     private final int maxOperations;
     private final List<Call> calls = new ArrayList<>();
     private long time;
 
-    /** An empty history of at most {@link #MAX_OPERATIONS}. */
+    /** Creates an empty history that is limited to {@link #MAX_OPERATIONS}. */
     public History() {
         this(MAX_OPERATIONS);
     }
 
-    /** An empty history of at most so many operations. */
+    /** Creates an empty history that is limited to the given number of operations. */
     public History(int maxOperations) {
         this.maxOperations = maxOperations;
     }
 
-    /** One operation under way. Left alone, its outcome stays unknown. */
+    /** An operation in progress. Its outcome stays unknown unless one of these methods is called. */
     public final class Call {
         private final long client;
         private final I input;
@@ -44,7 +44,7 @@ public final class History<I, O> {
             this.invokedAt = invokedAt;
         }
 
-        /** It was answered. */
+        /** Records the operation's response. */
         public void returned(O answer) {
             synchronized (History.this) {
                 requireOpen();
@@ -53,7 +53,7 @@ public final class History<I, O> {
             }
         }
 
-        /** It is certain that it had no effect and never will: the history forgets it. */
+        /** Removes the operation from the history, because it certainly had no effect and never will. */
         public void neverHappened() {
             synchronized (History.this) {
                 requireOpen();
@@ -69,9 +69,9 @@ public final class History<I, O> {
     }
 
     /**
-     * A client asks.
+     * Records that a client starts an operation.
      *
-     * @throws IllegalStateException where the history is full
+     * @throws IllegalStateException if the history is full
      */
     public synchronized Call invoke(long client, I input) {
         if (calls.size() >= maxOperations) {
@@ -82,7 +82,7 @@ public final class History<I, O> {
         return call;
     }
 
-    /** What happened so far, in the order of invocation. */
+    /** Returns the operations recorded so far, in the order of invocation. */
     public synchronized List<Operation<I, O>> operations() {
         List<Operation<I, O>> operations = new ArrayList<>(calls.size());
         for (Call call : calls) {

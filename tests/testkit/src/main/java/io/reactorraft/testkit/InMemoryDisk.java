@@ -21,9 +21,9 @@ import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 
 /**
- * A disk for {@link InMemoryLogStore}s, which outlives them, and whose syncs and power are in the hands of the test.
+ * A simulated disk that outlives its {@link InMemoryLogStore}s. A test can stall its fsyncs and cut its power.
  *
- * <p>Thread-safe. While syncs are held, nothing that was written is durable, shown or answered.
+ * <p>Thread-safe. While fsyncs are stalled, new writes do not become durable or visible, and do not complete.
  */
 public final class InMemoryDisk {
     private static final AtomicLong DATA_IDS = new AtomicLong();
@@ -36,7 +36,7 @@ public final class InMemoryDisk {
     private boolean held;
     private boolean full;
 
-    /** An empty disk. */
+    /** Creates an empty disk. */
     public InMemoryDisk() {
         this(DATA_IDS::incrementAndGet);
     }
@@ -45,12 +45,12 @@ public final class InMemoryDisk {
         this.dataIds = dataIds;
     }
 
-    /** From now on there is no room for entries, but for changes of the configuration. */
+    /** Simulates a full disk, which rejects all entries except configuration changes. */
     public synchronized void fill() {
         full = true;
     }
 
-    /** There is room again. */
+    /** Undoes {@link #fill}. */
     public synchronized void makeRoom() {
         full = false;
     }
@@ -59,12 +59,12 @@ public final class InMemoryDisk {
         return full;
     }
 
-    /** Writes wait from now on, as if a sync took for ever. */
+    /** Stalls all writes until {@link #release}, as if an fsync were hanging. */
     public synchronized void hold() {
         held = true;
     }
 
-    /** Writes that waited become durable, in order, and are answered on this thread; later ones wait no more. */
+    /** Ends the stall. Waiting writes become durable in order and complete on the calling thread. */
     public void release() {
         List<Pending> released;
         synchronized (this) {
@@ -76,8 +76,8 @@ public final class InMemoryDisk {
     }
 
     /**
-     * What was not synced is gone: writes that wait, which are never answered, and commit indexes that were not synced with
-     * anything else. Stores lose their directories, which can be opened anew.
+     * Simulates a power loss. Stalled writes are lost and never complete, and unsynced commit indices are lost too.
+     * Open stores lose access to their directories, which can then be opened again.
      */
     public synchronized void losePower() {
         held = false;
@@ -177,7 +177,7 @@ public final class InMemoryDisk {
         return snapshots.computeIfAbsent(path, none -> new HashMap<>());
     }
 
-    /** A disk with the same snapshots, and without logs. */
+    /** Returns a new disk with the same snapshots and no logs. */
     public synchronized InMemoryDisk copyOfSnapshots() {
         InMemoryDisk copy = new InMemoryDisk();
         snapshots.forEach((path, each) -> copy.snapshots.put(path, new HashMap<>(each)));
@@ -185,7 +185,7 @@ public final class InMemoryDisk {
         return copy;
     }
 
-    /** A disk with the same logs, snapshots and data ids, as the clone of a machine has. No store holds its directories. */
+    /** Returns a clone with the same logs, snapshots and data ids. None of its directories is open. */
     public synchronized InMemoryDisk copy() {
         InMemoryDisk copy = copyOfSnapshots();
         directories.forEach((path, each) -> copy.directories.put(path, each.copy()));

@@ -9,7 +9,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
-/** A {@link GroupStore} for nodes in one process. It answers on the caller's thread. Thread-safe. */
+/** A {@link GroupStore} for nodes in one process. It signals on the calling thread. Thread-safe. */
 public final class InMemoryGroupStore implements GroupStore {
 
     private final Map<String, ConcurrentMap<String, GroupStore.Versioned>> groups = new ConcurrentHashMap<>();

@@ -20,13 +20,13 @@ import reactor.core.Disposable;
 import reactor.core.publisher.Mono;
 
 /**
- * A log that keeps every promise but to survive the process: it passes {@link LogStoreContract}.
+ * A log store that passes {@link LogStoreContract} but does not survive the process.
  *
- * <p>What it writes lies on an {@link InMemoryDisk}, from which another store can open it again, and which can be told to
- * hold its syncs, to be full or to lose power.
+ * <p>The data is stored on an {@link InMemoryDisk}, from which another store can reopen it. A test can make that disk
+ * stall, fill up or lose power.
  *
- * <p><b>Threads.</b> Callable from any; everything is done, and signalled, on the thread that calls, or on that of {@link
- * InMemoryDisk#release}.
+ * <p>Thread-safe. Operations run and signal on the calling thread, or on the thread that calls
+ * {@link InMemoryDisk#release}.
  */
 public final class InMemoryLogStore implements LogStore {
     private final InMemoryDisk disk;
@@ -35,12 +35,12 @@ public final class InMemoryLogStore implements LogStore {
     private @Nullable Path directory;
     private boolean closed;
 
-    /** A store with a disk of its own. */
+    /** Creates a store with its own disk. */
     public InMemoryLogStore() {
         this(new InMemoryDisk());
     }
 
-    /** A store whose log lies on the disk given. */
+    /** Creates a store on the given disk. */
     public InMemoryLogStore(InMemoryDisk disk) {
         this.disk = disk;
     }

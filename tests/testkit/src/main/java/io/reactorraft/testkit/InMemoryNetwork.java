@@ -14,11 +14,12 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.scheduler.Scheduler;
 
 /**
- * A network without sockets, whose links can be cut and made to lose messages. Transports that it makes reach each other
- * by the addresses they were started with, as far as cluster and id agree. All else is judged by each group for itself.
+ * A network without sockets, in which a test can cut links and drop messages. Its transports reach each other at the
+ * addresses with which they were started, provided that the cluster id and member id match. Each group performs all
+ * other handshake checks itself.
  *
- * <p>Everything is delivered on workers of the scheduler that is given, one a transport. On a scheduler that runs one
- * task at a time, virtual time for instance, the same seed gives the same run. Thread-safe.
+ * <p>Each transport receives messages on its own worker of the given scheduler. If the scheduler runs one task at a
+ * time, as with virtual time, the same seed reproduces the same run. Thread-safe.
  */
 public final class InMemoryNetwork {
 
@@ -32,26 +33,26 @@ public final class InMemoryNetwork {
     private int nextPort = FIRST_PORT;
 
     /**
-     * A network that loses nothing.
+     * Creates a network that initially drops no messages.
      *
-     * @param seed decides which messages are lost once {@link #lose} says how many
+     * @param seed determines which messages are dropped after a call to {@link #lose}
      */
     public InMemoryNetwork(Scheduler scheduler, long seed) {
         this.scheduler = scheduler;
         this.random = new SplittableRandom(seed);
     }
 
-    /** A transport of this network, not started. */
+    /** Creates a transport on this network, without starting it. */
     public InMemoryTransport transport() {
         return new InMemoryTransport(this, scheduler.createWorker());
     }
 
-    /** An address on which nobody listens yet. */
+    /** Returns an unused address. */
     public synchronized String freeAddress() {
         return "memory:" + nextPort++;
     }
 
-    /** Loses this fraction of the messages, from 0 to 1, and reports none of them; requests are spared. */
+    /** Silently drops this fraction of the messages, from 0 to 1. Requests are not affected. */
     public synchronized void lose(double fraction) {
         if (!(fraction >= 0 && fraction <= 1)) {
             throw new IllegalArgumentException("a fraction is 0 to 1, got " + fraction);
@@ -59,7 +60,7 @@ public final class InMemoryNetwork {
         loss = fraction;
     }
 
-    /** Drops whatever passes between the two members, both ways. Idempotent. */
+    /** Drops all traffic between the two members, in both directions. Idempotent. */
     public synchronized void cut(String oneId, String otherId) {
         cuts.add(Set.of(oneId, otherId));
     }

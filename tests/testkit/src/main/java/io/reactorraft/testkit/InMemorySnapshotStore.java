@@ -22,12 +22,12 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * Snapshots that keep every promise but to survive the process: passes {@link SnapshotStoreContract}.
+ * A snapshot store that passes {@link SnapshotStoreContract} but does not survive the process.
  *
- * <p>They lie on an {@link InMemoryDisk}, where another store finds them again. What is saved is durable at once.
+ * <p>Snapshots are stored on an {@link InMemoryDisk}, where another store can find them. They are durable immediately.
  *
- * <p><b>Threads.</b> Callable from any; everything is done, and signalled, on the thread that subscribes, requests or emits.
- * No clock is asked: a content that stands still is waited for.
+ * <p>Thread-safe. Operations run and signal on the thread that subscribes, requests or emits. There are no timeouts, so
+ * the store waits indefinitely for stalled content.
  */
 public final class InMemorySnapshotStore implements SnapshotStore {
     private static final int BUFFERS_IN_FLIGHT = 4;
@@ -41,18 +41,18 @@ public final class InMemorySnapshotStore implements SnapshotStore {
 
     private record Opened(Path directory, Owner owner, LogStore log, Map<String, InMemorySnapshot> snapshots) {}
 
-    /** A store with a disk of its own. */
+    /** Creates a store with its own disk. */
     public InMemorySnapshotStore() {
         this(new InMemoryDisk());
     }
 
-    /** A store whose snapshots lie on the disk given. */
+    /** Creates a store on the given disk. */
     public InMemorySnapshotStore(InMemoryDisk disk) {
         this.disk = disk;
         this.place = null;
     }
 
-    /** A store whose snapshots lie at this place of the disk, whichever directory it is opened in. So that directory may be moved. */
+    /** Creates a store at a fixed path on the disk, so that the directory in which it is opened may be moved. */
     public InMemorySnapshotStore(InMemoryDisk disk, Path place) {
         this.disk = disk;
         this.place = place;
@@ -227,7 +227,7 @@ public final class InMemorySnapshotStore implements SnapshotStore {
         });
     }
 
-    /** Changes what lies on the disk, so that no checksum fits any more. */
+    /** Corrupts the stored snapshot, so that its checksum no longer matches. */
     public void damage(SnapshotMetadata snapshot) {
         synchronized (disk) {
             store().snapshots.computeIfPresent(snapshot.getSnapshotId(), (id, found) -> found.damaged());

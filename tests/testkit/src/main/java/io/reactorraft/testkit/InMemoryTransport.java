@@ -37,7 +37,7 @@ import reactor.core.scheduler.Scheduler;
  */
 public final class InMemoryTransport implements Transport {
 
-    /** Messages that may wait for one peer; the next one is dropped and the peer reported unreachable. */
+    /** The queue limit for one peer. Further messages are dropped, and the peer is reported as unreachable. */
     public static final int MAX_QUEUED_MESSAGES = 4_096;
 
     private final InMemoryNetwork network;

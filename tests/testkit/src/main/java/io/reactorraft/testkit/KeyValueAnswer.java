@@ -3,25 +3,25 @@ package io.reactorraft.testkit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a key-value store answers.
+ * A response from a key-value store.
  *
- * @param done whether the call did what it asked for; false: its condition did not hold, or there was nothing to get
- * @param value of a get; null for all other calls
+ * @param done whether the call succeeded. False if its condition failed or the key was not found
+ * @param value the value that a get returned, or null for other calls
  */
 public record KeyValueAnswer(boolean done, @Nullable String value) {
 
     /** A change was made. */
     public static final KeyValueAnswer DONE = new KeyValueAnswer(true, null);
 
-    /** The condition did not hold, so nothing was changed; or the key that was asked for is absent. */
+    /** The condition failed and nothing was changed, or the requested key does not exist. */
     public static final KeyValueAnswer NOTHING = new KeyValueAnswer(false, null);
 
-    /** A get found this; null: the key is absent. */
+    /** Creates the response to a get. Pass null if the key does not exist. */
     public static KeyValueAnswer found(@Nullable String value) {
         return value == null ? NOTHING : new KeyValueAnswer(true, value);
     }
 
-    /** As in {@code done}, {@code nothing}, or {@code 'the value'}. */
+    /** Returns {@code done}, {@code nothing}, or the value in single quotes. */
     @Override
     public String toString() {
         if (!done) {

@@ -3,10 +3,10 @@ package io.reactorraft.testkit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a client of a key-value store asks.
+ * A request to a key-value store.
  *
- * @param value what is written or appended; null where nothing is
- * @param expected for {@link Kind#COMPARE_AND_SET}: null, that the key is absent
+ * @param value the value to write or append, or null for other calls
+ * @param expected the value that {@link Kind#COMPARE_AND_SET} expects, or null to expect a missing key
  */
 public record KeyValueCall(
         Kind kind,
@@ -14,46 +14,46 @@ public record KeyValueCall(
         @Nullable String value,
         @Nullable String expected) {
 
-    /** The calls there are. */
+    /** The type of a request. */
     public enum Kind {
-        /** Answers the value. */
+        /** Returns the value. */
         GET,
         /** Replaces the value. */
         PUT,
         /** Adds to the end of the value. */
         APPEND,
-        /** Removes the key; refused where there is none. */
+        /** Removes the key. Fails if the key does not exist. */
         DELETE,
-        /** Replaces the value if it is the expected one; else refused. */
+        /** Replaces the value if it equals the expected value, and fails otherwise. */
         COMPARE_AND_SET
     }
 
-    /** A read. */
+    /** Creates a request that reads a key. */
     public static KeyValueCall get(String key) {
         return new KeyValueCall(Kind.GET, key, null, null);
     }
 
-    /** A write. */
+    /** Creates a request that writes a key. */
     public static KeyValueCall put(String key, String value) {
         return new KeyValueCall(Kind.PUT, key, value, null);
     }
 
-    /** An append; to an absent key, a write. */
+    /** Creates a request that appends to a key's value, or creates the key if it is missing. */
     public static KeyValueCall append(String key, String value) {
         return new KeyValueCall(Kind.APPEND, key, value, null);
     }
 
-    /** A removal. */
+    /** Creates a request that deletes a key. */
     public static KeyValueCall delete(String key) {
         return new KeyValueCall(Kind.DELETE, key, null, null);
     }
 
-    /** A write on a condition; {@code expected} null: only where the key is absent. */
+    /** Creates a conditional write. If {@code expected} is null, the key must not exist. */
     public static KeyValueCall compareAndSet(String key, @Nullable String expected, String value) {
         return new KeyValueCall(Kind.COMPARE_AND_SET, key, value, expected);
     }
 
-    /** As in {@code put(k, 1)}. */
+    /** Returns text such as {@code put(k, 1)}. */
     @Override
     public String toString() {
         return switch (kind) {

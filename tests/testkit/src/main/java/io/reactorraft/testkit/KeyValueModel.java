@@ -3,15 +3,15 @@ package io.reactorraft.testkit;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** A key-value store: the state of a key is its value, or nothing. Immutable; safe for any thread. */
+/** The sequential model of a key-value store, in which each key has a value or is missing. Immutable. */
 public final class KeyValueModel implements SequentialModel<KeyValueModel.Slot, KeyValueCall, KeyValueAnswer> {
 
     private final Slot initial;
 
     /**
-     * What a key holds.
+     * The state of one key.
      *
-     * @param value null: the key is absent
+     * @param value the key's value, or null if the key does not exist
      */
     public record Slot(@Nullable String value) {}
 
@@ -19,12 +19,12 @@ public final class KeyValueModel implements SequentialModel<KeyValueModel.Slot, 
         this.initial = initial;
     }
 
-    /** No key exists at first. */
+    /** Creates a model in which no key exists initially. */
     public static KeyValueModel startingEmpty() {
         return new KeyValueModel(new Slot(null));
     }
 
-    /** Every key has this value at first, as in stores that do not tell an absent key from an empty value. */
+    /** Creates a model in which all keys start with this value, for stores that treat missing keys as empty values. */
     public static KeyValueModel startingWith(String value) {
         return new KeyValueModel(new Slot(value));
     }

@@ -8,30 +8,33 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Decides whether a concurrent history is linearizable: whether each operation can be given one instant between its call
- * and its return, so that a single object, used at these instants one after the other, gives the same answers (Herlihy
- * and Wing, 1990).
+ * Checks whether a concurrent history is linearizable (Herlihy and Wing, 1990). It is linearizable if each operation
+ * can be assigned an instant between its call and its return, such that running the operations sequentially in that
+ * order produces the same responses.
  *
- * <p>Each key is checked for itself, since a history is linearizable exactly if it is so key by key. The question is
- * NP-complete; a search that has tried {@code maxConfigurations} combinations on one key gives up and says so.
+ * <p>Keys are checked independently, because a history is linearizable exactly if it is linearizable for each key. The
+ * problem is NP-complete, so the result is undecided after {@code maxConfigurations} combinations on one key.
  *
- * <p>Immutable; safe for any thread. A check works on the caller's thread and may take long: never call it on a thread
- * that must not block.
+ * <p>Immutable and thread-safe. A check runs on the calling thread and may be slow, so never run it on a non-blocking
+ * thread.
  */
 public final class LinearizabilityChecker<S, I, O> {
 
-    /** Enough for thousands of operations on a key with a few dozen open ones; about 1 GB at the worst. */
+    /**
+     * The default search limit. It is enough for thousands of operations on a key, of which a few dozen have unknown
+     * outcomes, and needs at most about 1 GB of memory.
+     */
     public static final int MAX_CONFIGURATIONS = 4_000_000;
 
     private final SequentialModel<S, I, O> model;
     private final int maxConfigurations;
 
-    /** Checks against this model, with up to {@link #MAX_CONFIGURATIONS} a key. */
+    /** Creates a checker for this model that tries up to {@link #MAX_CONFIGURATIONS} combinations per key. */
     public LinearizabilityChecker(SequentialModel<S, I, O> model) {
         this(model, MAX_CONFIGURATIONS);
     }
 
-    /** Checks against this model, giving up on a key after so many combinations. */
+    /** Creates a checker for this model that tries up to the given number of combinations per key. */
     public LinearizabilityChecker(SequentialModel<S, I, O> model, int maxConfigurations) {
         if (maxConfigurations <= 0) {
             throw new IllegalArgumentException("maxConfigurations must be positive: " + maxConfigurations);
@@ -40,7 +43,7 @@ public final class LinearizabilityChecker<S, I, O> {
         this.maxConfigurations = maxConfigurations;
     }
 
-    /** The verdict; of several keys that fail, the first in the order of keys is explained. */
+    /** Checks a history. If several keys fail, the verdict explains the first in key order. */
     public Verdict<I, O> check(List<Operation<I, O>> history) {
         Map<String, List<Operation<I, O>>> byKey = new TreeMap<>();
         for (Operation<I, O> operation : history) {

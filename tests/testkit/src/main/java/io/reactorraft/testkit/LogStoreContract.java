@@ -25,14 +25,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import reactor.core.publisher.Mono;
 
-/** What every {@link LogStore} owes the nodes that write to it. Extend it, and say how to make one. */
+/** Contract tests for a {@link LogStore}. Extend this class and implement {@link #store}. */
 @DisplayName("A log store")
 public abstract class LogStoreContract {
 
-    /** The longest that anything here may take. */
+    /** The timeout for each operation in these tests. */
     protected static final Duration SOON = Duration.ofSeconds(60);
 
-    /** The group that the tests speak of, unless they speak of another. */
+    /** The group id that the tests use by default. */
     protected static final String GROUP = "orders";
 
     private static final HardState UNCHANGED = HardState.getDefaultInstance();
@@ -42,7 +42,7 @@ public abstract class LogStoreContract {
     @TempDir
     private Path directory;
 
-    /** A store that was not opened. Stores of one test find each other's files. */
+    /** Creates an unopened store. The stores of one test must see each other's files. */
     protected abstract LogStore store();
 
     @AfterEach
@@ -398,7 +398,7 @@ public abstract class LogStoreContract {
         return directory;
     }
 
-    /** A store that is open in {@link #directory}. */
+    /** Creates a store and opens it in {@link #directory}. */
     protected final LogStore open() {
         LogStore store = newStore();
         store.open(directory, "c1", "n1").block(SOON);
@@ -411,14 +411,14 @@ public abstract class LogStoreContract {
         return open();
     }
 
-    /** Entries of consecutive indexes, each with data of its own. */
+    /** Creates entries with consecutive indices and distinct data. */
     protected static List<Entry> entries(long first, long last, long term) {
         return LongStream.rangeClosed(first, last)
                 .mapToObj(index -> entry(index, term))
                 .toList();
     }
 
-    /** An entry whose data tells its term and index. */
+    /** Creates an entry whose data contains its term and index. */
     protected static Entry entry(long index, long term) {
         return Entry.newBuilder()
                 .setTerm(term)
@@ -427,7 +427,7 @@ public abstract class LogStoreContract {
                 .build();
     }
 
-    /** What a node makes durable of its term, its vote and its commit index. */
+    /** Creates a HardState with this term, vote and commit index. */
     protected static HardState hardState(long term, String vote, long commit) {
         return HardState.newBuilder()
                 .setTerm(term)
@@ -436,7 +436,7 @@ public abstract class LogStoreContract {
                 .build();
     }
 
-    /** The mark of a snapshot. */
+    /** Creates the metadata with which the log records a snapshot. */
     protected static SnapshotMetadata snapshot(long index, long term) {
         return SnapshotMetadata.newBuilder()
                 .setGroupId(GROUP)
@@ -447,17 +447,17 @@ public abstract class LogStoreContract {
                 .build();
     }
 
-    /** Appends, and waits until it is durable. */
+    /** Appends the entries and waits until they are durable. */
     protected static void append(LogStore store, List<Entry> entries) {
         store.append(GROUP, UNCHANGED, entries).block(SOON);
     }
 
-    /** Reads, and waits. */
+    /** Reads entries and waits for the result. */
     protected static List<Entry> read(LogStore store, long from, long to, long maxBytes) {
         return Objects.requireNonNull(store.read(GROUP, from, to, maxBytes).block(SOON), "a read without an answer");
     }
 
-    /** The log is exactly this, from index 1 on. */
+    /** Asserts that the log contains exactly these entries, starting at index 1. */
     protected static void assertLog(LogStore store, List<Entry> expected) {
         LogView view = store.view(GROUP);
         assertThat(view.firstIndex()).isEqualTo(1);
@@ -473,7 +473,7 @@ public abstract class LogStoreContract {
         }
     }
 
-    /** Opening is refused for that reason, in one line. */
+    /** Asserts that opening fails with this kind of refusal and a one-line message. */
     protected static void assertRefused(Kind kind, Mono<Owner> opening) {
         assertThatThrownBy(() -> opening.block(SOON)).isInstanceOfSatisfying(StartRefusedException.class, refused -> {
             assertThat(refused.kind()).isEqualTo(kind);

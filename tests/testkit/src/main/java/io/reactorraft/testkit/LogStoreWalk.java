@@ -16,10 +16,10 @@ import java.util.function.Supplier;
 import reactor.core.publisher.Mono;
 
 /**
- * Random work on a log beside a model of it, with reopening in between; the same seed is the same walk.
+ * Runs random operations, including reopening, on a log and a reference model. The same seed reproduces the same run.
  *
- * <p>Two groups, so that their records lie among each other. The model compacts nothing: what a store still holds must
- * agree with it, and it must hold everything behind the mark.
+ * <p>The test uses two groups, so that their records are interleaved. The model never compacts. The entries that the
+ * store still holds must match the model, and must include everything after the latest snapshot.
  */
 public final class LogStoreWalk {
     private static final Duration SOON = Duration.ofSeconds(60);
@@ -32,7 +32,7 @@ public final class LogStoreWalk {
     private LogStore store;
     private int step;
 
-    /** {@code reopen}: closes the store, if there is one, and opens another in the same directory. */
+    /** Creates a test. {@code reopen} must close the current store, if any, and open another in the same directory. */
     public LogStoreWalk(long seed, Supplier<LogStore> reopen) {
         this.seed = seed;
         this.reopen = reopen;
@@ -40,7 +40,7 @@ public final class LogStoreWalk {
         this.store = reopen.get();
     }
 
-    /** Takes that many steps, and says seed and step where store and model part. */
+    /** Runs this number of steps. If the store differs from the model, the failure names the seed and the step. */
     public void run(int steps) {
         for (step = 1; step <= steps; step++) {
             try {

@@ -24,8 +24,9 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * Many groups in a few processes, each process with one transport and one log for all. Every group meets a fate of its own, by the seed,
- * and no other group may notice. Extend it, and say how to make a node and how time passes.
+ * Tests many groups in a few processes, where each process has one shared transport and log. The seed selects a
+ * scenario for each group, which must not affect the other groups. Extend this class, and implement the methods that
+ * create nodes and let time pass.
  */
 public abstract class ManyGroups {
 
@@ -41,11 +42,11 @@ public abstract class ManyGroups {
     }
 
     /**
-     * How a node begins.
+     * The settings with which a node starts.
      *
-     * @param members the first members
-     * @param seeds whom it asks to be let in; empty: it is a first member
-     * @param forcedAt goes on alone at this index; null: it does not
+     * @param members the initial members
+     * @param seeds the addresses through which the node joins. Empty for an initial member
+     * @param forcedAt the last index at which the node forces a new cluster, or null for a normal start
      */
     public record Start(
             String process,
@@ -65,22 +66,22 @@ public abstract class ManyGroups {
         random = new Random(seed);
     }
 
-    /** The node, which uses the transport and the log of its process; not yet started. */
+    /** Creates a node that uses the transport and the log of its process, without starting it. */
     protected abstract RaftNode<String, Long> node(Start start, StateMachine<String, Long> machine);
 
     /** The address of the process. */
     protected abstract String address(String process);
 
-    /** Waits until it holds; an error otherwise. */
+    /** Waits until the condition is true, and fails if it does not become true. */
     protected abstract void await(String what, BooleanSupplier condition);
 
-    /** All nodes of the process are stopped: it ends, and begins anew with the same disk. */
+    /** Restarts the process with the same disk. All of its nodes have already been stopped. */
     protected abstract void restart(String process);
 
-    /** Whether a group that nothing happens to keeps its term. */
+    /** Returns whether an undisturbed group is expected to keep its term. */
     protected abstract boolean keepsTerms();
 
-    /** Lets every group meet its fate, and then restarts every process. */
+    /** Runs each group's scenario, and then restarts every process. */
     public final void run() {
         for (int i = 0; i < count; i++) {
             Fate fate = Fate.values()[i % Fate.values().length];

@@ -12,13 +12,13 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 import reactor.blockhound.BlockHound;
 
 /**
- * BlockHound, for every test of this JVM: where a thread that must not block did, the test class fails, with the stack.
- * Beside what BlockHound knows by itself, a sync of a file blocks; and beside the threads that Reactor marks, those of a
- * node's loop, signals and sockets must not.
+ * A JUnit extension that installs BlockHound for the whole JVM. If a non-blocking thread blocks, the test class fails
+ * with the stack trace. In addition to BlockHound's defaults, an fsync counts as blocking, and a node's loop, signal
+ * and socket threads count as non-blocking.
  *
- * <p>Needs {@code io.projectreactor.tools:blockhound} on the class path and {@code
- * -XX:+AllowRedefinitionToAddDeleteMethods} on the command line. For all tests of a module, name this class in {@code
- * META-INF/services/org.junit.jupiter.api.extension.Extension} and switch on JUnit's autodetection of extensions.
+ * <p>Requires {@code io.projectreactor.tools:blockhound} on the class path and the JVM flag
+ * {@code -XX:+AllowRedefinitionToAddDeleteMethods}. To apply it to all tests of a module, list this class in {@code
+ * META-INF/services/org.junit.jupiter.api.extension.Extension} and enable JUnit's extension autodetection.
  */
 public final class NothingBlocks implements BeforeAllCallback, AfterAllCallback {
 
@@ -100,7 +100,7 @@ public final class NothingBlocks implements BeforeAllCallback, AfterAllCallback 
         }
     }
 
-    /** What was seen since somebody last looked. */
+    /** Returns the blocking calls that were detected since the last check. */
     public static List<String> seen() {
         List<String> seen = new ArrayList<>();
         String one;

@@ -3,15 +3,15 @@ package io.reactorraft.testkit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One call of one client: what was asked, what was answered, and between which two moments it took effect.
+ * One call by one client, with its request, its response and the interval in which it took effect.
  *
- * <p>Times are of any clock or counter that orders the events of a history; only their order counts. A value; safe for
- * any thread.
+ * <p>Times may come from any clock or counter, because only their order matters. Immutable and thread-safe.
  *
- * @param client who asked; for people, no rule depends on it
- * @param output null where no answer came: then it may have taken effect at any time after {@code invokedAt}, or never
- * @param invokedAt when it was asked
- * @param returnedAt when it was answered; {@link #NEVER} where {@code output} is null
+ * @param client the id of the client, which is used only for display
+ * @param output the response, or null if none arrived. In that case, the call may have taken effect at any time after
+ *     {@code invokedAt}, or never
+ * @param invokedAt when the request was sent
+ * @param returnedAt when the response arrived, or {@link #NEVER} if {@code output} is null
  */
 public record Operation<I, O>(
         long client, I input, @Nullable O output, long invokedAt, long returnedAt) {
@@ -19,7 +19,7 @@ public record Operation<I, O>(
     /** {@link #returnedAt} of an operation whose outcome is unknown. */
     public static final long NEVER = Long.MAX_VALUE;
 
-    /** Checks that time does not run backwards and that exactly the answered operations have returned. */
+    /** Validates that the return is not before the call, and that a return time is set exactly if there is output. */
     public Operation {
         if (invokedAt >= returnedAt) {
             throw new IllegalArgumentException(
@@ -31,7 +31,7 @@ public record Operation<I, O>(
         }
     }
 
-    /** Whether its outcome is unknown. */
+    /** Returns whether the operation's outcome is unknown. */
     public boolean isOpen() {
         return returnedAt == NEVER;
     }
@@ -41,7 +41,7 @@ public record Operation<I, O>(
         return new Operation<>(client, input, null, invokedAt, NEVER);
     }
 
-    /** As in {@code client 3: put(k, 1) -> done, from 12 to 15}. */
+    /** Returns text such as {@code client 3: put(k, 1) -> done, from 12 to 15}. */
     @Override
     public String toString() {
         return "client " + client + ": " + input

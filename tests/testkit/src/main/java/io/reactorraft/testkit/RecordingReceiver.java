@@ -23,8 +23,8 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * Writes down what a transport says, and lets a test wait for it: {@link #await} wakes at every event, so that no test
- * sleeps. Thread-safe.
+ * Records what a transport delivers and lets a test wait for it. {@link #await} wakes up on every event, so tests need
+ * not sleep. Thread-safe.
  */
 public final class RecordingReceiver implements Receiver {
 
@@ -50,61 +50,61 @@ public final class RecordingReceiver implements Receiver {
     private volatile Mono<Void> snapshotDurable = Mono.empty();
     private volatile Mono<Void> snapshotPace = Mono.empty();
 
-    /** What to do with each message, before it is written down; may block to play a stalled receiver. */
+    /** Sets a callback that runs before each message is recorded. It may block to simulate a stalled receiver. */
     public RecordingReceiver onMessage(Consumer<Message> onMessage) {
         this.onMessage = onMessage;
         return this;
     }
 
-    /** What there is against a peer; by default nothing. */
+    /** Sets the function that decides whether to reject a peer. By default, all peers are accepted. */
     public RecordingReceiver judging(Function<Member, @Nullable Refusal> judge) {
         this.judge = judge;
         return this;
     }
 
-    /** Whom the group has as a member whatever generation that is of; by default nobody. */
+    /** Sets which peers count as members regardless of their generation. By default, none does. */
     public RecordingReceiver knowing(Predicate<Member> knows) {
         this.knows = knows;
         return this;
     }
 
-    /** Where the group says it stands; by default nowhere. */
+    /** Sets the group status that this receiver reports. By default, the status is empty. */
     public RecordingReceiver standingAt(Standing standing) {
         this.standing = standing;
         return this;
     }
 
-    /** How to answer requests; by default with an error. */
+    /** Sets the handler for requests. By default, requests fail. */
     public RecordingReceiver answering(Function<ByteBuffer, Mono<ByteBuffer>> answer) {
         this.answer = answer;
         return this;
     }
 
-    /** What a snapshot waits for before its content is subscribed to; by default nothing. */
+    /** Delays the subscription to a snapshot's content until this Mono completes. By default, there is no delay. */
     public RecordingReceiver snapshotAdmittedAfter(Mono<Void> snapshotAdmitted) {
         this.snapshotAdmitted = snapshotAdmitted;
         return this;
     }
 
-    /** What completes a snapshot once its last buffer is here; by default at once. */
+    /** Delays the completion of a fully received snapshot until this Mono completes. By default, there is no delay. */
     public RecordingReceiver snapshotDurableAfter(Mono<Void> snapshotDurable) {
         this.snapshotDurable = snapshotDurable;
         return this;
     }
 
-    /** What each buffer of a snapshot waits for before the next one is asked for; by default nothing. */
+    /** Waits for this Mono after each snapshot buffer before requesting the next. By default, there is no delay. */
     public RecordingReceiver snapshotPacedBy(Mono<Void> snapshotPace) {
         this.snapshotPace = snapshotPace;
         return this;
     }
 
-    /** What to do, once, when so many buffers of snapshots are here. */
+    /** Sets a callback that runs once, when this number of snapshot buffers has arrived. */
     public RecordingReceiver onSnapshotBuffer(int count, Runnable deed) {
         onSnapshotBuffer.put(count, deed);
         return this;
     }
 
-    /** What to do when the content of a snapshot fails. */
+    /** Sets a callback for errors in a snapshot's content. */
     public RecordingReceiver onSnapshotError(Consumer<Throwable> onSnapshotError) {
         this.onSnapshotError = onSnapshotError;
         return this;
@@ -177,37 +177,37 @@ public final class RecordingReceiver implements Receiver {
                 .then(Mono.defer(() -> snapshotDurable));
     }
 
-    /** The messages so far. */
+    /** Returns the messages received so far. */
     public List<Message> messages() {
         return copy(messages);
     }
 
-    /** What peers had against this member so far. */
+    /** Returns the refusals that peers have sent to this member so far. */
     public List<Refusal> refusals() {
         return copy(refusals);
     }
 
-    /** The peers whose process was said to be gone so far, each as often as it was. */
+    /** Returns the peers reported as terminated, with one element per report. */
     public List<String> gone() {
         return copy(gone);
     }
 
-    /** The peers reported unreachable so far, each as often as it was. */
+    /** Returns the peers reported as unreachable, with one element per report. */
     public List<String> unreachable() {
         return copy(unreachable);
     }
 
-    /** The peers met so far, each as often as it was. */
+    /** Returns the peers that completed a handshake, with one element per handshake. */
     public List<Member> met() {
         return copy(met);
     }
 
-    /** The buffers of snapshots so far. */
+    /** Returns the snapshot buffers received so far. */
     public List<byte[]> snapshotBuffers() {
         return copy(snapshotBuffers);
     }
 
-    /** Forgets everything so far. */
+    /** Clears all recorded events. */
     public void forget() {
         change(() -> {
             messages.clear();
@@ -220,8 +220,8 @@ public final class RecordingReceiver implements Receiver {
     }
 
     /**
-     * Waits until the condition holds; answers whether it came to hold in time. It is asked at every event, and now and
-     * then in between, so that it may also try something again.
+     * Waits until the condition is true, and returns false on a timeout. The condition is evaluated on every event and
+     * periodically in between, so it can also retry an action.
      */
     public boolean await(Duration atMost, Predicate<RecordingReceiver> condition) {
         long deadline = System.nanoTime() + atMost.toNanos();

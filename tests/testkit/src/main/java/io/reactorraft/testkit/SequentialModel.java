@@ -3,35 +3,35 @@ package io.reactorraft.testkit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the object under test is supposed to be if one client used it alone. The checker asks whether a concurrent
- * history could have come from it.
+ * Specifies how the object under test behaves with a single client. The checker determines whether this model can
+ * explain a concurrent history.
  *
- * <p>Pure functions, called on the thread of the check.
+ * <p>The methods must be pure functions. They are called on the thread that runs the check.
  *
- * @param <S> the state of one key: immutable, with {@code equals} and {@code hashCode}
- * @param <I> what is asked
- * @param <O> what is answered
+ * @param <S> the state of one key, which must be immutable and implement {@code equals} and {@code hashCode}
+ * @param <I> the type of the requests
+ * @param <O> the type of the responses
  */
 public interface SequentialModel<S, I, O> {
 
-    /** The state of every key before anything happened. */
+    /** Returns the initial state of every key. */
     S initial();
 
     /**
-     * The state after {@code input} was answered by {@code output} in {@code state}.
+     * Returns the next state, given that {@code input} produced {@code output} in {@code state}.
      *
-     * @param output null: nobody knows the answer, so every answer is possible
-     * @return null where this answer cannot be given in this state; never null where {@code output} is null
+     * @param output the response, or null if it is unknown and any response is possible
+     * @return the next state, or null if the response is impossible. Never null if {@code output} is null
      */
     @Nullable
     S next(S state, I input, @Nullable O output);
 
-    /** Operations on different keys do not affect one another, so that each key is checked for itself. */
+    /** Returns the request's key. Keys are checked independently, so they must not affect each other. */
     default String keyOf(I input) {
         return "";
     }
 
-    /** Whether this input never changes the state; such an operation without an answer says nothing and is left out. */
+    /** Returns whether this request never changes the state. Such a request is ignored if it has no response. */
     default boolean isReadOnly(I input) {
         return false;
     }

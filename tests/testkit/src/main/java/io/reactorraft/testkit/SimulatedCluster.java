@@ -21,9 +21,9 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs <em>your</em> state machine on whole clusters under every fault we know, from a seed: lost, late, doubled and
- * overtaking messages, partitions in both directions and in one, crashes that lose all that was not synced, slow,
- * stalled and failing disks, processes that stand still, drifting clocks, slow appliers.
+ * Runs <em>your</em> state machine in a simulated cluster with faults that are reproducible from a seed. Messages are
+ * lost, delayed, duplicated and reordered. The network is partitioned in one or both directions. Processes pause, or
+ * crash and lose unsynced writes. Disks slow down, stall and fail, clocks drift, and state machines run slowly.
  *
  * <pre>{@code
  * @Test void survivesEveryFault() {
@@ -31,27 +31,34 @@ import org.jspecify.annotations.Nullable;
  * }
  * }</pre>
  *
- * <p>Checked at every step: the properties of the paper's figure 3; that nothing acknowledged is lost, nothing refused is
- * applied and nothing is applied twice; that reads and writes are linearizable; that replicas agree on every result, and
- * in the end on their snapshots; that leadership is shown at most once a term, and only when caught up; and that the
- * group gets to work again once the faults are over. In the end the commands are repeated on new state machines, which finds
- * usual mistakes in {@code apply}, {@code snapshot} and {@code restore}, and names them. {@link #inOtherJvms} and
- * {@link #upgradingFrom} add checks for what one JVM and one release cannot show.
+ * <p>At every step, the simulation checks the safety properties in figure 3 of the Raft paper, and that:
  *
- * <p>A {@link DiskStateMachine} gets a temporary directory for each simulated disk. A crash closes its store, which drops what was not
- * committed. Its snapshots and restores must stay on the thread that calls them, or a seed is not the same run twice.
+ * <ul>
+ *   <li>No acknowledged command is lost, no rejected command is applied, and no command is applied twice.
+ *   <li>Reads and writes are linearizable. Replicas agree on every result and, at the end, on their snapshots.
+ *   <li>Leadership is reported at most once per term, and only by a leader that has caught up.
+ *   <li>The group recovers once the faults stop.
+ * </ul>
  *
- * <p>Immutable: each method answers a changed copy. {@link #check} runs on the caller's thread and takes no real time to
- * wait; a seed is a few ten milliseconds of work.
+ * <p>Finally, it replays the commands on new state machines to diagnose common mistakes in {@code apply},
+ * {@code snapshot} and {@code restore}. {@link #inOtherJvms} and {@link #upgradingFrom} add checks across JVMs and
+ * releases.
  *
- * @param <C> commands of the state machine
- * @param <R> its results
+ * <p>A {@link DiskStateMachine} gets a temporary directory for each simulated disk. A crash closes its store, which
+ * discards uncommitted changes. Its snapshots and restores must stay on the calling thread, or runs are not
+ * reproducible.
+ *
+ * <p>This class is immutable: each option returns a modified copy. {@link #check} runs on the calling thread in virtual
+ * time, and takes a few tens of milliseconds per seed.
+ *
+ * @param <C> the type of the state machine's commands
+ * @param <R> the type of the state machine's results
  */
 public final class SimulatedCluster<C, R> {
     private static final long FAULTS_NANOS = TimeUnit.SECONDS.toNanos(12);
     private static final int CLIENTS = 4;
 
-    /** A seed with fewer events proves nothing. */
+    /** The minimum number of events that a run needs to be meaningful. */
     public static final long LEAST_EVENTS = 5_000;
 
     private final Plan<C, R> plan;
@@ -69,21 +76,21 @@ public final class SimulatedCluster<C, R> {
         return new SimulatedCluster<>(changed, otherJvms, oldRelease);
     }
 
-    /** A cluster of three. {@code replica} makes an empty state machine, for each start of each node a new one. */
+    /** Creates a three-node cluster. {@code replica} must return a new, empty state machine for each node start. */
     public static <C, R> SimulatedCluster<C, R> of(Supplier<? extends StateMachine<C, R>> replica) {
         return new SimulatedCluster<>(Plan.of(replica), null, null);
     }
 
-    /** Where commands come from. Use nothing but the generator that is given, or a seed is not the same run twice. */
+    /** Sets the command generator. Use only the supplied random generator, or runs are not reproducible. */
     public SimulatedCluster<C, R> commands(Function<? super RandomGenerator, ? extends C> next) {
         return with(plan.withCommands(next));
     }
 
     /**
-     * Clients also ask these, linearizably, on any node.
+     * Makes the clients also run linearizable queries on any node.
      *
-     * @param next calls that change nothing
-     * @param answer what your state machine answers; runs on the apply thread
+     * @param next generates read-only requests
+     * @param answer computes your state machine's response, on the apply thread
      */
     public SimulatedCluster<C, R> queries(
             Function<? super RandomGenerator, ? extends C> next,
@@ -92,14 +99,15 @@ public final class SimulatedCluster<C, R> {
     }
 
     /**
-     * The history of all clients, commands and queries, must be linearizable with respect to this model. That the order
-     * of the log explains it is checked without any model; this checks the answers themselves, and trusts no index.
+     * Checks that the history of all commands and queries is linearizable with respect to this model. Without a model,
+     * the history is checked only against the order of the log. A model verifies the responses themselves, without
+     * relying on log indices.
      */
     public SimulatedCluster<C, R> model(SequentialModel<?, C, R> single) {
         return with(plan.withModel(single));
     }
 
-    /** How many nodes; 1 to 9. */
+    /** Sets the number of nodes, from 1 to 9. */
     public SimulatedCluster<C, R> nodes(int count) {
         if (count < 1 || count > 9) {
             throw new IllegalArgumentException("a simulated cluster has 1 to 9 nodes, got " + count);
@@ -108,61 +116,64 @@ public final class SimulatedCluster<C, R> {
     }
 
     /**
-     * The state machine is a part of the group's state ({@link RaftNodeBuilder#part}). The group begins with it once all members have met,
-     * and the application's own state machine is another one.
+     * Runs the state machine as a part ({@link RaftNodeBuilder#part}) alongside a different main state machine. The
+     * group activates the part once all members have connected.
      */
     public SimulatedCluster<C, R> asPart() {
         return with(plan.withPart());
     }
 
     /**
-     * Members come and go while all else happens: they are added, removed, promoted, demoted and replaced with empty disks,
-     * and the whole group is told what to be. Also checked then: that each such request is answered in time and truly, that
-     * who is a member stays one, and that in the end the group is what it was told to be.
+     * Adds membership changes during the faults. Members are added, removed, promoted, demoted and replaced with empty
+     * disks, and the whole member list is reconciled. The simulation checks that each request gets a timely and correct
+     * response, that no member is dropped unintentionally, and that the group finally has the requested members.
      */
     public SimulatedCluster<C, R> changingMembers() {
         return with(plan.withChangingMembers());
     }
 
-    /** Times and limits of each node. Unless set, nodes take a snapshot after 15 entries, so that others have to load them. */
+    /** Sets each node's configuration. By default, nodes take a snapshot every 15 entries, to exercise restores. */
     public SimulatedCluster<C, R> config(RaftConfig changed) {
         return with(plan.withConfig(changed));
     }
 
-    /** Which faults; unless set, even seeds meet the one kind and odd seeds the other. */
+    /** Sets the fault mode. By default, even seeds use one mode and odd seeds use the other. */
     public SimulatedCluster<C, R> faults(FaultMode kind) {
         return with(plan.withMode(kind));
     }
 
-    /** Is told, line by line, what happens. */
+    /** Sets a listener that receives a line for each event. */
     public SimulatedCluster<C, R> tellingTo(Consumer<String> lines) {
         return with(plan.withListener(lines));
     }
 
     /**
-     * Also finds a state machine that reads the wall clock, or that depends on the order of {@code Set.of}, {@code Map.of} or a hash table
-     * of enums. The replicas of a simulation share one JVM, so they all make such a mistake alike. This check applies the same commands in
-     * three child JVMs, under other clocks and in other orders, and compares the outcome and the state after each command.
+     * Also detects a state machine that reads the wall clock, or depends on the iteration order of {@code Set.of},
+     * {@code Map.of} or a hash table of enums. Simulated replicas share one JVM, so such bugs do not make them diverge.
+     * This check applies the same commands in three child JVMs with different clocks and iteration orders, and compares
+     * the outcome and the state after each command.
      *
-     * <p>It takes the first 20 seeds, or 2 of a {@link DiskStateMachine}. Each child has two minutes, and its clock stands still. A
-     * snapshot may list its content in any order, unless it is compressed or has a checksum.
+     * <p>The check uses the first 20 seeds, or 2 for a {@link DiskStateMachine}. Each child JVM has a frozen clock and
+     * a timeout of two minutes. A snapshot may list its content in any order, unless it is compressed or has a
+     * checksum.
      *
-     * @param replica makes the same state machine as the supplier of {@link #of}, such as {@code Seats::new}
+     * @param replica creates the same state machine as the supplier passed to {@link #of}, such as {@code Seats::new}
      */
     public SimulatedCluster<C, R> inOtherJvms(StateMachineFactory<C, R> replica) {
         return new SimulatedCluster<>(plan, new JvmCheck<>(replica), oldRelease);
     }
 
     /**
-     * Also checks that this state machine can run beside the release before it, replace it, and be rolled back. Both apply the same encoded
-     * commands under the old {@link StateMachine#version}. Their outcomes and states must agree after each command, and each must restore
-     * the other's snapshot. The reason of a rejection may change.
+     * Also checks that this state machine can run alongside its previous release, replace it, and be rolled back. Both
+     * releases apply the same encoded commands under the old {@link StateMachine#version}. Their outcomes and states
+     * must agree after each command, and each must restore the other's snapshot. Rejection messages may differ.
      *
-     * <p>Some of the new {@link #commands} are mixed in. Those that a node would hold back are left out: with {@link VersionedCommands} the
-     * commands of a later version, and otherwise those that an {@link EvolvingCodec} refuses. The old release must read all others.
+     * <p>The check includes some of the new {@link #commands}, which the old release must be able to read. It omits
+     * those that a node would keep out of the log: with {@link VersionedCommands}, commands that need a later version,
+     * and otherwise commands that an {@link EvolvingCodec} rejects.
      *
-     * @param oldReplica makes an empty state machine of the old release, whose classes may all be others
-     * @param oldCommands what the old release proposes, as for {@link #commands}
+     * @param oldReplica creates an empty state machine of the old release, which may use entirely different classes
+     * @param oldCommands generates the old release's commands, as for {@link #commands}
      */
     public <O, P> SimulatedCluster<C, R> upgradingFrom(
             Supplier<? extends StateMachine<O, P>> oldReplica,
@@ -171,10 +182,10 @@ public final class SimulatedCluster<C, R> {
     }
 
     /**
-     * Runs these seeds, both ends included.
+     * Runs the simulation for each seed in the inclusive range.
      *
-     * @throws AssertionError at the first violation, with its seed
-     * @throws IllegalStateException if a child JVM of {@link #inOtherJvms} fails, with the end of its output
+     * @throws AssertionError at the first violated invariant. The message includes the seed
+     * @throws IllegalStateException if a child JVM of {@link #inOtherJvms} fails. The message includes its last output
      */
     public void check(long fromSeed, long toSeed) {
         JvmCheck.Finding found =
@@ -223,9 +234,9 @@ public final class SimulatedCluster<C, R> {
     }
 
     /**
-     * Runs one seed to its end, or to its first violation.
+     * Runs one seed until it finishes or violates an invariant.
      *
-     * @throws IllegalStateException where nothing says where {@link #commands} come from
+     * @throws IllegalStateException if {@link #commands} was not set
      */
     public SimulationReport run(long seed) {
         SimulatedGroup<C, R> group = tried(seed);
@@ -266,7 +277,7 @@ public final class SimulatedCluster<C, R> {
                 mistake == null ? group.story().violation() : mistake);
     }
 
-    /** Starts a cluster that meets no faults but those the test makes. */
+    /** Starts a cluster whose only faults are those that the test injects. */
     public Simulation<C, R> start(long seed) {
         return new Simulation<>(seed, new SimulatedGroup<>(plan, seed));
     }

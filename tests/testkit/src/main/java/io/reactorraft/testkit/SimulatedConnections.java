@@ -14,14 +14,15 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Connections under fire, while no process dies: firewalls reject, proxies close what they accepted, connections are reset.
- * As long as the leader and a quorum stay connected, which resets do not change, no member may see another term, whoever takes
- * whom for gone. Then leaders are killed in fair weather, and their successors must not wait for anybody's patience.
+ * Simulates connection faults while all processes keep running: firewalls reject connections, proxies close them, and
+ * connections are reset. As long as the leader stays connected to a quorum, apart from resets, the term must not
+ * change, even if members wrongly suspect each other. Leaders are then killed on a healthy network, and their
+ * successors must take over without waiting for a timeout.
  *
- * <p>Whole nodes, with clients on them; a seed gives one run. Immutable; runs on the caller's thread.
+ * <p>The simulation runs complete nodes with clients on the calling thread, reproducibly from a seed. Immutable.
  *
- * @param <C> commands of the state machine
- * @param <R> its results
+ * @param <C> the type of the state machine's commands
+ * @param <R> the type of the state machine's results
  */
 public final class SimulatedConnections<C, R> {
 
@@ -44,18 +45,18 @@ public final class SimulatedConnections<C, R> {
         this.spareQuorum = spareQuorum;
     }
 
-    /** Three nodes around this machine. Commands come from nothing but the generator. */
+    /** Creates a three-node simulation. The commands must depend only on the supplied random generator. */
     public static <C, R> SimulatedConnections<C, R> of(
             Supplier<? extends StateMachine<C, R>> replica, Function<? super RandomGenerator, ? extends C> commands) {
         return new SimulatedConnections<>(Plan.<C, R>of(replica).withCommands(commands), true);
     }
 
-    /** With so many nodes, at least three. */
+    /** Sets the number of nodes, which must be at least three. */
     public SimulatedConnections<C, R> nodes(int count) {
         return new SimulatedConnections<>(plan.withNodes(count), spareQuorum);
     }
 
-    /** Is told, line by line, what happens. */
+    /** Sets a listener that receives a line for each event. */
     public SimulatedConnections<C, R> tellingTo(@Nullable Consumer<String> lines) {
         return lines == null ? this : new SimulatedConnections<>(plan.withListener(lines), spareQuorum);
     }
@@ -65,7 +66,7 @@ public final class SimulatedConnections<C, R> {
         return new SimulatedConnections<>(plan, false);
     }
 
-    /** Runs the seed to its end, or to its first violation. */
+    /** Runs one seed until it finishes or violates an invariant. */
     public SimulationReport run(long seed) {
         SimulatedGroup<C, R> group = new SimulatedGroup<>(plan, seed);
         try {

@@ -28,8 +28,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A machine of a {@link SimulatedWorld}: a disk that lasts, and one process at a time. From its first {@link DiskStateMachine} on, the disk
- * also has a real temporary directory. One thread.
+ * A machine in a {@link SimulatedWorld}, with a persistent disk and one process at a time. Once it runs a
+ * {@link DiskStateMachine}, it also has a real temporary directory. Not thread-safe.
  */
 public final class SimulatedHost {
     private static final int MAX_DRIFT_PARTS_PER_MILLION = 20_000;
@@ -49,7 +49,7 @@ public final class SimulatedHost {
     private @Nullable KillableStore<?, ?> store;
     private Consumer<SnapshotStep> watcher = step -> {};
 
-    /** What is wrong with a snapshot store. */
+    /** A fault that can be injected into the snapshot store. */
     public enum SnapshotFault {
         NONE,
         /** Every call takes up to two seconds. */
@@ -60,7 +60,7 @@ public final class SimulatedHost {
         LOADS_FAIL
     }
 
-    /** A moment in the life of a snapshot, be it the node's own or a leader's. */
+    /** A step in the processing of a local snapshot or of a snapshot received from the leader. */
     public enum SnapshotStep {
         BEFORE_SAVE,
         AFTER_SAVE,
@@ -81,10 +81,10 @@ public final class SimulatedHost {
     }
 
     /**
-     * Begins a process, after a crash of the one before. Its node is not started yet.
+     * Crashes the previous process, if any, and creates a new process. The returned node is not started yet.
      *
-     * @param founders the first members; empty if the node joins
-     * @param joinVia addresses at which the node asks to be let in
+     * @param founders the initial members. Empty if the node joins an existing group
+     * @param joinVia the addresses through which the node joins
      */
     public <C, R> RaftNode<C, R> boot(
             Member self,
@@ -144,17 +144,17 @@ public final class SimulatedHost {
         return !running.dead();
     }
 
-    /** The watcher is told each step before the node goes on, and may {@link #crash} the process there. */
+    /** Sets a callback that runs at each snapshot step before the node continues. It may call {@link #crash}. */
     public void watchSnapshots(Consumer<SnapshotStep> steps) {
         watcher = steps;
     }
 
-    /** The real data directory, which is made if need be. It holds neither the log nor the snapshots. */
+    /** Returns the real data directory, creating it if necessary. It contains neither the log nor the snapshots. */
     public Path dataDir() {
         return files.path();
     }
 
-    /** Another machine, with a copy of the log and the snapshots as they are now, and no other file. Only one of the two may run. */
+    /** Returns a new machine with a copy of only the log and the snapshots. Only one of the two machines may run. */
     public SimulatedHost copyOfLog() {
         SimulatedHost copy = new SimulatedHost(id, disk.copyFor(id), snapshots.copyOfSnapshots(), network, dice);
         copies.add(copy);
@@ -177,14 +177,14 @@ public final class SimulatedHost {
         }
     }
 
-    /** Kills the process. The next one goes on alone, with all that the log holds. Answers the last index of that log. */
+    /** Kills the process and returns the log's last index. The next process forces a new cluster from that log. */
     public long forceNewCluster() {
         crash();
         forcedAfter = disk.log(SimulatedGroup.GROUP).lastIndex();
         return forcedAfter;
     }
 
-    /** Kills the process, if there is one. What the disk has not synced is lost, and the store of a state machine is closed. */
+    /** Kills the process, if any. Unsynced writes are lost, and the state machine's on-disk store is closed. */
     public void crash() {
         Incarnation killed = process;
         if (killed != null) {
@@ -196,14 +196,14 @@ public final class SimulatedHost {
         }
     }
 
-    /** Each task of the process's apply thread waits up to this long for its turn. */
+    /** Delays each task on the process's apply thread by up to this time. */
     public void lagApplier(long nanos) {
         if (apply != null) {
             apply.lag(nanos);
         }
     }
 
-    /** The fault lasts until the next call, through restarts too. */
+    /** Injects a snapshot fault that lasts until the next call, even across restarts. */
     public void snapshotFault(SnapshotFault fault) {
         snapshotFault = fault;
     }
@@ -213,7 +213,7 @@ public final class SimulatedHost {
         return error != null && (error instanceof FaultySnapshotStore.Failure || isSnapshotFault(error.getCause()));
     }
 
-    /** The entry at this index, if the disk holds it and notes that it is committed. */
+    /** Returns the entry at this index if the disk contains it and records it as committed, or null otherwise. */
     public @Nullable Entry committed(long index) {
         DurableLog log = disk.log(SimulatedGroup.GROUP);
         long commit = Math.max(log.hardState().getCommit(), log.mark().getIndex());
@@ -225,12 +225,12 @@ public final class SimulatedHost {
         return disk.log(SimulatedGroup.GROUP).firstIndex();
     }
 
-    /** The index of the latest snapshot of a leader that has replaced the log; 0: none has. */
+    /** Returns the index of the latest leader's snapshot that replaced the log, or 0 if there is none. */
     public long installedIndex() {
         return disk.installedIndex();
     }
 
-    /** The snapshot that the log is marked with; the default instance: there is none. */
+    /** Returns the snapshot that is recorded in the log, or the default instance if there is none. */
     public SnapshotMetadata snapshotMark() {
         return disk.log(SimulatedGroup.GROUP).mark();
     }
@@ -240,12 +240,12 @@ public final class SimulatedHost {
         return disk.log(SimulatedGroup.GROUP).lastIndex();
     }
 
-    /** The term of the entry at this index, which lies between {@link #firstIndex} and {@link #lastIndex}. */
+    /** Returns the term of the entry at an index between {@link #firstIndex} and {@link #lastIndex}. */
     public long termAt(long index) {
         return disk.log(SimulatedGroup.GROUP).term(index);
     }
 
-    /** The index of the newest snapshot; 0: there is none. */
+    /** Returns the index of the newest snapshot, or 0 if there is none. */
     public long snapshotIndex() {
         return disk.log(SimulatedGroup.GROUP).mark().getIndex();
     }

@@ -14,11 +14,11 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.scheduler.Scheduler;
 
 /**
- * A process of a {@link SimulatedWorld} that has an address and no disk, as a container has. Other processes reach it by that address
- * alone, so it may run one node after another, each with a new id. One thread.
+ * A process in a {@link SimulatedWorld} that has an address but no disk, like a container. Other processes know it only
+ * by its address, so it can run several nodes in succession, each with a new id. Not thread-safe.
  */
 public final class SimulatedProcess {
-    /** A process on this side reaches the processes of all sides. */
+    /** A side for {@link #moveTo} from which a process can reach all sides of a network partition. */
     public static final int ALL_SIDES = -1;
 
     private static final int MAX_DRIFT_PARTS_PER_MILLION = 500;
@@ -53,42 +53,42 @@ public final class SimulatedProcess {
         this.life = life;
     }
 
-    /** Its {@code host:port}. */
+    /** Returns the process's {@code host:port}. */
     public String address() {
         return address;
     }
 
-    /** A new thread. */
+    /** Creates a simulated thread in this process. */
     public Scheduler newThread() {
         return new VirtualScheduler(time, life, dice);
     }
 
-    /** A transport, not started. It dials, shakes hands and probes as the transport on RSocket does. */
+    /** Creates an unstarted transport, whose connections, handshakes and probes mimic the RSocket transport. */
     public Transport newTransport() {
         return new DiallingTransport(this);
     }
 
-    /** An empty disk, whose data ids the seed decides. */
+    /** Creates an empty disk whose data ids are derived from the seed. */
     public InMemoryDisk newDisk() {
         return new InMemoryDisk(dice::nextLong);
     }
 
-    /** The clock of its machine. */
+    /** Returns the wall clock of the process's machine. */
     public InstantSource wallClock() {
         return () -> Instant.ofEpochMilli(life.wallMillis());
     }
 
-    /** Its monotonic clock. */
+    /** Returns the current value of the process's monotonic clock. */
     public long nanoTime() {
         return life.nanoTime();
     }
 
-    /** A random number. */
+    /** Returns a random number derived from the simulation's seed. */
     public long nextSeed() {
         return dice.nextLong();
     }
 
-    /** Runs the task in this process: after a pause, and never once the process has ended. */
+    /** Schedules a task in this process. The task waits while the process is paused, and is dropped if it ends. */
     public void after(long nanos, Runnable task) {
         time.after(nanos, () -> {
             if (pausedForNanos() > 0) {
@@ -99,27 +99,27 @@ public final class SimulatedProcess {
         });
     }
 
-    /** Whether the process has not ended. It may be paused. */
+    /** Returns whether the process is alive, even if it is paused. */
     public boolean isRunning() {
         return !life.dead();
     }
 
-    /** For how much longer the process stands still; 0: it does not. */
+    /** Returns the remaining duration of the current pause, or 0 if the process is not paused. */
     public long pausedForNanos() {
         return life.stoppedForNanos();
     }
 
-    /** How many connections are open, accepted ones included. */
+    /** Returns the number of open connections, both outgoing and incoming. */
     public int connections() {
         return sockets.size();
     }
 
-    /** Stops the process for a while, as SIGSTOP does. Its clocks go on. */
+    /** Pauses the process, like SIGSTOP. Its clocks keep running. */
     public void pause(long nanos) {
         life.pause(nanos);
     }
 
-    /** As {@link #pause}, and its monotonic clock stands still too, as in a suspended machine. */
+    /** Like {@link #pause}, but also stops the monotonic clock, as on a suspended machine. */
     public void suspend(long nanos) {
         life.suspend(nanos);
     }
@@ -131,23 +131,23 @@ public final class SimulatedProcess {
         List.copyOf(sockets).forEach(SimulatedSocket::close);
     }
 
-    /** Ends the process with its machine. Nothing answers any more. */
+    /** Terminates the process together with its machine, so that peers get no response at all. */
     public void vanish() {
         hasVanished = true;
         kill();
     }
 
     /**
-     * Only processes of the same side reach each other. All begin on side 0.
+     * Moves the process to one side of a network partition, where it reaches only that side. All processes start on 0.
      *
-     * @param rejects whether a dial across sides is refused, as by a network policy; otherwise it gets no answer
+     * @param rejects true to refuse connections across sides, like a network policy, or false to leave them unanswered
      */
     public void moveTo(int side, boolean rejects) {
         this.side = side;
         this.rejects = rejects;
     }
 
-    /** Processes with different authorities refuse each other's handshakes. All begin with authority 0. */
+    /** Sets the process's certificate authority, initially 0. Handshakes fail between different authorities. */
     public void trust(int authority) {
         this.authority = authority;
     }

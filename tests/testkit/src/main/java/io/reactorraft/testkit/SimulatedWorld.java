@@ -19,10 +19,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Virtual time, chance and a network, for simulations that bring their own programs, faults and checks. {@link SimulatedCluster} has all
- * of these built in.
+ * Provides virtual time, seeded randomness and a network for simulations that define their own programs, faults and
+ * checks. For a ready-made simulation, use {@link SimulatedCluster}.
  *
- * <p>One thread. Nothing happens outside of {@link #step}. The same seed and the same calls give the same run.
+ * <p>Not thread-safe. Tasks run only inside {@link #step}. The same seed and the same calls reproduce the same run.
  */
 public final class SimulatedWorld implements AutoCloseable {
     private final VirtualTime time = new VirtualTime();
@@ -34,7 +34,7 @@ public final class SimulatedWorld implements AutoCloseable {
     private final Map<String, SimulatedHost> hosts = new LinkedHashMap<>();
     private int disks;
 
-    /** {@code listener} is told every step; null: nobody is. */
+    /** Creates a world. The listener, which may be null, receives a line for each step. */
     public SimulatedWorld(long seed, @Nullable Consumer<String> listener) {
         dice = new Dice(seed);
         story = new Story(time, listener);
@@ -45,10 +45,10 @@ public final class SimulatedWorld implements AutoCloseable {
     }
 
     /**
-     * A process without a disk. It reaches other such processes, and no {@link #newHost host}.
+     * Creates a process without a disk. It can reach other such processes, but not a {@linkplain #newHost host}.
      *
-     * @param address no process that runs may have it
-     * @param skewMillis how far its wall clock is ahead
+     * @param address an address that no running process uses
+     * @param skewMillis how far the process's wall clock is ahead
      */
     public SimulatedProcess newProcess(String address, long skewMillis) {
         SimulatedProcess process = new SimulatedProcess(address, skewMillis, time, addresses, dice.fork(++disks + 1L));
@@ -56,7 +56,7 @@ public final class SimulatedWorld implements AutoCloseable {
         return process;
     }
 
-    /** The same, with a monotonic clock that is so much too fast. The wall clock does not drift. */
+    /** Creates a process whose monotonic clock runs fast by the given drift. Its wall clock does not drift. */
     public SimulatedProcess newProcess(String address, long skewMillis, long driftPartsPerMillion) {
         Incarnation life = new Incarnation(time, driftPartsPerMillion, skewMillis, true);
         SimulatedProcess process = new SimulatedProcess(address, life, time, addresses, dice.fork(++disks + 1L));
@@ -64,12 +64,12 @@ public final class SimulatedWorld implements AutoCloseable {
         return process;
     }
 
-    /** The longest time that data takes from one {@link #newProcess process} to another. */
+    /** Sets the maximum network latency between {@linkplain #newProcess processes}. */
     public void longestTravel(long nanos) {
         addresses.longestTravel(nanos);
     }
 
-    /** A machine with an empty disk. It takes the place of an earlier machine of this id, which must have crashed. */
+    /** Creates a machine with an empty disk. It replaces any earlier machine with this id, which must have crashed. */
     public SimulatedHost newHost(String id) {
         Dice own = dice.fork(++disks + 1L);
         SimulatedHost host = new SimulatedHost(
@@ -90,17 +90,17 @@ public final class SimulatedWorld implements AutoCloseable {
         hosts.values().forEach(SimulatedHost::deleteFiles);
     }
 
-    /** Nanoseconds since the run began. */
+    /** Returns the virtual time since the start of the run, in nanoseconds. */
     public long now() {
         return time.now();
     }
 
-    /** Runs the task later. */
+    /** Schedules a task after a delay in virtual time. */
     public void after(long nanos, Runnable task) {
         time.after(nanos, task);
     }
 
-    /** Runs the next task that is due up to {@code limitNanos}. False if there is none, or the run has ended with a violation. */
+    /** Runs the next task that is due by {@code limitNanos}. Returns false if there is none, or after a violation. */
     public boolean step(long limitNanos) {
         if (time.happened() > SimulatedGroup.MOST_EVENTS) {
             violation("more than " + SimulatedGroup.MOST_EVENTS + " events happened: something goes in circles");
@@ -113,22 +113,22 @@ public final class SimulatedWorld implements AutoCloseable {
         }
     }
 
-    /** A random number from {@code low} to {@code high}, both included. */
+    /** Returns a random number from {@code low} to {@code high}, inclusive. */
     public long between(long low, long high) {
         return dice.between(low, high);
     }
 
-    /** True this often in a hundred. */
+    /** Returns true with the given probability, in percent. */
     public boolean percent(int chance) {
         return dice.permille(10 * chance);
     }
 
-    /** A random element. */
+    /** Returns a random element of the list. */
     public <T> T oneOf(List<T> some) {
         return dice.oneOf(some);
     }
 
-    /** Nothing passes between these two members until {@link #heal}. */
+    /** Drops all traffic between two members until {@link #heal} is called. */
     public void cut(String one, String other) {
         network.cut(one, other);
         network.cut(other, one);
@@ -139,22 +139,22 @@ public final class SimulatedWorld implements AutoCloseable {
         network.heal();
     }
 
-    /** Whether the network may lose, delay, repeat and reorder messages from now on. */
+    /** Sets whether the network may lose, delay, duplicate and reorder messages. */
     public void roughWeather(boolean isRough) {
         network.weather(isRough ? Weather.any(dice) : Weather.FAIR);
     }
 
-    /** Tells the listener what has happened. */
+    /** Reports an event to the listener. */
     public void tell(String who, Supplier<String> what) {
         story.tell(who, 0, 0, what);
     }
 
-    /** Ends the run. The first violation counts. */
+    /** Ends the run with a violated invariant. Only the first violation is reported. */
     public void violation(String what) {
         story.fault(what);
     }
 
-    /** How the run has gone so far. */
+    /** Returns a report of the run so far. */
     public SimulationReport report(long seed) {
         return new SimulationReport(seed, time.happened(), story.digest(), story.counts(), story.violation());
     }

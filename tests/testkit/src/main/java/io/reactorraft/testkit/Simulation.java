@@ -9,16 +9,16 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * One run of a simulated cluster, in the hands of a test: real nodes with their whole runtime, on one thread, over a
- * simulated network and simulated disks. Nothing happens unless {@link #advance} lets time pass; a seed gives one run.
+ * A simulated cluster that a test controls. Real nodes run on one thread, with a simulated network and simulated disks.
+ * Nothing happens until {@link #advance} moves virtual time forward. The same seed reproduces the same run.
  *
- * <p>The invariants of {@link SimulatedCluster} are checked at every step; a violation is an {@link AssertionError} of
- * {@link #advance} that names the seed.
+ * <p>The invariants of {@link SimulatedCluster} are checked at every step. On a violation, {@link #advance} throws an
+ * {@link AssertionError} that includes the seed.
  *
- * <p><b>Threads.</b> One. Publishers of the nodes signal inside of {@link #advance}; never wait for them.
+ * <p>Not thread-safe. The nodes' publishers signal inside {@link #advance}, so never block on them.
  *
- * @param <C> commands of the state machine
- * @param <R> its results
+ * @param <C> the type of the state machine's commands
+ * @param <R> the type of the state machine's results
  */
 public final class Simulation<C, R> implements AutoCloseable {
     private static final long FOR_A_LEADER_NANOS = TimeUnit.SECONDS.toNanos(30);
@@ -32,7 +32,7 @@ public final class Simulation<C, R> implements AutoCloseable {
         this.group = group;
     }
 
-    /** What this run began with. */
+    /** Returns the seed of this run. */
     public long seed() {
         return seed;
     }
@@ -43,23 +43,23 @@ public final class Simulation<C, R> implements AutoCloseable {
     }
 
     /**
-     * The node of this member.
+     * Returns the member's node.
      *
-     * @throws IllegalStateException where it was crashed and not restarted
+     * @throws IllegalStateException if the member has crashed and was not restarted
      */
     public RaftNode<C, R> node(String id) {
         return group.member(id).node();
     }
 
-    /** The state machine of this member's node, to be looked at between two calls of {@link #advance}. */
+    /** Returns the member's state machine, which you can inspect between calls to {@link #advance}. */
     public StateMachine<C, R> stateMachine(String id) {
         return group.member(id).replica().machine();
     }
 
     /**
-     * Lets time pass, up to half a minute, until a node shows itself as leader; which one.
+     * Advances virtual time until a node reports that it is the leader, and returns that node.
      *
-     * @throws AssertionError where nobody does
+     * @throws AssertionError if there is no leader within 30 seconds
      */
     public RaftNode<C, R> leader() {
         long limit = group.time().now() + FOR_A_LEADER_NANOS;
@@ -97,15 +97,15 @@ public final class Simulation<C, R> implements AutoCloseable {
         group.heal();
     }
 
-    /** Kills the process; what its disk had not synced is lost. Its clients get no answer any more. */
+    /** Kills the member's process. Unsynced writes are lost, and its clients receive no more responses. */
     public void crash(String id) {
         group.crash(id);
     }
 
     /**
-     * Starts the member again on what its disk holds.
+     * Restarts the member from the data on its disk.
      *
-     * @throws IllegalStateException where it runs
+     * @throws IllegalStateException if the member is running
      */
     public void restart(String id) {
         if (group.member(id).isRunning()) {

@@ -4,12 +4,12 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How one seed went.
+ * The result of simulating one seed.
  *
- * @param events how many events happened
- * @param digest of all that happened: two runs of a seed have the same
- * @param counts of what happened
- * @param violation what must never have happened, with the instant; null: nothing
+ * @param events the total number of events
+ * @param digest a hash of all events, which is equal for two runs of the same seed
+ * @param counts the number of events of each kind
+ * @param violation the violated invariant and the time of the violation, or null if there was none
  */
 public record SimulationReport(
         long seed,
@@ -22,7 +22,7 @@ public record SimulationReport(
         counts = Map.copyOf(counts);
     }
 
-    /** How often it happened. */
+    /** Returns how many times this kind of event occurred. */
     public long count(Happening happening) {
         return counts.getOrDefault(happening, 0L);
     }

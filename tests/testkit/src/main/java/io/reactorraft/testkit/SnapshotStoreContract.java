@@ -33,14 +33,14 @@ import reactor.core.publisher.BaseSubscriber;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
-/** What every {@link SnapshotStore} owes the nodes that save in it. Extend it, and say how to make and to damage one. */
+/** Contract tests for a {@link SnapshotStore}. Extend this class and implement {@link #store} and {@link #damage}. */
 @DisplayName("A snapshot store")
 public abstract class SnapshotStoreContract {
 
-    /** The longest that anything here may take. */
+    /** The timeout for each operation in these tests. */
     protected static final Duration SOON = Duration.ofSeconds(60);
 
-    /** The group that the tests speak of, unless they speak of another. */
+    /** The group id that the tests use by default. */
     protected static final String GROUP = "orders";
 
     private final List<SnapshotStore> stores = new ArrayList<>();
@@ -50,10 +50,10 @@ public abstract class SnapshotStoreContract {
     @TempDir
     private Path directory;
 
-    /** A store that was not opened. Stores of one test find each other's files. */
+    /** Creates an unopened store. The stores of one test must see each other's files. */
     protected abstract SnapshotStore store();
 
-    /** Changes some byte of a snapshot's content, below an open store's feet. */
+    /** Corrupts a byte of a snapshot's content, without the open store's knowledge. */
     protected abstract void damage(SnapshotStore store, SnapshotMetadata snapshot);
 
     @BeforeEach
@@ -383,7 +383,7 @@ public abstract class SnapshotStoreContract {
         assertThatThrownBy(() -> load(closed, snapshot(5))).isInstanceOf(IllegalStateException.class);
     }
 
-    /** A store that is open in the directory of this test. */
+    /** Creates a store and opens it in the directory of this test. */
     protected final SnapshotStore open() {
         SnapshotStore store = newStore();
         store.open(directory, owner, log).block(SOON);
@@ -401,12 +401,12 @@ public abstract class SnapshotStoreContract {
         return directory;
     }
 
-    /** The log whose marks count. */
+    /** Returns the log that records which snapshots are valid. */
     protected final LogStore log() {
         return log;
     }
 
-    /** What is said of a snapshot before it is saved. */
+    /** Creates the metadata of a snapshot that has not been saved yet. */
     protected static SnapshotMetadata snapshot(long index) {
         return SnapshotMetadata.newBuilder()
                 .setGroupId(GROUP)
@@ -415,14 +415,14 @@ public abstract class SnapshotStoreContract {
                 .build();
     }
 
-    /** Saves, and waits. */
+    /** Saves a snapshot and waits for the result. */
     protected static SnapshotMetadata save(SnapshotStore store, SnapshotMetadata metadata, List<ByteString> content) {
         return Objects.requireNonNull(
                 store.save(metadata, Flux.fromIterable(content).map(ByteString::asReadOnlyByteBuffer))
                         .block(SOON));
     }
 
-    /** As a node does it: entries, content, mark, and what goes because of it. */
+    /** Acts like a node: appends entries, saves a snapshot, marks it in the log and removes obsolete data. */
     protected final SnapshotMetadata saveAndMark(SnapshotStore store, long index) {
         for (long next = log.view(GROUP).lastIndex() + 1; next <= index; next++) {
             Entry entry = Entry.newBuilder().setIndex(next).setTerm(1).build();
@@ -434,13 +434,13 @@ public abstract class SnapshotStoreContract {
         return saved;
     }
 
-    /** Reads all of it. */
+    /** Reads a snapshot's entire content. */
     protected static List<ByteString> load(SnapshotStore store, SnapshotMetadata snapshot) {
         return Objects.requireNonNull(
                 store.load(snapshot).map(ByteString::copyFrom).collectList().block(SOON));
     }
 
-    /** Some buffers, others for every index. */
+    /** Creates sample buffers that differ for each index. */
     protected static List<ByteString> content(long index) {
         return List.of(bytes(100, index), bytes(4_000, index + 1), bytes(20, index + 2));
     }

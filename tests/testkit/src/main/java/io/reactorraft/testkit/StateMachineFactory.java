@@ -4,8 +4,8 @@ import io.reactorraft.StateMachine;
 import java.io.Serializable;
 
 /**
- * Makes an empty state machine in another JVM. Write it as {@code Seats::new}, or as a lambda that uses only static members and
- * serializable local variables.
+ * Creates an empty state machine in another JVM. Use a constructor reference such as {@code Seats::new}, or a lambda
+ * that uses only static members and serializable local variables.
  */
 @FunctionalInterface
 public interface StateMachineFactory<C, R> extends Serializable {

@@ -19,10 +19,10 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
 /**
- * A group in memory for the tests of an application, in which the test decides who leads. The application gets the node {@code
- * n1}, with the whole runtime of production behind it; {@code n2} and {@code n3} take part beside it. No socket is opened, and
- * leadership never changes by itself, however slow the machine is. No file is written, except by a {@link DiskStateMachine}: its store
- * lies in a temporary directory until {@link #close}.
+ * An in-memory group for application tests, in which the test controls the leadership. The application gets the node
+ * {@code n1}, which runs the production code. The other members are {@code n2} and {@code n3}. No socket is opened, and
+ * the leadership never changes spontaneously, however slow the machine is. No file is written, except that a
+ * {@link DiskStateMachine} keeps its store in a temporary directory until {@link #close}.
  *
  * <pre>{@code
  * var raft = new TestRaft();
@@ -30,10 +30,11 @@ import reactor.core.publisher.Mono;
  * raft.loseLeadership();
  * }</pre>
  *
- * <p>The methods that change leadership wait until the node has seen the change. By then {@link RaftNode#whileLeader} has begun
- * or cancelled its work, and everybody who subscribed to {@link RaftNode#leadership} before has been told.
+ * <p>The methods that change the leadership wait until the node has seen the change. By then,
+ * {@link RaftNode#whileLeader} has started or cancelled its work, and all existing subscribers of
+ * {@link RaftNode#leadership} have been notified.
  *
- * <p><b>Threads.</b> Any that may wait.
+ * <p>The methods may be called from any thread that is allowed to block.
  */
 public final class TestRaft implements AutoCloseable {
     /** More than a busy machine ever needs. */
@@ -49,9 +50,9 @@ public final class TestRaft implements AutoCloseable {
     private Runnable closing = () -> {};
 
     /**
-     * Adds a part to the group, before its node is built; see {@link RaftNodeBuilder#part}.
+     * Adds a {@linkplain RaftNodeBuilder#part part} to the group. Call this before building the node.
      *
-     * @param part makes a new state machine for each of the three members
+     * @param part creates a new state machine for each of the three members
      */
     public synchronized TestRaft part(String name, Supplier<? extends StateMachine<?, ?>> part) {
         if (group != null) {
@@ -66,7 +67,7 @@ public final class TestRaft implements AutoCloseable {
         return builder;
     }
 
-    /** Builds a node without a state machine. The application starts it, and it leads once it has started. */
+    /** Builds a node without a state machine. It becomes the leader when the application starts it. */
     public synchronized RaftNode<Void, Void> node() {
         TestGroup made = newGroup();
         RaftNode<Void, Void> node =
@@ -75,9 +76,7 @@ public final class TestRaft implements AutoCloseable {
         return new ApplicationNode<>(node, failures, made.start());
     }
 
-    /**
-     * Builds a node that replicates {@code stateMachine}, a new one. The application starts it, and it leads once it has started.
-     */
+    /** Builds a node for an unused state machine. It becomes the leader when the application starts it. */
     public synchronized <C, R> RaftNode<C, R> node(StateMachine<C, R> stateMachine) {
         TestGroup made = newGroup();
         Consumer<Boolean> use = StateMachineTrial.take("a TestRaft", stateMachine);
@@ -105,22 +104,22 @@ public final class TestRaft implements AutoCloseable {
         return made;
     }
 
-    /** Builds and starts a node that replicates {@code stateMachine}; it leads. */
+    /** Builds a node that replicates {@code stateMachine}, and starts it as the leader. */
     public <C, R> RaftNode<C, R> start(StateMachine<C, R> stateMachine) {
         RaftNode<C, R> node = node(stateMachine);
         node.start().block(PATIENCE);
         return node;
     }
 
-    /** The node leads. Nothing changes where it does already. */
+    /** Makes the node the leader. Does nothing if it already is the leader. */
     public Leadership gainLeadership() {
         return moveLeadershipTo(TestGroup.ids().get(0));
     }
 
     /**
-     * Another member leads, as after an orderly handover.
+     * Makes the given member the leader, as in a graceful handover.
      *
-     * @param id {@code n2} or {@code n3}; {@code n1} is the node itself
+     * @param id {@code n2} or {@code n3}, or {@code n1} for the application's node
      */
     public synchronized Leadership moveLeadershipTo(String id) {
         if (!TestGroup.ids().contains(id)) {
@@ -132,24 +131,21 @@ public final class TestRaft implements AutoCloseable {
     }
 
     /**
-     * Nobody leads until the test says otherwise, as where most members are out of reach. Meanwhile proposals and reads fail
-     * with {@link RaftException.NotLeader} at once; in production they wait for a new leader first, for two election timeouts
-     * or until their time limit.
+     * Leaves the group without a leader until the test chooses one, as if a majority were unreachable. Meanwhile,
+     * proposals and reads fail immediately with {@link RaftException.NotLeader}. In production, they would first wait
+     * for a new leader, for two election timeouts or until the request times out.
      */
     public synchronized Leadership loseLeadership() {
         failures.leaderless(true);
         return await("nobody to lead", group().vacate());
     }
 
-    /**
-     * The next proposal or read of the application fails with {@code failure}, and nothing is applied. Said twice, the next two
-     * do.
-     */
+    /** Makes the next proposal or read fail with this error, without being applied. Each call queues one failure. */
     public void failNext(RaftException failure) {
         failures.refuse(failure);
     }
 
-    /** The next proposal is applied, and fails with {@link RaftException.OutcomeUnknown} all the same. */
+    /** Makes the next proposal fail with {@link RaftException.OutcomeUnknown} even though it is applied. */
     public void loseNextAnswer() {
         failures.loseAnswer(
                 new RaftException.OutcomeUnknown("the answer was lost; the test knows that it was applied"));
@@ -171,21 +167,21 @@ public final class TestRaft implements AutoCloseable {
         });
     }
 
-    /** The time on the group's clocks, which is the machine's until {@link #advanceTime} is called. */
+    /** Returns the group's time, which is the system time plus any time added by {@link #advanceTime}. */
     public Instant now() {
         return Instant.now().plus(advance.get());
     }
 
     /**
-     * For the next test on the same node: it leads, and no failure is left over. The replicated state stays as it is. So does the time,
-     * since the state may hold times, and the log's time never falls.
+     * Prepares for the next test by making the node the leader and clearing queued failures. The replicated state is
+     * kept. The time is kept too, because the state may contain timestamps and the log's time never decreases.
      */
     public Leadership reset() {
         failures.clear();
         return gainLeadership();
     }
 
-    /** Stops the node, unless the application has, and the members beside it. */
+    /** Stops the other members, and also the application's node if it is still running. */
     @Override
     public synchronized void close() {
         if (group != null) {

@@ -18,7 +18,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** What every {@link Transport} owes the groups that use it. Extend it, and say how to make one and cut its links. */
+/** Contract tests for a {@link Transport}. Subclasses define how to create a transport and cut its links. */
 @DisplayName("A transport")
 public abstract class TransportContract extends TransportPeersContract {
 

@@ -21,16 +21,16 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.Disposable;
 
 /**
- * A started transport with somebody who listens, for tests: what the group sends is an {@link MessageType#MSG_APPEND},
- * told apart by its index; probes are sent to find out whether a way is open, and are not counted as heard.
+ * A started transport with a recording receiver, for tests. Test messages have the type {@link MessageType#MSG_APPEND}
+ * and are identified by their index. Probes, which check connectivity, are not included in {@link #heard}.
  */
 public final class TransportNode {
     private static final long ASK_AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
-    /** The longest that anything may take in a test. */
+    /** The timeout for each operation in a test. */
     public static final Duration SOON = Duration.ofSeconds(60);
 
-    /** The group that is spoken for. */
+    /** The group id that this node uses. */
     public static final String GROUP = "group";
 
     private static final ByteString PROBE = ByteString.copyFromUtf8("probe");
@@ -60,7 +60,7 @@ public final class TransportNode {
         return new TransportNode(transport, identity, listenAddress);
     }
 
-    /** A member of the cluster named {@code cluster}, at its first generation, freshly booted. */
+    /** Creates an identity in the first generation of the cluster named {@code cluster}, with a new boot id. */
     public static Identity identity(String id, String address) {
         return new Identity("cluster", 0, member(id, address), boot());
     }
@@ -92,23 +92,23 @@ public final class TransportNode {
         return identity.self().getId();
     }
 
-    /** What was asked to be bound. */
+    /** Returns the address that the transport was asked to bind. */
     public String listenAddress() {
         return listenAddress;
     }
 
-    /** What was bound. */
+    /** Returns the address that the transport actually bound. */
     public String address() {
         return address;
     }
 
-    /** Has peers dial it at another address, for instance that of a proxy. */
+    /** Makes peers connect to this node through another address, for example that of a proxy. */
     public TransportNode reachedAt(String proxied) {
         dialled = proxied;
         return this;
     }
 
-    /** As peers are to know it. */
+    /** Returns this node's member description for its peers. */
     public Member member() {
         return identity.self().toBuilder()
                 .clearAddresses()
@@ -125,13 +125,13 @@ public final class TransportNode {
         membership.dispose();
     }
 
-    /** Names the peers of the group. */
+    /** Sets the peers of the group. */
     public void peers(TransportNode... peers) {
         transport.peers(
                 GROUP, List.of(peers).stream().map(TransportNode::member).toList());
     }
 
-    /** The appends that the group heard. */
+    /** Returns the append messages that this node has received. */
     public List<Message> heard() {
         return ear.messages().stream()
                 .filter(message -> message.getType() == MessageType.MSG_APPEND
@@ -144,7 +144,7 @@ public final class TransportNode {
         return heard().stream().map(Message::getIndex).toList();
     }
 
-    /** An append to the peer. */
+    /** Creates an append message for the peer. */
     public Message append(TransportNode to, long index) {
         return Message.newBuilder()
                 .setType(MessageType.MSG_APPEND)
@@ -164,7 +164,7 @@ public final class TransportNode {
         return Objects.requireNonNull(transport.request(GROUP, address, bytes).block(SOON), "an answer");
     }
 
-    /** Waits until it holds of this node. */
+    /** Waits until the condition is true for this node. */
     public void await(String what, Predicate<TransportNode> condition) {
         assertThat(ear.await(SOON, heard -> condition.test(this)))
                 .as(
@@ -173,15 +173,15 @@ public final class TransportNode {
                 .isTrue();
     }
 
-    /** Waits until so many appends are heard. */
+    /** Waits until this node has received the given number of appends. */
     public void awaitHeard(int appends) {
         await("hears " + appends + " appends", node -> node.heard().size() >= appends);
         assertThat(heard()).hasSize(appends);
     }
 
     /**
-     * Sends probes, a heartbeat and an append that is none, until the latest ones are heard: then the way is open, and
-     * what was sent before has arrived or is lost, earlier probes included, as order is kept in both classes.
+     * Sends probes (a heartbeat and a dummy append) until the peer receives the latest pair. The connection then works.
+     * Both kinds of messages stay in order, so everything sent earlier has either arrived or been lost.
      */
     public void awaitWayTo(TransportNode peer) {
         AtomicReference<@Nullable Message> latest = new AtomicReference<>();

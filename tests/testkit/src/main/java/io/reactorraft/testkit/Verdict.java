@@ -3,20 +3,20 @@ package io.reactorraft.testkit;
 import java.util.List;
 
 /**
- * Whether a history is linearizable, and if not, why.
+ * The result of a linearizability check.
  *
- * @param key where it fails or stays undecided; empty for a linearizable history
- * @param counterexample where it fails: operations that no order explains, whatever all others on the key did or did not
- *     do; taking any one answer away could explain the rest. In order of invocation
- * @param explanation the same for people; one line where the history is linearizable
+ * @param key the key that failed or is undecided. Empty for a linearizable history
+ * @param counterexample for a failed check, operations that no order can explain, regardless of the other operations on
+ *     the key. Without any one of their responses, the rest could be explained. Sorted by invocation
+ * @param explanation a readable description of the result, which is one line for a linearizable history
  */
 public record Verdict<I, O>(Outcome outcome, String key, List<Operation<I, O>> counterexample, String explanation) {
 
-    /** What a check can end with. */
+    /** The possible outcomes of a check. */
     public enum Outcome {
-        /** Some order of the operations, each within its own time, explains every answer. */
+        /** Some order of the operations, consistent with their call and return times, explains every response. */
         LINEARIZABLE,
-        /** No order does. */
+        /** No order of the operations explains every response. */
         NOT_LINEARIZABLE,
         /** The search reached its limit first. */
         UNDECIDED
@@ -27,7 +27,7 @@ public record Verdict<I, O>(Outcome outcome, String key, List<Operation<I, O>> c
         counterexample = List.copyOf(counterexample);
     }
 
-    /** Whether the history is explained. */
+    /** Returns whether the history was proved linearizable. */
     public boolean isLinearizable() {
         return outcome == Outcome.LINEARIZABLE;
     }

@@ -1,8 +1,8 @@
 /**
- * Fixtures and contracts for those who build on Reactor Raft.
+ * Test fixtures and contract tests for code that uses or extends Reactor Raft.
  *
  * <p>An application's tests begin with {@code TestRaft}, and a simulation of its state machine with
- * {@code SimulatedCluster}. {@code LinearizabilityChecker} judges a {@code History}.
+ * {@code SimulatedCluster}. {@code LinearizabilityChecker} checks a {@code History}.
  *
  * <p>A store or a transport of your own is tested by {@code LogStoreContract}, {@code SnapshotStoreContract} or
  * {@code TransportContract}. {@code InMemoryDisk} and {@code InMemoryNetwork} stand in for the real ones.
@@ -12,10 +12,10 @@
  * <p>Each package uses only the packages that are listed after it.
  *
  * <ul>
- * <li>{@code internal.cores}: the simulation of bare cores.
+ * <li>{@code internal.cores}: the simulation of the Raft core without the runtime.
  * <li>{@code internal.cluster}: the simulation of whole nodes, with clients and an operator.
  * <li>{@code internal.faults}: the choice of faults.
- * <li>{@code internal.world}: virtual time, chance, the network, disks, and the checks of safety.
+ * <li>{@code internal.world}: virtual time, randomness, the network, disks, and the safety checks.
  * </ul>
  */
 @NullMarked

@@ -22,9 +22,9 @@ import org.springframework.core.ParameterizedTypeReference;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
- * Codecs that write and read JSON as a mapper of Jackson 2 does.
+ * JSON codecs based on a Jackson 2 mapper.
  *
- * <p>The starter has a mapper of its own for them. Define a bean of this type if the log has to be in another format:
+ * <p>By default, the starter uses its own mapper. Define a bean of this type to store the log in another format:
  *
  * <pre>{@code
  * @Bean
@@ -33,7 +33,7 @@ import org.springframework.util.function.SingletonSupplier;
  * }
  * }</pre>
  *
- * <p>From then on, whatever changes the mapper changes how the log is read.
+ * <p>With such a bean, any change to your mapper also changes how existing log entries are read.
  */
 public final class Jackson2Codecs implements JsonCodecs {
     private final Map<Type, JsonCodec.LazyShape> shapes = new ConcurrentHashMap<>();
@@ -47,12 +47,12 @@ public final class Jackson2Codecs implements JsonCodecs {
 
     private final Supplier<ObjectMapper> trees;
 
-    /** Codecs as the starter has them. No setting of the application changes what they write and read. */
+    /** Creates the starter's default codecs, whose format does not depend on any application setting. */
     public Jackson2Codecs() {
         this(Jackson2Format.mapper(null), SingletonSupplier.of(() -> Jackson2Format.fallbacks(null)));
     }
 
-    /** Codecs with this mapper, whose settings must not change while a log or a snapshot holds what it wrote. */
+    /** Creates codecs that use this mapper. Do not change its settings while a log or snapshot contains its output. */
     public Jackson2Codecs(ObjectMapper mapper) {
         this(mapper, List::of);
     }
@@ -69,8 +69,8 @@ public final class Jackson2Codecs implements JsonCodecs {
     }
 
     /**
-     * Codecs as the starter has them, which write the names that this mapper gives to properties. Members of the first release know no
-     * others, and would pass over them in silence. These codecs read all names.
+     * Creates the default codecs, but writes properties under the names that the given mapper uses. Members of the
+     * first release know only those names and would silently ignore others. The codecs can read all names.
      */
     public static Jackson2Codecs withNamesOf(ObjectMapper application) {
         PropertyNamingStrategy names = application.getPropertyNamingStrategy();

@@ -11,7 +11,8 @@ import org.springframework.util.ClassUtils;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
- * A {@link PureMachine} whose state, commands and results are written as JSON. The codecs follow from the type arguments of the subclass:
+ * A {@link PureMachine} whose state, commands and results are encoded as JSON. The codecs are derived from the type
+ * arguments of your subclass:
  *
  * <pre>{@code
  * @Component
@@ -26,13 +27,14 @@ import org.springframework.util.function.SingletonSupplier;
  * }
  * }</pre>
  *
- * <p>Commands have a {@linkplain JsonCodecs#strict(Class) strict} codec. A sealed interface or abstract class needs no annotations: the
- * property {@code @type} holds the simple name of the value's class. Logs and snapshots keep that name, so a renamed class needs
- * {@code @JsonTypeName} with its former name. A test can make the state machine with {@code new}, without a Spring context.
+ * <p>Commands use a {@linkplain JsonCodecs#strict(Class) strict} codec. A sealed interface or abstract class needs no
+ * annotations, because the property {@code @type} stores the simple name of the value's class. Logs and snapshots keep
+ * that name, so if you rename a class, add {@code @JsonTypeName} with its former name. Tests can create the state
+ * machine with {@code new}, without a Spring context.
  *
- * @param <S> the state, which nobody changes once it is made
- * @param <C> commands
- * @param <R> results
+ * @param <S> the type of the state, which must be immutable
+ * @param <C> the type of the commands
+ * @param <R> the type of the results
  */
 public abstract class JsonMachine<S, C, R> extends PureMachine<S, C, R> {
     private static final Supplier<JsonCodecs> DEFAULTS = SingletonSupplier.of(() -> forMachines(defaults()));
@@ -42,16 +44,16 @@ public abstract class JsonMachine<S, C, R> extends PureMachine<S, C, R> {
     private final Codec<R> results;
 
     /**
-     * Writes the starter's own JSON format, on which no setting and no bean of the application has any effect.
+     * Uses the starter's own JSON format, which does not depend on the application's settings or beans.
      *
-     * @param first the state before the first command. It is one of the rules, so every release must pass the same state
-     * @throws IllegalArgumentException if that state cannot be read back from JSON
+     * @param first the initial state. The log is replayed from it, so every release must pass the same state
+     * @throws IllegalArgumentException if the initial state cannot be read back from JSON
      */
     protected JsonMachine(S first) {
         this(first, DEFAULTS);
     }
 
-    /** Writes JSON as these codecs do, for instance with the modules of your own mapper. */
+    /** Uses the JSON format of the given codecs, for example to include the modules of your own mapper. */
     protected JsonMachine(S first, JsonCodecs json) {
         this(first, SingletonSupplier.of(forMachines(json)));
     }

@@ -3,8 +3,8 @@ package io.reactorraft.spring;
 import io.reactorraft.Leadership;
 
 /**
- * Application event: this instance leads from now on.
+ * An application event that is published when this instance becomes the leader.
  *
- * @param leadership carries the term, which is a fencing token
+ * @param leadership the new leadership, whose term is a fencing token
  */
 public record LeadershipGranted(Leadership leadership) {}

@@ -3,8 +3,8 @@ package io.reactorraft.spring;
 import io.reactorraft.Leadership;
 
 /**
- * Application event: this instance leads no longer.
+ * An application event that is published when this instance stops being the leader.
  *
- * @param leadership as it is now
+ * @param leadership the leadership after the change
  */
 public record LeadershipRevoked(Leadership leadership) {}

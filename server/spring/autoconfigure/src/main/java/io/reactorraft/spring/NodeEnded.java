@@ -3,8 +3,8 @@ package io.reactorraft.spring;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Application event: the Raft node ended by itself, and not because the application stops.
+ * An application event that is published when the Raft node terminates although the application is not stopping.
  *
- * @param failure what ended it; null: the node was removed from its group
+ * @param failure the error that terminated the node, or null if the node was removed from its group
  */
 public record NodeEnded(@Nullable Throwable failure) {}

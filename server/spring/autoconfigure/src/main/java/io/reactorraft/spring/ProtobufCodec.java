@@ -17,7 +17,7 @@ public final class ProtobufCodec<T extends MessageLite> implements Codec<T> {
         this.codec = io.reactorraft.codec.ProtobufCodec.of(prototype);
     }
 
-    /** The codec of a message, for instance {@code ProtobufCodec.of(Order.getDefaultInstance())}. */
+    /** Returns a codec for a message type, for example {@code ProtobufCodec.of(Order.getDefaultInstance())}. */
     public static <T extends MessageLite> ProtobufCodec<T> of(T prototype) {
         return new ProtobufCodec<>(prototype);
     }

@@ -5,23 +5,23 @@ import io.reactorraft.RaftNode;
 import reactor.core.publisher.Flux;
 
 /**
- * Reports whether this instance is the leader. {@link LeaderOnly} and the events go by the bean of this type, so a test
- * or an application can put another one in its place.
+ * Reports whether this instance is the leader. {@link LeaderOnly} and the leadership events use the bean of this type,
+ * which a test or an application can replace.
  */
 public interface RaftLeadership {
 
-    /** The leadership at this moment. Never blocks. */
+    /** Returns the current leadership. Never blocks. */
     Leadership current();
 
-    /** The current leadership, then each change. Completes when the application begins to stop, or the node ends. */
+    /** Emits the current leadership and each change. Completes when shutdown starts or the node terminates. */
     Flux<Leadership> changes();
 
-    /** Whether this instance leads at this moment. */
+    /** Returns whether this instance is currently the leader. */
     default boolean isLeader() {
         return current().leading();
     }
 
-    /** The leadership of a node. */
+    /** Returns an implementation that reports the leadership of the given node. */
     static RaftLeadership of(RaftNode<?, ?> node) {
         return new RaftLeadership() {
             @Override

@@ -3,7 +3,7 @@ package io.reactorraft.spring.boot;
 import io.reactorraft.spi.Procedures;
 import io.reactorraft.spring.boot.internal.node.RecoveryProperties;
 
-/** Lets the node's messages advise the actuator and the properties of an application. Public for the service loader alone. */
+/** Makes the node's messages refer to Actuator endpoints and Spring properties. Public only for the service loader. */
 public final class ActuatorProcedures implements Procedures {
 
     @Override

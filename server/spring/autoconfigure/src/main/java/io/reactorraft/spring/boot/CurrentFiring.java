@@ -9,23 +9,23 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * Tells a scheduled {@link io.reactorraft.spring.LeaderOnly} method its scheduled time and its fencing token. There is no firing in a
- * direct call, and in a job that the group does not remember.
+ * Gives a scheduled {@link io.reactorraft.spring.LeaderOnly} method access to its scheduled time and fencing token. The
+ * result is empty if the method is called directly, or if the group does not record the job's runs.
  */
 public final class CurrentFiring {
     private CurrentFiring() {}
 
-    /** On the thread that calls the method, until the method returns or suspends. */
+    /** Returns the current thread's firing, which is available until the scheduled method returns or suspends. */
     public static Optional<Firing> get() {
         return ThreadFiring.get();
     }
 
-    /** From Reactor's {@code Context}: anywhere in the publisher that the method returns, and in a suspending function. */
+    /** Emits the firing from Reactor's {@code Context}, within the returned publisher or a suspending function. */
     public static Mono<Firing> mono() {
         return Mono.deferContextual(context -> Mono.justOrEmpty(context.<Firing>getOrEmpty(Firing.class)));
     }
 
-    /** For tests: calls a job on this thread, as if for this firing. The group records nothing. */
+    /** Runs a job on this thread with the given firing, for tests. The group does not record the run. */
     public static void runWith(Firing firing, Runnable job) {
         Runnable leave = ThreadFiring.enter(firing);
         try {
@@ -35,7 +35,7 @@ public final class CurrentFiring {
         }
     }
 
-    /** The same for a job that returns a publisher. The job is called at each subscription. */
+    /** Like {@link #runWith}, for a job that returns a publisher. The job is called for each subscription. */
     public static <T> Flux<T> subscribeWith(Firing firing, Supplier<? extends Publisher<T>> job) {
         return ThreadFiring.within(firing, Flux.defer(job));
     }

@@ -15,8 +15,8 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.env.Environment;
 
 /**
- * Records the choices that the properties made when the application was processed ahead of time (AOT). Its beans are
- * fixed since then, so this fails a start whose properties ask for other beans. Public for the generated code alone.
+ * Records the property values that selected beans during ahead-of-time (AOT) processing. Those beans cannot change
+ * later, so startup fails if the current properties require different beans. Public only for generated code.
  */
 public final class FrozenChoices implements BeanFactoryPostProcessor {
     private static final List<String> KEEPING =
@@ -28,12 +28,12 @@ public final class FrozenChoices implements BeanFactoryPostProcessor {
     final boolean hasBundle;
     final String keptLocks;
 
-    /** {@code form} is the name of a form. */
+    /** Records the choices, where {@code form} is the name of the deployment mode. */
     public FrozenChoices(boolean isEnabled, String form, boolean remembersJobs, boolean hasBundle) {
         this(isEnabled, form, remembersJobs, hasBundle, "");
     }
 
-    /** {@code keptLocks} has the names of the properties that keep the starter's locks, as far as they are true. */
+    /** Also records {@code keptLocks}, the names of the enabled properties that prefer the starter's lock beans. */
     public FrozenChoices(boolean isEnabled, String form, boolean remembersJobs, boolean hasBundle, String keptLocks) {
         this.keptLocks = keptLocks;
         this.isEnabled = isEnabled;

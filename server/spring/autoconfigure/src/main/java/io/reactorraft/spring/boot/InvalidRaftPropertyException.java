@@ -9,24 +9,24 @@ public final class InvalidRaftPropertyException extends RuntimeException {
     private final String property;
     private final String action;
 
-    /** The reason says what is wrong, and the action says what to do. */
+    /** Creates an exception whose reason describes the problem and whose action describes the fix. */
     public InvalidRaftPropertyException(String property, String reason, String action, @Nullable Throwable cause) {
         super(property + ": " + reason, cause);
         this.property = property;
         this.action = action;
     }
 
-    /** The same without a cause. */
+    /** Creates an exception without a cause. */
     public static InvalidRaftPropertyException of(String property, String reason, String action) {
         return new InvalidRaftPropertyException(property, reason, action, null);
     }
 
-    /** The name of the property, for instance {@code reactor-raft.members}. */
+    /** Returns the name of the property, for example {@code reactor-raft.members}. */
     public String property() {
         return property;
     }
 
-    /** What to do about it. */
+    /** Returns instructions for fixing the problem. */
     public String action() {
         return action;
     }

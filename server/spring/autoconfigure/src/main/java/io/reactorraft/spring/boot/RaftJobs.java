@@ -11,60 +11,63 @@ import org.reactivestreams.Publisher;
 import reactor.core.publisher.Mono;
 
 /**
- * The bean for jobs that are made at run time, as for each tenant. The group remembers them as it does scheduled methods, and each firing
- * runs once, on one of the instances that have the job. Thread-safe, and no method blocks.
+ * A bean that schedules jobs at run time, for example one job per tenant. The group records their runs as it does for
+ * scheduled methods. Each firing runs once, on one of the instances that scheduled the job. Thread-safe and
+ * non-blocking.
  *
  * <pre>{@code
  * jobs.schedule("invoices-" + tenant, "0 0 3 * * *", () -> invoices.sendFor(tenant));
  * }</pre>
  *
- * <p><b>Each method changes only this instance,</b> since the group cannot store code. Let every instance make, change and remove the job.
+ * <p><b>Each method affects only this instance,</b> because the group cannot store code. Create, change and remove a
+ * job on every instance.
  *
- * <p>A second call with the same id changes the job; an open run ends first. The work may block, and has {@link CurrentFiring}.
+ * <p>Scheduling the same id again replaces the job, after any run in progress has finished. The work may block and can
+ * use {@link CurrentFiring}.
  */
 public interface RaftJobs {
-    /** Spring's cron expression of six fields, for {@link Job#of}. */
+    /** Creates a schedule for {@link Job#of} from a six-field Spring cron expression. */
     static Schedule cron(String expression, ZoneId zone) {
         return TaskSchedules.cron(expression, zone);
     }
 
-    /** With the options of the job, save {@link Job#until}, {@link Job#readyWhile} and {@link Job#inTurns}, which this bean sets. */
+    /** Schedules a job. This bean overrides {@link Job#until}, {@link Job#readyWhile} and {@link Job#inTurns}. */
     void schedule(Job job, Runnable work);
 
-    /** Each run is one subscription. */
+    /** Schedules a reactive job. Each run subscribes to the publisher once. */
     void schedule(Job job, Publisher<?> work);
 
-    /** In the zone of this process. */
+    /** Schedules a job with a cron expression in the JVM's default time zone. */
     default void schedule(String id, String cron, Runnable work) {
         schedule(Job.of(id, cron(cron, ZoneId.systemDefault())), work);
     }
 
-    /** In the zone of this process. */
+    /** Schedules a reactive job with a cron expression in the JVM's default time zone. */
     default void schedule(String id, String cron, Publisher<?> work) {
         schedule(Job.of(id, cron(cron, ZoneId.systemDefault())), work);
     }
 
-    /** At a fixed rate. The group's first run is due at once. */
+    /** Schedules a job at a fixed rate. The first run in the group is due immediately. */
     default void schedule(String id, Duration interval, Runnable work) {
         schedule(Job.of(id, Schedule.fixedRate(interval, Duration.ZERO)), work);
     }
 
-    /** At a fixed rate. The group's first run is due at once. */
+    /** Schedules a reactive job at a fixed rate. The first run in the group is due immediately. */
     default void schedule(String id, Duration interval, Publisher<?> work) {
         schedule(Job.of(id, Schedule.fixedRate(interval, Duration.ZERO)), work);
     }
 
     /**
-     * Ends the job on this instance, after an open run. The group forgets the job with its last instance, or 7 days later if
-     * the job has no leadership of its own.
+     * Removes the job from this instance, after any run in progress. The group deletes its record of the job when the
+     * last instance removes it, or 7 days later if the job does not have its own leadership.
      *
      * @return false if this instance has no such job
      */
     boolean remove(String id);
 
-    /** The jobs that this bean has now. */
+    /** Returns the ids of the jobs that are currently scheduled through this bean. */
     Set<String> ids();
 
-    /** For tests: runs the work of {@link Firing#job} on the thread that subscribes, as if for this firing. The group records nothing. */
+    /** Runs the job named by {@link Firing#job} on the subscribing thread, for tests. The run is not recorded. */
     Mono<Void> fire(Firing firing);
 }

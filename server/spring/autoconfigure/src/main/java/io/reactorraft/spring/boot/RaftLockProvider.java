@@ -28,20 +28,22 @@ import org.springframework.context.event.ContextRefreshedEvent;
 import org.springframework.util.StringUtils;
 
 /**
- * Keeps ShedLock's locks in the shared map of the Raft group. They end by the clock, and may outlive the process that took them, so the
- * locks of the group cannot serve. As in ShedLock's own providers, the clocks of the instances are compared. Thread-safe.
+ * Stores ShedLock's locks in the shared map of the Raft group. ShedLock's locks expire by time and may outlive the
+ * process that acquired them, so the group's session-based locks are not suitable. Like ShedLock's own providers, this
+ * provider relies on the clocks of the instances. Thread-safe.
  *
- * <p>The starter offers this provider unless the application has one. Make it yourself to wrap it:
+ * <p>The starter registers this provider unless the application defines one. To wrap it, create it yourself:
  *
  * <pre>{@code
  * new KeepAliveLockProvider(new RaftLockProvider(context), executor)
  * }</pre>
  *
- * <p>A take waits for the first group of the instance, until {@code reactor-raft.start-timeout} after the start of the node.
+ * <p>During startup, acquiring a lock waits for the instance to join its first group, for up to
+ * {@code reactor-raft.start-timeout} from the start of the node.
  *
- * <p>After that, each call waits for the group for 10 seconds at most, and an interrupt does not end the wait. Then {@code lock} and {@code extend}
- * throw a {@link LockException}. {@code unlock} returns, and is repeated in the background. Once the context has begun to close, no lock is
- * granted.
+ * <p>After that, each call waits uninterruptibly for the group for at most 10 seconds. On a timeout, {@code lock} and
+ * {@code extend} throw a {@link LockException}, while {@code unlock} returns and is retried in the background. No lock
+ * is granted once the context has started to close.
  */
 public final class RaftLockProvider implements ExtensibleLockProvider {
     private static final Logger LOG = LoggerFactory.getLogger(RaftLockProvider.class);
@@ -54,7 +56,7 @@ public final class RaftLockProvider implements ExtensibleLockProvider {
     /** The first take warns, since the provider also exists in an application that has no {@code @SchedulerLock} any more. */
     private final AtomicBoolean owesWarning;
 
-    /** @param context has the {@link Coordination}, which is asked for when the first lock is wanted */
+    /** Creates a provider that looks up the {@link Coordination} bean when the first lock is requested. */
     public RaftLockProvider(ConfigurableApplicationContext context) {
         Shutdown shutdown = context.getBeanProvider(Shutdown.class).getIfAvailable();
         EarlyStart early = context.getBeanProvider(EarlyStart.class).getIfAvailable(EarlyStart::neverNeeded);

@@ -8,30 +8,32 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
- * The properties of the node. {@code id}, {@code members} and {@code data-dir} are enough.
+ * The configuration properties of the node. {@code id}, {@code members} and {@code data-dir} are sufficient.
  *
- * @param enabled Whether the application has a Raft node.
- * @param id Id of this member, unique in the group and the same after each restart.
- * @param members Members that found the group, each as id=host:port; the same ids on every one of them. Later, where they may be
- *     found.
- * @param foundWithout Ids of initial members that were lost before the bootstrap. The others bootstrap the group without them.
- * @param dataDir Directory of this node's log and snapshots. No other node may use it.
- * @param address Address at which other members reach this node, as host:port. Default: its address in the list of members.
- * @param listen Address on which this node listens, as host:port. Default: its own address.
- * @param clusterId Name that keeps clusters apart. Members refuse a node of another cluster. With discovery, the default is the
- *     DNS name or the name of the application.
- * @param groupId Name that keeps the groups of one cluster apart.
- * @param join Addresses of members, each as host:port, that let this node join an existing group. Read only while the data
- *     directory is empty, and only if this node is not among the initial members.
- * @param learner Whether this node joins without a vote.
- * @param tags Facts about this node that every member may read, for instance its URL.
- * @param startTimeout How long the start of the application waits for the log, the port and, where it needs one, the first group.
- *     It does not end the search of a discovery.
- * @param exitOnFailure Whether the application exits with code 1 when its node fails, for instance because the disk does. A failed
- *     node cannot start again in the same process, and nothing else would restart it.
+ * @param enabled Whether to start a Raft node.
+ * @param id Id of this member. Must be unique in the group and stable across restarts.
+ * @param members Initial members of the group, each as id=host:port. All of them must list the same ids. After the
+ *     bootstrap, the list only helps to locate members.
+ * @param foundWithout Ids of initial members that were lost before the bootstrap. The other members bootstrap the group
+ *     without them.
+ * @param dataDir Directory for this node's log and snapshots. Must not be shared with another node.
+ * @param address Address at which other members reach this node, as host:port. Defaults to this node's address in the
+ *     list of members.
+ * @param listen Address on which this node listens, as host:port. Defaults to the node's own address.
+ * @param clusterId Name of the cluster. Members reject nodes with a different cluster id. With discovery, defaults to
+ *     the DNS name or the application name.
+ * @param groupId Name that distinguishes this group from other groups in the cluster.
+ * @param join Addresses of members through which this node joins an existing group, each as host:port. Used only if the
+ *     data directory is empty and this node is not an initial member.
+ * @param learner Whether this node joins as a non-voting member.
+ * @param tags Metadata about this node that every member can read, for example its URL.
+ * @param startTimeout Maximum time that application startup waits for the node to open its log, bind its port and, if
+ *     required, join its first group. Discovery keeps searching after this timeout.
+ * @param exitOnFailure Whether the application exits with code 1 when its node fails, for example after a disk error. A
+ *     failed node can only be restarted by restarting the process.
  * @param exitOnRemoval Whether the application exits with code 0 when its node is removed from the group.
- * @param ssl Encryption between the members.
- * @param dns Initial members by their names in DNS, instead of a list of members.
+ * @param ssl TLS between the members.
+ * @param dns DNS names of the initial members, as an alternative to a list of members.
  */
 @ConfigurationProperties("reactor-raft")
 public record RaftProperties(
@@ -54,20 +56,20 @@ public record RaftProperties(
         @DefaultValue Dns dns) {
 
     /**
-     * Encryption between the members. All members use it, or none.
+     * The properties for TLS between the members. Either all members use TLS or none does.
      *
-     * @param bundle Name of the SSL bundle with this member's certificate and the authorities that it trusts. The certificate
-     *     names the member's id or host.
+     * @param bundle Name of the SSL bundle with this member's certificate and trusted certificate authorities. The
+     *     certificate must name the member's id or host.
      */
     public record Ssl(@Nullable String bundle) {}
 
     /**
-     * Initial members by their names in DNS, as a Kubernetes StatefulSet gives them: orders-0.orders-raft, orders-1.orders-raft
-     * and so on.
+     * Derives the initial members from the DNS names of a Kubernetes StatefulSet: orders-0.orders-raft,
+     * orders-1.orders-raft and so on.
      *
      * @param service Name of the headless service that governs the StatefulSet.
-     * @param founders Number of initial members. The bootstrap waits until all of them have answered.
-     * @param port Port of each member for its peers.
+     * @param founders Number of initial members. The bootstrap waits until all of them have responded.
+     * @param port Port on which each member listens for other members.
      */
     public record Dns(
             @Nullable String service,

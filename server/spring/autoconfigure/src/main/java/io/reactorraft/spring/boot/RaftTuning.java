@@ -7,30 +7,33 @@ import org.springframework.context.annotation.Lazy;
 import org.springframework.util.unit.DataSize;
 
 /**
- * Times and limits of the node, as {@link io.reactorraft.RaftConfig} has them. The defaults suit a group in one data centre.
+ * The node's timeouts and limits, as in {@link io.reactorraft.RaftConfig}. The defaults suit a single data centre.
  *
- * @param heartbeatInterval Interval between the heartbeats of a leader.
- * @param electionTimeout Time without a heartbeat after which a follower campaigns. At least three heartbeat
- *     intervals.
- * @param requestTimeout Time after which a proposal or read without an outcome fails.
- * @param stopGrace Longest time that stopping the node takes.
- * @param slowApply Time after which a state machine that has not returned is reported, and a leader hands over.
- * @param sessionTimeout Time without use after which a session ends.
- * @param slowSync Duration of a disk sync that is reported in the log.
- * @param leaseReads Whether lease reads trust the clocks of the members.
- * @param maxInflightMessages Append messages on their way to one follower.
- * @param maxInflightSize Size of the entries on their way to one follower.
- * @param maxAppendSize Size of the entries in one append message. Half of the transport's largest message caps it.
- * @param maxProposalSize Size of one command. A larger one is rejected.
- * @param maxPendingProposals Proposals that may wait for their outcome on this node.
- * @param maxPendingSize Size of the commands that may wait for their outcome on this node.
- * @param maxPendingReads Reads that may wait on this node.
- * @param proposeAllWindow Commands of one stream that may be on their way.
- * @param maxSessions Sessions that the group keeps.
- * @param snapshotLogSize Size of the log after the last snapshot at which the next one is taken.
- * @param snapshotEntries Entries since the last snapshot at which the next one is taken. 0 means that only the size counts.
- * @param snapshotPause Pause between two automatic snapshots.
- * @param keepEntries Entries that stay in the log before a snapshot, for slow followers.
+ * @param heartbeatInterval Interval between the leader's heartbeats.
+ * @param electionTimeout Time without a heartbeat after which a follower starts an election. Must be at least three
+ *     heartbeat intervals.
+ * @param requestTimeout Time after which an unfinished proposal or read fails.
+ * @param stopGrace Maximum time to wait for the node to stop.
+ * @param slowApply Duration of a state machine call after which the node logs a warning and, if it is the leader, hands
+ *     over its leadership.
+ * @param sessionTimeout Idle time after which a session for retrying commands expires.
+ * @param slowSync Duration of an fsync above which the node logs a warning.
+ * @param leaseReads Whether to enable lease reads, which rely on the members' clocks instead of contacting a majority.
+ * @param maxInflightMessages Maximum number of append messages in flight to one follower.
+ * @param maxInflightSize Maximum total size of the entries in flight to one follower.
+ * @param maxAppendSize Maximum total size of the entries in one append message. Capped at half of the transport's
+ *     message limit.
+ * @param maxProposalSize Maximum size of a command. Larger commands are rejected.
+ * @param maxPendingProposals Maximum number of pending proposals on this node.
+ * @param maxPendingSize Maximum total size of the pending commands on this node.
+ * @param maxPendingReads Maximum number of pending reads on this node.
+ * @param proposeAllWindow Maximum number of commands that one proposeAll stream has in flight.
+ * @param maxSessions Maximum number of open sessions for retrying commands in the group.
+ * @param snapshotLogSize Log growth since the last snapshot that triggers the next snapshot.
+ * @param snapshotEntries Number of entries since the last snapshot that triggers the next snapshot. With 0, only the
+ *     log size triggers snapshots.
+ * @param snapshotPause Minimum pause between automatic snapshots.
+ * @param keepEntries Number of entries before a snapshot that stay in the log, so that slow followers can catch up.
  */
 @Lazy
 @ConfigurationProperties("reactor-raft.tuning")

@@ -16,7 +16,7 @@ import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
 /**
- * Turns a stream of a node into server-sent events that outlast proxies and restarts:
+ * Converts a node's stream to server-sent events that work through proxies and resume after restarts. For example:
  *
  * <pre>{@code
  * @GetMapping("/seats")
@@ -39,15 +39,16 @@ public final class RaftEvents {
     private RaftEvents() {}
 
     /**
-     * Emits each value as the data of an event. Spring writes it as JSON, unless it is a {@code String}.
+     * Emits each value as the data of an event. Spring writes the value as JSON, unless it is a {@code String}.
      *
      * <ul>
-     *   <li>An {@link Update} of {@code follow} gets its position as the id, and the name {@code reset} or {@code next}. A browser sends the
-     *       last id in the header {@code Last-Event-ID} when it connects again.
-     *   <li>A comment comes at once and every five seconds, so that no proxy takes a quiet stream for dead. In WebFlux, the starter also
-     *       sets the header that keeps nginx from buffering the events.
-     *   <li>The stream completes with the values, and also if the node fails them, for instance when the application stops. A browser
-     *       then connects again after a second. The failure of a query is passed on.
+     *   <li>For an {@link Update} from {@code follow}, the event id is the log position, and the event name is
+     *       {@code reset} or {@code next}. A browser sends the last id in the {@code Last-Event-ID} header when it
+     *       reconnects.
+     *   <li>A comment is sent immediately and then every five seconds, so that proxies do not close an idle stream. In
+     *       WebFlux, the starter also sets the header that stops nginx from buffering the events.
+     *   <li>The stream completes when {@code values} completes or is failed by the node, for example at shutdown. A
+     *       browser then reconnects after one second. An exception from a query is propagated.
      * </ul>
      */
     public static <T> Flux<ServerSentEvent<T>> sse(Flux<T> values) {
@@ -75,10 +76,10 @@ public final class RaftEvents {
     }
 
     /**
-     * As {@link #sse(Flux)}, and also completes after ten seconds without a leader. An instance that is cut off from its group learns of no
-     * change, so its browsers would show an old state without a word.
+     * Like {@link #sse(Flux)}, but also completes after ten seconds without a leader. An instance that is disconnected
+     * from its group receives no changes, so its browsers would otherwise silently show stale state.
      *
-     * @param leadership that of the node
+     * @param leadership the node's leadership stream
      */
     public static <T> Flux<ServerSentEvent<T>> sse(Flux<T> values, Flux<Leadership> leadership) {
         Flux<Long> cutOff = leadership

@@ -1,4 +1,4 @@
-/** Shows a node's streams to browsers. It needs {@code spring-web}. */
+/** Sends a node's streams to browsers as server-sent events. Requires {@code spring-web}. */
 @NullMarked
 package io.reactorraft.spring.web;
 

@@ -13,8 +13,8 @@ import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.test.context.TestPropertySource;
 
 /**
- * Puts a node in memory in the place of the application's {@link io.reactorraft.RaftNode}, and a {@link TestRaft} beside it, with
- * which the test decides who leads:
+ * Replaces the application's {@link io.reactorraft.RaftNode} with an in-memory node, and adds a {@link TestRaft} bean
+ * through which the test controls the leadership. For example:
  *
  * <pre>{@code
  * @SpringBootTest
@@ -31,10 +31,10 @@ import org.springframework.test.context.TestPropertySource;
  * }
  * }</pre>
  *
- * <p>No property is needed, no port is opened and no file written. The node belongs to the application context, so the tests that
- * share the context share the replicated state, and the time that {@link TestRaft#advanceTime} has added.
- * Before each test method the node leads again, and failures that the test before
- * has ordered and not used are forgotten. Leaderships with a name, as {@code @LeaderOnly("invoices")} needs them, are there all the time.
+ * <p>The node needs no properties, opens no port and writes no files. It belongs to the application context, so tests
+ * that share the context also share the replicated state and any time added by {@link TestRaft#advanceTime}. Before
+ * each test method, the node becomes the leader again and unused injected failures are cleared. Named leaderships, as
+ * in {@code @LeaderOnly("invoices")}, are always granted.
  */
 @Documented
 @Inherited

@@ -1,5 +1,5 @@
 /**
- * For the tests of Spring Boot applications: a Raft node in memory, whose leadership the test decides. Begin with
+ * Provides an in-memory Raft node for Spring Boot tests, whose leadership the test controls. Begin with
  * {@code AutoConfigureTestRaft}.
  */
 @NullMarked

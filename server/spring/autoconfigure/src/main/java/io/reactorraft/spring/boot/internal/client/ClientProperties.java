@@ -6,11 +6,13 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
- * The properties of a client of servers.
+ * The properties of an application that is a client of raft-server.
  *
- * @param servers RSocket addresses of raft-server, each as host:port. The application then has no node of its own.
- * @param namespace Keeps the locks, leaderships, jobs and maps of applications apart that share servers. Default: spring.application.name.
- * @param client How the client proves who it is, and whom it trusts.
+ * @param servers RSocket addresses of raft-server, each as host:port. If set, the application connects as a client and
+ *     runs no node of its own.
+ * @param namespace Namespace that separates this application's locks, leaderships, jobs and maps from those of other
+ *     applications on the same servers. Defaults to spring.application.name.
+ * @param client Authentication and TLS settings of the client.
  */
 @ConfigurationProperties("reactor-raft")
 public record ClientProperties(
@@ -21,9 +23,9 @@ public record ClientProperties(
     /**
      * The client's properties for its token and for TLS.
      *
-     * @param token Token with which the client signs in at the servers.
-     * @param tokenFile File with that token. The client reads a renewed file again.
-     * @param tls Whether the client encrypts, and trusts the authorities of the Java runtime. Not needed with reactor-raft.ssl.bundle.
+     * @param token Token with which the client authenticates to the servers.
+     * @param tokenFile File that contains the authentication token. The client reloads the file when it changes.
+     * @param tls Whether to use TLS with the JVM's default trust store. Not needed with reactor-raft.ssl.bundle.
      */
     public record Client(
             @Nullable String token,

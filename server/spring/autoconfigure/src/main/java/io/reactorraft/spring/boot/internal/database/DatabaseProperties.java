@@ -6,11 +6,13 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.context.annotation.Lazy;
 
 /**
- * How the instances meet in the database.
+ * The properties of discovery through a database.
  *
- * @param database Whether the instances meet in the application's database. A bean of type GroupStore replaces the database.
- * @param databaseBean Name of the DataSource, ConnectionFactory or GroupStore bean to use, if the application has several.
- * @param initializeSchema In which databases the table is created: embedded, always or never.
+ * @param database Whether the instances find each other through the application's database. If a GroupStore bean
+ *     exists, it is used instead of the database.
+ * @param databaseBean Name of the DataSource, ConnectionFactory or GroupStore bean to use, if the application has
+ *     several.
+ * @param initializeSchema When to create the table: embedded (only in an embedded database), always or never.
  */
 @Lazy
 @ConfigurationProperties("reactor-raft.discovery")

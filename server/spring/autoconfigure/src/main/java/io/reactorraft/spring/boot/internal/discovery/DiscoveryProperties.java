@@ -13,17 +13,20 @@ import org.springframework.context.annotation.Lazy;
  * checks them and passes them to the node's builder. The descriptions below also become the configuration metadata, and
  * a test compares them with the manual.
  *
- * @param name DNS name that lists the addresses of all running instances, ready or not. A bean of type Discovery replaces it.
- * @param port Port of each instance for its peers. With the database, an instance takes a free port if this is unset and 7001 is taken.
- * @param settle How long an instance waits before it may bootstrap a group: the age of the oldest possible list, plus 5 s. Below 30 s
- *     only for development. Not with the database.
- * @param earlyReadiness Whether an instance is ready after 5 s if each listed address knows no leader or refuses the connection. The first
- *     rollout needs that.
- * @param patience How long an instance stays unready while it cannot rule out that a group runs. Twelve times settle unless set.
- * @param voters Largest number of voters, 3 or 5.
- * @param zone Zone of this instance. The group spreads its voters over the zones.
- * @param stateMayBeLost Whether the application accepts that its own replicated state is lost with the last instance, and that a lost
- *     majority may take the last acknowledged writes with it.
+ * @param name DNS name that resolves to all running instances, including those that are not ready. If a Discovery bean
+ *     exists, it is used instead.
+ * @param port Port on which each instance listens for other members. With database discovery, an instance uses a free
+ *     port if this is not set and 7001 is in use.
+ * @param settle Time that an instance waits before it may bootstrap a group. Set it to the longest time for which the
+ *     list of instances can be outdated, plus 5 s. Use less than 30 s only for development. Not for database discovery.
+ * @param earlyReadiness Whether an instance reports readiness after 5 s if every listed address either knows no leader
+ *     or refuses the connection. Required for the first rollout.
+ * @param patience Maximum time that an instance stays unready while a group that it has not found may be running.
+ *     Defaults to twelve times the settle time.
+ * @param voters Maximum number of voting members, either 3 or 5.
+ * @param zone Availability zone of this instance. The group spreads its voters across zones.
+ * @param stateMayBeLost Whether the application accepts that its replicated state is lost when the last instance stops,
+ *     and that the latest acknowledged writes may be lost if a majority fails.
  */
 @Lazy
 @ConfigurationProperties("reactor-raft.discovery")

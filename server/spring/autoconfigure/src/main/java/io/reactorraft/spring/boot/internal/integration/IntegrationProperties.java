@@ -8,9 +8,12 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 /**
  * The properties of the support for Spring Integration.
  *
- * @param roles Roles of Spring Integration that one instance has at a time, each by a leadership of its own. Their endpoints run there.
- * @param groupEvents Whether listeners get OnGrantedEvent and OnRevokedEvent for the leadership of the group. Default: only without roles.
- * @param keepLockRegistry Whether the starter's LockRegistry goes before that of an auto-configuration that comes later, as up to release 0.5.
+ * @param roles Spring Integration roles whose endpoints run on only one instance at a time. Each role has its own
+ *     leader election.
+ * @param groupEvents Whether to publish OnGrantedEvent and OnRevokedEvent for the leadership of the group. By default,
+ *     they are published only if no roles are configured.
+ * @param keepLockRegistry Whether the starter's LockRegistry takes precedence over one from a later auto-configuration,
+ *     as it did up to release 0.5.
  */
 @ConfigurationProperties("reactor-raft.integration")
 public record IntegrationProperties(

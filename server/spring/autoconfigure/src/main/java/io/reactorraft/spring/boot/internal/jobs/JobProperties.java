@@ -10,11 +10,12 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * invalid value fails the start. The condition {@code OnJobMemory} reads the property {@code memory} by itself, because
  * conditions are evaluated before this bean exists.
  *
- * @param memory Whether the group remembers scheduled @LeaderOnly methods, so that each firing runs once. Default:
- *     true, but false with fixed members.
- * @param readyTimeout How long jobs wait for the application to become ready. 0s: they do not wait for its runners.
- * @param threads Threads for the jobs of RaftJobs, on each instance.
- * @param maxMetered How many jobs have meters of their own. Further jobs share one set.
+ * @param memory Whether the group records the runs of scheduled @LeaderOnly methods, so that each firing runs once.
+ *     Defaults to false with fixed members, and to true otherwise.
+ * @param readyTimeout Maximum time that jobs wait for the application to become ready. With 0s, jobs do not wait for
+ *     application runners.
+ * @param threads Number of threads on each instance for jobs scheduled through RaftJobs.
+ * @param maxMetered Maximum number of jobs with their own meters. Additional jobs share one set of meters.
  */
 @ConfigurationProperties("reactor-raft.jobs")
 public record JobProperties(

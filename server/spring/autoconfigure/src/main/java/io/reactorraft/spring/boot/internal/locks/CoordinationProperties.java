@@ -5,10 +5,10 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
- * The session under which this instance holds locks, leaderships and runs.
+ * The properties of the session under which this instance holds locks and leaderships, and runs jobs.
  *
- * @param sessionTime Time without a heartbeat until an instance counts as dead, and others get its locks, named leaderships and jobs. From
- *     1s to 10m.
+ * @param sessionTime Session timeout, from 1s to 10m. After this time without a heartbeat, an instance is considered
+ *     dead, and other instances take over its locks, named leaderships and jobs.
  */
 @ConfigurationProperties("reactor-raft.coordination")
 public record CoordinationProperties(@DefaultValue("15s") Duration sessionTime) {

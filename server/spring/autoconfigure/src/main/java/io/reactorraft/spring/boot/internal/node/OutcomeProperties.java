@@ -7,10 +7,10 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.core.env.Environment;
 
 /**
- * A property of the node beside {@code RaftTuning}, whose constructor is released.
+ * A node property that cannot be added to {@code RaftTuning}, because that constructor is released API.
  *
- * @param haltOnOtherOutcome Whether an instance halts when it decides a command otherwise than its group. If false, it only raises an
- *     alarm, and serves from its differing state.
+ * @param haltOnOtherOutcome Whether an instance halts if it accepts a command that the group rejected, or vice versa.
+ *     If false, it only raises an alarm and continues to serve from its diverged state.
  */
 @ConfigurationProperties("reactor-raft")
 public record OutcomeProperties(@DefaultValue("true") boolean haltOnOtherOutcome) {

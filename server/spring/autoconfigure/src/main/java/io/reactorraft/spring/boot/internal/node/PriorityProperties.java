@@ -6,9 +6,10 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.core.env.Environment;
 
 /**
- * A property of the node beside {@code RaftProperties}, whose constructor is released.
+ * A node property that cannot be added to {@code RaftProperties}, because that constructor is released API.
  *
- * @param leaderPriority A leader hands over to a fit member with a higher priority, once no leader-only method runs. May be negative.
+ * @param leaderPriority Priority of this member for leadership, which may be negative. The leader hands over to a
+ *     healthy member with a higher priority once no leader-only method is running.
  */
 @ConfigurationProperties("reactor-raft")
 record PriorityProperties(@DefaultValue("0") int leaderPriority) {

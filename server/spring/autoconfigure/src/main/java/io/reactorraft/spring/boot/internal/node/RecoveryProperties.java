@@ -12,8 +12,9 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
 /**
  * The properties for recovering from the permanent loss of a majority of the members.
  *
- * @param forceNewCluster The survivor that goes on alone, as ID@LASTINDEX. Writes that only the lost members had are gone. Acts once,
- *     and only on the member of that id whose log ends at that index, so all instances may have the property.
+ * @param forceNewCluster Surviving member that continues as a single-member cluster, as ID@LASTINDEX. Writes that only
+ *     the lost members had are lost. Takes effect once, and only on the member with that id whose log ends at that
+ *     index, so it can be set on all instances.
  */
 @ConfigurationProperties("reactor-raft")
 public record RecoveryProperties(@Nullable String forceNewCluster) {

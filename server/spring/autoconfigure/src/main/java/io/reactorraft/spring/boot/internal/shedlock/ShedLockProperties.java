@@ -6,7 +6,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 /**
  * The properties of the support for ShedLock.
  *
- * @param keepLockProvider Whether the starter's LockProvider goes before that of an auto-configuration that comes later, as up to release 0.5.
+ * @param keepLockProvider Whether the starter's LockProvider takes precedence over one from a later auto-configuration,
+ *     as it did up to release 0.5.
  */
 @ConfigurationProperties("reactor-raft.shedlock")
 public record ShedLockProperties(@DefaultValue("false") boolean keepLockProvider) {
