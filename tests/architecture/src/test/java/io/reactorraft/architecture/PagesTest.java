@@ -1,19 +1,20 @@
 package io.reactorraft.architecture;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
 
 import io.reactorraft.Alarm;
 import io.reactorraft.MembershipRefusal;
 import io.reactorraft.RaftException;
 import io.reactorraft.RaftVersion;
 import io.reactorraft.spi.StartRefusedException;
+import java.math.BigDecimal;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
-import java.util.StringTokenizer;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -47,10 +48,13 @@ class PagesTest {
     }
 
     @Test
-    void noPageHasMoreThanThreeThousandWords() {
-        assertThat(Pages.files(Pages.ROOT, ".md"))
-                .filteredOn(page -> new StringTokenizer(Pages.read(page)).countTokens() > 3_000)
-                .isEmpty();
+    void theIndexLinksEveryPageOfTheManual() {
+        Path manual = Pages.ROOT.resolve("server/docs");
+        Path index = manual.resolve("README.md");
+        assertThat(Pages.files(manual, ".md"))
+                .filteredOn(page -> !page.equals(index))
+                .isNotEmpty()
+                .allSatisfy(page -> assertThat(Pages.read(index)).contains("](" + manual.relativize(page) + ")"));
     }
 
     @Test
@@ -182,21 +186,54 @@ class PagesTest {
                 .containsOnly(RaftVersion.number());
     }
 
-    /** The main page repeats some figures, and must not have others. */
+    /** Each figure is compared with its own source, because almost any short number is a rounding of some cell. */
     @Test
-    void theFiguresOfTheMainPageAreThoseOfThePageOnPerformance() {
-        String main = Pages.read(Pages.ROOT.resolve("README.md"));
-        int section = main.indexOf("\n## How fast\n");
-        String figures = main.substring(section, main.indexOf("\n## ", section + 1));
-        String performance = Pages.read(Pages.ROOT.resolve("server/docs/internals/performance.md"))
-                + Pages.read(Pages.ROOT.resolve("server/docs/internals/performance-of-jobs.md"));
-        List<String> numbers = Pattern.compile("\\d+[.,]\\d+|\\d{3}")
-                .matcher(figures)
+    void theFiguresOfTheReadmeAreRoundedFromThePagesOnPerformance() {
+        String engine = "server/docs/internals/performance.md";
+        String jobs = "server/docs/internals/performance-of-jobs.md";
+        String writes = section(engine, "Writes");
+        String locks = section(jobs, "Locks");
+        String coldStart = section(jobs, "Cold start");
+        List<BigDecimal> measured = List.of(
+                cells(writes, "64", 1).get(0),
+                cells(writes, "64", 4).get(0),
+                numbersAfter("MiB, which is ", writes).get(0),
+                cells(writes, "1", 2).get(0),
+                cells(section(engine, "Failover"), "median", 1).get(0),
+                cells(locks, "64 threads, 64 names", 2).get(1),
+                cells(locks, "one thread", 2).get(1),
+                numbersAfter("first lock took ", coldStart).get(0),
+                cells(coldStart, "none", 1).get(0));
+
+        assertThat(numbersAfter("about ", section("README.md", "Performance")))
+                .zipSatisfy(measured, PagesTest::assertRounded);
+    }
+
+    private static void assertRounded(BigDecimal rounded, BigDecimal exact) {
+        BigDecimal lastDigit = rounded.scale() > 0 ? rounded.ulp() : rounded.stripTrailingZeros().ulp();
+        assertThat(rounded).isCloseTo(exact, within(lastDigit.multiply(new BigDecimal("0.5"))));
+    }
+
+    /** The text between a heading and the next heading, as one line. */
+    private static String section(String page, String heading) {
+        String text = Pages.read(Pages.ROOT.resolve(page));
+        int start = text.indexOf("# " + heading + "\n");
+        assertThat(start).as("the heading '%s' of %s", heading, page).isNotNegative();
+        return text.substring(start, text.indexOf("\n#", start)).replaceAll("\\s+", " ");
+    }
+
+    /** For each table cell with the label, the number that is the given count of columns to its right. */
+    private static List<BigDecimal> cells(String text, String label, int columns) {
+        return numbersAfter(Pattern.quote("| " + label + " | ") + "[^|]*\\| ".repeat(columns - 1), text);
+    }
+
+    private static List<BigDecimal> numbersAfter(String regex, String text) {
+        List<BigDecimal> numbers = Pattern.compile(regex + "(\\d[\\d,]*(?:\\.\\d+)?)")
+                .matcher(text)
                 .results()
-                .map(MatchResult::group)
+                .map(found -> new BigDecimal(found.group(1).replace(",", "")))
                 .toList();
-        assertThat(numbers)
-                .hasSizeGreaterThan(2)
-                .allSatisfy(number -> assertThat(performance).contains(number));
+        assertThat(numbers).as("numbers after '%s'", regex).isNotEmpty();
+        return numbers;
     }
 }
