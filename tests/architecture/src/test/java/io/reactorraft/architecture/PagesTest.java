@@ -210,7 +210,9 @@ class PagesTest {
     }
 
     private static void assertRounded(BigDecimal rounded, BigDecimal exact) {
-        BigDecimal lastDigit = rounded.scale() > 0 ? rounded.ulp() : rounded.stripTrailingZeros().ulp();
+        BigDecimal lastDigit = rounded.scale() > 0
+                ? rounded.ulp()
+                : rounded.stripTrailingZeros().ulp();
         assertThat(rounded).isCloseTo(exact, within(lastDigit.multiply(new BigDecimal("0.5"))));
     }
 
