@@ -45,7 +45,10 @@ public record Alarm(Kind kind, String message) {
         CLONED_DISK,
         /** A member has lost entries that it had acknowledged. */
         LOST_ENTRIES,
-        /** Two members have acknowledged different writes, because a data directory was restored or cloned. */
+        /**
+         * Two members have acknowledged different writes, because a data directory was restored from an older copy, or
+         * cloned.
+         */
         TWO_HISTORIES,
         /** The log's time is over a minute ahead of most voters' clocks, and is paused until they catch up. */
         TIME_AHEAD,
@@ -62,7 +65,10 @@ public record Alarm(Kind kind, String message) {
         MIXED_APPLICATIONS,
         /** With fixed members: no leader has been known for a long time. The node may have been removed unnoticed. */
         NO_LEADER,
-        /** With a group store: the lease is not being renewed, or the store is unreachable. Locks and jobs stop. */
+        /**
+         * With a group store: the lease is not being renewed, or this instance cannot reach the store. Locks and jobs
+         * stop.
+         */
         NO_LEASE,
         /**
          * The state cannot be saved in the group store, or will soon be too large to save. With any discovery, also
@@ -93,7 +99,10 @@ public record Alarm(Kind kind, String message) {
          * {@link io.reactorraft.codec.EvolvingCodec#isStrict}.
          */
         PROPERTY_DROPPED,
-        /** The disk has no space for a second copy of the state, so this member could not catch up from a snapshot. */
+        /**
+         * The disk has too little space for a second copy of the store of a {@link DiskStateMachine}, so this member
+         * could not catch up from a snapshot.
+         */
         NO_ROOM_FOR_COPY
     }
 }

@@ -31,7 +31,10 @@ public record DiscoveryStatus(
     public enum Phase {
         /** The instance has not started, or has yet to find its own address in the list. Its port is closed. */
         UNLISTED,
-        /** The instance joins a group if it finds one. No group is bootstrapped until its settle time has passed. */
+        /**
+         * The instance joins a group if it finds one. No group is bootstrapped until this instance's settle time has
+         * passed.
+         */
         SETTLING,
         /** The instance joins a group if it finds one, and agrees to a bootstrap. */
         SEARCHING,

@@ -30,7 +30,7 @@ public interface SelfManagedGroup {
 
     /**
      * Returns whether the settle time has passed and an unresponsive listed address prevents this instance from forming
-     * a group. In an application's first rollout, its old instances have this effect. Never blocks.
+     * or joining a group. In an application's first rollout, its old instances have this effect. Never blocks.
      */
     default boolean waitsForSilentAddress() {
         return false;

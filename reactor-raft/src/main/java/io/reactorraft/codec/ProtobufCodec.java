@@ -36,7 +36,10 @@ public final class ProtobufCodec<T extends MessageLite> implements EvolvingCodec
         return new ProtobufCodec<>(prototype, false);
     }
 
-    /** Returns a codec that rejects a command while any member does not know one of its fields or enum values. */
+    /**
+     * Returns a codec that rejects a command while a member does not know one of its fields or enum values.
+     * {@link EvolvingCodec} describes which members are not asked.
+     */
     public static <T extends Message> ProtobufCodec<T> strict(T prototype) {
         return new ProtobufCodec<>(prototype, true);
     }

@@ -16,9 +16,9 @@ import reactor.core.publisher.Mono;
  * The durable log of every group on this node. Each group's HardState (term, vote and commit index) is written in order
  * with its entries, under the same fsync. A <em>mark</em> is a record in the log that confirms a snapshot.
  *
- * <p><b>Threads.</b> {@link #hardState}, {@link #view} and the methods described as <em>in-memory</em> never block, and
- * the latter may be called from any thread. All other methods may be called from any thread, return immediately, and
- * work and signal on the store's own thread.
+ * <p><b>Threads.</b> {@link #hardState}, {@link #snapshotMark}, {@link #view} and the methods described as
+ * <em>in-memory</em> never block, and the latter may be called from any thread. All other methods may be called from
+ * any thread, return immediately, and work and signal on the store's own thread.
  *
  * <p><b>Subscriptions.</b> Nothing happens until a publisher is subscribed to. Operations run in the order of their
  * first subscriptions, and appends complete in that order. A write runs once, and later subscribers get the same

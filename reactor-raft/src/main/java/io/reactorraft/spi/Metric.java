@@ -78,7 +78,10 @@ public enum Metric {
     PEER_CLOCK_SKEW(Kind.GAUGE),
     /** Appends to the peer that were dropped because their queue was full or there was no connection. */
     PEER_DROPPED_APPENDS(Kind.COUNTER),
-    /** Heartbeats, votes, responses and reads that were dropped because of a full queue or a missing connection. */
+    /**
+     * Heartbeats, votes, responses and reads to the peer that were dropped because of a full queue or a missing
+     * connection.
+     */
     PEER_DROPPED_CONTROL(Kind.COUNTER),
     /** Snapshots that the transport failed to deliver to the peer. */
     PEER_DROPPED_SNAPSHOTS(Kind.COUNTER),
@@ -111,7 +114,10 @@ public enum Metric {
     STREAMS_LAG(Kind.GAUGE),
     /** 1 while this node raises the alarm that a member cannot catch up, otherwise 0. */
     MEMBER_BEHIND(Kind.GAUGE),
-    /** 1 while this node raises the alarm that its disk has no space for a second copy of the state, otherwise 0. */
+    /**
+     * 1 while this node raises the alarm that its disk has too little space for a second copy of the on-disk state,
+     * otherwise 0.
+     */
     NO_ROOM_FOR_COPY(Kind.GAUGE),
     /** On a host with many groups: 1 while this node sleeps because its group is idle, otherwise 0. */
     ASLEEP(Kind.GAUGE);

@@ -64,7 +64,8 @@ public interface SnapshotStore {
     Mono<SnapshotMetadata> save(SnapshotMetadata metadata, Flux<ByteBuffer> content);
 
     /**
-     * Reports that a snapshot's mark is durable. The store keeps it and its predecessor, and removes older snapshots.
+     * Reports that a snapshot's mark is durable. The store keeps it and its predecessor, and removes the older
+     * snapshots of the same group.
      *
      * <p>A thin snapshot ({@code thin_format}) only refers to state on disk and needs no fallback, so the store may
      * also remove the full snapshot before it.

@@ -51,8 +51,9 @@ public final class StartRefusedException extends RuntimeException {
         /** The group currently does not admit this member. Start it again after resolving the cause in the group. */
         NOT_LET_IN,
         /**
-         * The state machine object is or was used by another node, so pass a new object. Also reported if
-         * {@code restore} fails on the saved initial state, or if the state machine cannot open its store on disk.
+         * The state machine object is in use by another node of the same group, or holds the state of such a node that
+         * has terminated, so pass a new object. Also reported if {@code restore} fails on the saved initial state, or
+         * if the state machine cannot open its store on disk.
          */
         STATE_MACHINE
     }

@@ -67,7 +67,10 @@ public interface Tracing {
             public void cancelled() {}
         };
 
-        /** Returns the trace context for another member, such as {@code traceparent}. At most 4 KiB are sent. */
+        /**
+         * Returns the trace context for another member, such as {@code traceparent}. If its keys and values together
+         * exceed 4,096 characters, none of it is sent.
+         */
         Map<String, String> carrier();
 
         /** Reports that the proposal was committed and applied. The index is that of its last entry. */

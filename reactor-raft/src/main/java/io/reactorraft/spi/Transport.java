@@ -211,10 +211,10 @@ public interface Transport {
         }
 
         /**
-         * Reports that a peer, whose identity was verified, rejects this node. Each verdict is reported once until the
-         * peer accepts this node, and again if it carries {@linkplain Refusal#isNewsAfter new information}. An
-         * undecided response is reported every time. The transport keeps reconnecting periodically, because a verdict
-         * may change.
+         * Reports that a peer, which has identified itself as the member that this node dialled, rejects this node.
+         * Each verdict is reported once until the peer accepts this node, and again if it carries
+         * {@linkplain Refusal#isNewsAfter new information}. An undecided response is reported every time. The transport
+         * keeps reconnecting periodically, because a verdict may change.
          */
         default void refused(String peerId, Refusal refusal) {}
 

@@ -5,8 +5,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The position in a group's log directly after the entry at {@code index}. It is valid on every member and across
- * restarts.
+ * The position in a group's log directly after the entry at {@code index}. It has the same meaning on every member and
+ * across restarts.
  *
  * <p>Its string form, such as {@code 9f3c2a1be07d4c55-1234}, needs no escaping in a URL or a {@code Last-Event-ID}
  * header.

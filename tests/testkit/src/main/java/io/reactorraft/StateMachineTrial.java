@@ -33,8 +33,9 @@ public final class StateMachineTrial {
     private StateMachineTrial() {}
 
     /**
-     * Reserves the state machine for a node, as starting the node does. Fails if another node is using it. When the
-     * node terminates, call the returned consumer with whether the node has passed any data to the state machine.
+     * Reserves the state machine for a node, as starting the node does. Fails if it is already reserved under the same
+     * node name, or holds the state from such a reservation. When the node terminates, call the returned consumer with
+     * whether the node has passed any data to the state machine.
      */
     public static Consumer<Boolean> take(String node, StateMachine<?, ?> machine) {
         return StateMachineUse.by(node, node, machine)::end;

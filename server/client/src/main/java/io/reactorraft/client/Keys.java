@@ -107,8 +107,9 @@ public interface Keys<V> {
      * instance may register up to 1,000 keys.
      *
      * <p>Give each instance its own key. If another registration overwrites the key, this registration logs a warning,
-     * and restores its value once the other value has expired or been deleted. If the key is deleted in any other way,
-     * this registration logs a warning and does not write the key again until the next session.
+     * and restores its value once the other registration's session has ended or its value was deleted. If the key is
+     * deleted in any other way, this registration logs a warning and does not write the key again until the next
+     * session.
      *
      * @return the revision of each put. The Flux survives outages, fails if a put is
      *     {@link io.reactorraft.RaftException.Rejected}, and completes when this instance stops or registers the same

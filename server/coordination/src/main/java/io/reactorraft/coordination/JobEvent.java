@@ -39,7 +39,10 @@ public record JobEvent(
         MERGED,
         /** Firings were later than {@link Job#maxLateness}, and do not run. */
         MISSED,
-        /** Firings were due before the group started to record the job. They may have run, and do not run now. */
+        /**
+         * Firings were due before {@link JobStatus#rememberedSince}, or the group does not know how their run ended.
+         * They may have run, and do not run now.
+         */
         UNKNOWN,
         /** Firings were due while the job was paused, and do not run. */
         SKIPPED,

@@ -59,8 +59,8 @@ public @interface LeaderOnly {
     String jobId() default "";
 
     /**
-     * How late a firing may start before it is reported as missed instead, for example {@code 30m}. The default is one
-     * hour for a cron expression, and no limit for a fixed delay or rate. Supports placeholders and expressions.
+     * How late a firing may start before it is reported as missed instead, with a unit, as in {@code 30m}. The default
+     * is one hour for a cron expression, and no limit for a fixed delay or rate. Supports placeholders and expressions.
      */
     String maxLateness() default "";
 

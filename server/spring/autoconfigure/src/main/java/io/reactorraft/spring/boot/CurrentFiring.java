@@ -20,7 +20,10 @@ public final class CurrentFiring {
         return ThreadFiring.get();
     }
 
-    /** Emits the firing from Reactor's {@code Context}, within the returned publisher or a suspending function. */
+    /**
+     * Emits the firing from Reactor's {@code Context}, within the publisher that the scheduled method returns, or in a
+     * suspending function.
+     */
     public static Mono<Firing> mono() {
         return Mono.deferContextual(context -> Mono.justOrEmpty(context.<Firing>getOrEmpty(Firing.class)));
     }

@@ -21,8 +21,8 @@ import org.springframework.context.annotation.Lazy;
  *     list of instances can be outdated, plus 5 s. Use less than 30 s only for development. Not for database discovery.
  * @param earlyReadiness Whether an instance reports readiness after 5 s if every listed address either knows no leader
  *     or refuses the connection. Required for the first rollout.
- * @param patience Maximum time that an instance stays unready while a group that it has not found may be running.
- *     Defaults to twelve times the settle time.
+ * @param patience Time that an instance stays unready while it cannot rule out that a group is running. Any sign of a
+ *     group, such as a rejected handshake, restarts this time. Defaults to twelve times the settle time.
  * @param voters Maximum number of voting members, either 3 or 5.
  * @param zone Availability zone of this instance. The group spreads its voters across zones.
  * @param stateMayBeLost Whether the application accepts that its replicated state is lost when the last instance stops,
