@@ -11,8 +11,8 @@ import reactor.core.publisher.Mono;
  * Lists the running instances of an application, so that they can form a group automatically
  * ({@link RaftNode#builder(Discovery)}).
  *
- * <p><b>The list decides whether a group may be bootstrapped.</b> Each result must include every instance that ran at
- * any moment within the last {@linkplain RaftNodeBuilder#settle settle time} minus 5 s, even if the instance is not
+ * <p><b>The list decides whether a group may be bootstrapped.</b> Each result must have listed all running instances at
+ * some moment within the last {@linkplain RaftNodeBuilder#settle settle time} minus 5 s, even those that were not
  * ready or reachable. Extra addresses are safe. If the list omits a running instance, two groups may run until they
  * find each other. A registry that removes unresponsive instances is therefore unsuitable.
  */
