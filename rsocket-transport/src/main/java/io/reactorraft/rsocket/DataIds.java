@@ -43,7 +43,7 @@ record DataIds(Map<String, ByteString> byGroup) {
     }
 
     /** The message with both ids. */
-    static Message addressed(Message message, ByteString from, ByteString to) {
+    static Message withDataIds(Message message, ByteString from, ByteString to) {
         return message.getFromDataId().equals(from) && message.getToDataId().equals(to)
                 ? message
                 : message.toBuilder().setFromDataId(from).setToDataId(to).build();

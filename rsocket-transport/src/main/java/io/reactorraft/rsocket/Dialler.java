@@ -14,6 +14,7 @@ import io.reactorraft.rsocket.internal.frames.Purpose;
 import io.reactorraft.rsocket.internal.frames.QuietlyClosing;
 import io.reactorraft.rsocket.internal.frames.RequestQueue;
 import io.reactorraft.rsocket.internal.frames.RequestRoute;
+import io.reactorraft.rsocket.internal.network.Linkage;
 import io.reactorraft.rsocket.internal.network.Loops;
 import io.reactorraft.spi.DialRefusedException;
 import io.reactorraft.spi.HostPort;
@@ -75,11 +76,11 @@ final class Dialler {
      * @param addressee the id of the member that is meant; empty: whoever answers
      * @param groupId the group that it is for; null: all
      */
-    Mono<WelcomedConnection> dial(String address, String addressee, Purpose purpose, @Nullable String groupId) {
+    Mono<OutboundSession> dial(String address, String addressee, Purpose purpose, @Nullable String groupId) {
         return Linkage.defer(() -> {
             HostPort target = HostPort.split(address);
             TcpClient client = loops.clientFor(purpose).host(target.host()).port(target.port());
-            Mono<WelcomedConnection> plain = connected(client.connect(), address, purpose)
+            Mono<OutboundSession> plain = connected(client.connect(), address, purpose)
                     .flatMap(connection -> introduced(connection, address, addressee, purpose, groupId));
             Tls guard = tls;
             if (guard == null) {
@@ -131,7 +132,7 @@ final class Dialler {
                         new FrameConnection(established, FrameGuard.ofDialled(), mine -> keepAlive(mine, purpose)));
     }
 
-    private Mono<WelcomedConnection> introduced(
+    private Mono<OutboundSession> introduced(
             FrameConnection connection, String address, String addressee, Purpose purpose, @Nullable String groupId) {
         Hello hello = handshake.hello(addressee, groupId, null);
         return RSocketConnector.create()
@@ -146,13 +147,13 @@ final class Dialler {
                             checkCertificate(
                                     connection, reply.getHello().getSelf().getId(), address);
                             // A refusal counts only from whom we know.
-                            Handshake.Welcome welcome = handshake.accept(reply, hello, address, false);
+                            Handshake.Result welcome = handshake.accept(reply, hello, address, false);
                             RequestQueue requests = new RequestQueue(
                                     connection, address, config.maxConcurrentRequests(), config.maxQueuedBytes());
-                            return new WelcomedConnection(connection, socket, welcome, address, requests);
+                            return new OutboundSession(connection, socket, welcome, address, requests);
                         })
-                        .flatMap(session -> handshake.isToBeGreetedAgain(session.welcome())
-                                ? greet(session, addressee, groupId, false).map(session::greeted)
+                        .flatMap(session -> handshake.isToBeGreetedAgain(session.handshake())
+                                ? greet(session, addressee, groupId, false).map(session::withHandshake)
                                 : Mono.just(session)))
                 .timeout(config.handshakeTimeout(), loops.scheduler())
                 .onErrorMap(error -> failure(error, address, isClosed(error)))
@@ -165,14 +166,14 @@ final class Dialler {
      * Introduces us again on a connection that stands, since groups have come, left, or changed their minds. Only to one that judges
      * {@linkplain Hello#getByGroup by group}.
      *
-     * @param stands whether the connection has served a group, and so may wait for a verdict
+     * @param isEstablished whether the connection has served a group, and so may wait for a verdict
      */
-    Mono<Handshake.Welcome> greet(
-            WelcomedConnection session, String addressee, @Nullable String groupId, boolean stands) {
+    Mono<Handshake.Result> greet(
+            OutboundSession session, String addressee, @Nullable String groupId, boolean isEstablished) {
         return Mono.defer(() -> {
             Hello hello = handshake.hello(addressee, groupId, session.answerer());
             return askForVerdict(session.socket(), hello)
-                    .map(reply -> handshake.accept(reply, hello, session.address(), stands))
+                    .map(reply -> handshake.accept(reply, hello, session.address(), isEstablished))
                     .timeout(config.handshakeTimeout(), loops.scheduler());
         });
     }

@@ -21,7 +21,7 @@ final class Greetings {
     private final Backoff backoff;
     private final SweepPause pause = new SweepPause();
     private final Set<String> changed = new HashSet<>(); // groups that have joined or left since the latest greeting
-    private @Nullable PeerConnection way;
+    private @Nullable PeerConnection active;
     private boolean underWay;
     private boolean isDueAgain;
     private long ticket; // a later greeting, or connection, takes the place of one that is planned
@@ -35,8 +35,8 @@ final class Greetings {
     }
 
     /** This connection stands now; null: none does. */
-    void connected(@Nullable PeerConnection standing) {
-        way = standing;
+    void connected(@Nullable PeerConnection current) {
+        active = current;
         changed.clear();
         pause.ended(0);
         underWay = false;
@@ -47,24 +47,24 @@ final class Greetings {
     }
 
     /** Something has changed, so the next waits are short. */
-    void greetAnew() {
+    void greetAgain() {
         backoff.reset();
         greet();
     }
 
     /** A group of ours has joined or left. That is no news if its node has only changed its receiver, as each node does after a bootstrap. */
     void groupChanged(String groupId) {
-        PeerConnection standing = way;
-        if (standing != null) {
+        PeerConnection current = active;
+        if (current != null) {
             changed.add(groupId);
-            if (!underWay && takeNews(standing)) {
-                greetAnew();
+            if (!underWay && takeNews(current)) {
+                greetAgain();
             }
         }
     }
 
-    private boolean takeNews(PeerConnection standing) {
-        Handshake.Welcome last = standing.session().welcome();
+    private boolean takeNews(PeerConnection current) {
+        Handshake.Result last = current.session().handshake();
         boolean isNews =
                 changed.stream().anyMatch(groupId -> !wiring.handshake().hasTold(last, groupId));
         changed.clear();
@@ -72,9 +72,9 @@ final class Greetings {
     }
 
     private void greet() {
-        PeerConnection standing = way;
-        if (standing == null
-                || !standing.session().remote().getByGroup()
+        PeerConnection current = active;
+        if (current == null
+                || !current.session().remote().getByGroup()
                 || !wiring.groups().hasJoined()) {
             return;
         }
@@ -86,34 +86,34 @@ final class Greetings {
         changed.clear();
         ticket++;
         wiring.dialler()
-                .greet(standing.session(), peerId, null, true)
+                .greet(current.session(), peerId, null, true)
                 .subscribe(
-                        welcome -> wiring.loops().execute(() -> welcomed(standing, welcome)),
-                        error -> wiring.loops().execute(() -> failed(standing, error)));
+                        welcome -> wiring.loops().execute(() -> welcomed(current, welcome)),
+                        error -> wiring.loops().execute(() -> failed(current, error)));
     }
 
-    private void welcomed(PeerConnection standing, Handshake.Welcome welcome) {
-        if (way != standing) {
+    private void welcomed(PeerConnection current, Handshake.Result welcome) {
+        if (active != current) {
             return;
         }
-        standing.greeted(welcome);
-        groups.connected(standing.session(), false);
+        current.updateHandshake(welcome);
+        groups.connected(current.session(), false);
         isDueAgain |= wiring.handshake().isToBeGreetedAgain(welcome);
         long pauseMillis = pause.millis(wiring.groups().joined().size());
         if (pauseMillis == 0) {
-            goOn(standing);
+            resume(current);
         } else {
-            wiring.loops().schedule(() -> goOn(standing), pauseMillis);
+            wiring.loops().schedule(() -> resume(current), pauseMillis);
         }
     }
 
-    private void goOn(PeerConnection standing) {
-        if (way != standing) {
+    private void resume(PeerConnection current) {
+        if (active != current) {
             return;
         }
         underWay = false;
         pause.ended(changed.size());
-        if (takeNews(standing)) {
+        if (takeNews(current)) {
             backoff.reset();
             isDueAgain = true;
         }
@@ -126,20 +126,20 @@ final class Greetings {
     }
 
     /** Refused by all groups, the next call tells why. An answer that is late costs no group the connection. */
-    private void failed(PeerConnection standing, Throwable error) {
-        if (way != standing) {
+    private void failed(PeerConnection current, Throwable error) {
+        if (active != current) {
             return;
         }
         underWay = false;
         if (error instanceof Handshake.RefusedException) {
-            standing.finish();
+            current.closeGracefully();
         } else {
             repeat();
         }
     }
 
     private void repeatIfRefused() {
-        if (way != null && groups.isAnyRefused()) {
+        if (active != null && groups.isAnyRefused()) {
             repeat();
         }
     }

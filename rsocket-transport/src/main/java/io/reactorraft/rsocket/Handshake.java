@@ -85,25 +85,25 @@ final class Handshake {
     }
 
     /** Whether the other side has yet to hear which of our groups refuse it. Members up to release 0.2 are never told. */
-    boolean isToBeGreetedAgain(Welcome last) {
+    boolean isToBeGreetedAgain(Result last) {
         return last.answerer().hello().getByGroup()
                 && !refusing(last.sent().groups(), last.answerer())
                         .equals(last.sent().refusing());
     }
 
     /** Whether one of our groups has joined or rejoined since this greeting was sent. */
-    boolean isOutdated(Welcome last) {
+    boolean isOutdated(Result last) {
         Set<String> told = last.sent().groups();
         return groups.joined().stream()
-                .anyMatch(groupId ->
-                        !told.contains(groupId) || !last.own().get(groupId).equals(groups.dataId(groupId)));
+                .anyMatch(groupId -> !told.contains(groupId)
+                        || !last.ownDataIds().get(groupId).equals(groups.dataId(groupId)));
     }
 
     /**
      * Whether this greeting has introduced the very start of the group that runs here now. A node that was still searching has
      * no role, and has not shown to which group it belongs, so the peer has to judge it again.
      */
-    boolean hasTold(Welcome last, String groupId) {
+    boolean hasTold(Result last, String groupId) {
         Standing told = last.sent().standing(groupId);
         if (told == null || told.getRunId().isEmpty() || groups.find(groupId) == null) {
             return false;
@@ -225,7 +225,7 @@ final class Handshake {
      * group's data id, and that of its directory may be the wrong one.
      */
     @Nullable
-    Refusal refusalOfAnswerer(String groupId, WelcomedConnection session) {
+    Refusal refusalOfAnswerer(String groupId, OutboundSession session) {
         Refusal refusal = refusalOf(groupId, session.answerer());
         Objection told = session.objections().get(groupId);
         if (refusal == null
@@ -279,10 +279,10 @@ final class Handshake {
      * Judges the answer of whom we dialled.
      *
      * @param hello what we said to it
-     * @param stands whether the connection has served a group: it then waits for groups that have no verdict yet
+     * @param isEstablished whether the connection has served a group: it then waits for groups that have no verdict yet
      * @throws RefusedException if nothing is to pass between us, or it is not whom we meant
      */
-    Welcome accept(HelloReply reply, Hello hello, String address, boolean stands) {
+    Result accept(HelloReply reply, Hello hello, String address, boolean isEstablished) {
         Introduction sent = new Introduction(hello);
         Introduction answerer = new Introduction(reply.getHello());
         boolean isWelcome = reply.getVerdict() == Verdict.WELCOME;
@@ -308,9 +308,9 @@ final class Handshake {
                 objections.put(groupId, new Objection(true, their));
             }
         }
-        if (stands
+        if (isEstablished
                 && objections.values().stream().anyMatch(each -> each.refusal().isNotYet())) {
-            return new Welcome(sent, answerer, objections);
+            return new Result(sent, answerer, objections);
         }
         if (!speaking.isEmpty() && objections.size() == speaking.size()) {
             throw new RefusedException(address, objections);
@@ -319,11 +319,11 @@ final class Handshake {
             Refusal refusal = new Refusal(reply.getVerdict(), reply.getReason(), reply.getKnownIndex());
             throw new RefusedException(address, new Objection(true, refusal), speaking);
         }
-        return new Welcome(sent, answerer, objections);
+        return new Result(sent, answerer, objections);
     }
 
     /** What stands between our groups and the other side by now. */
-    Map<String, Objection> judgeAgain(WelcomedConnection session) {
+    Map<String, Objection> judgeAgain(OutboundSession session) {
         Map<String, Objection> now = new TreeMap<>();
         for (String groupId : groups.joined()) {
             Objection before = session.objections().get(groupId);
@@ -392,17 +392,17 @@ final class Handshake {
      *
      * @param sent what we said of ourselves
      * @param objections by group, of those for which nothing passes
-     * @param own the data ids that we have told
-     * @param accepted the data ids of the other side that our groups have accepted
+     * @param ownDataIds the data ids that we have told
+     * @param peerDataIds the data ids of the other side that our groups have accepted
      */
-    record Welcome(
+    record Result(
             Introduction sent,
             Introduction answerer,
             Map<String, Objection> objections,
-            DataIds own,
-            DataIds accepted) {
+            DataIds ownDataIds,
+            DataIds peerDataIds) {
 
-        Welcome(Introduction sent, Introduction answerer, Map<String, Objection> objections) {
+        Result(Introduction sent, Introduction answerer, Map<String, Objection> objections) {
             this(
                     sent,
                     answerer,

@@ -12,6 +12,7 @@ import io.reactorraft.rsocket.internal.frames.KeepAlive;
 import io.reactorraft.rsocket.internal.frames.OneCopyDecoder;
 import io.reactorraft.rsocket.internal.frames.QuietlyClosing;
 import io.reactorraft.rsocket.internal.network.FileHandles;
+import io.reactorraft.rsocket.internal.network.Linkage;
 import io.reactorraft.rsocket.internal.network.OwnName;
 import io.reactorraft.spi.HostPort;
 import io.reactorraft.spi.RaftSchedulers;

@@ -18,13 +18,13 @@ import reactor.core.publisher.Flux;
  */
 final class PeerConnection {
 
-    private volatile WelcomedConnection session;
+    private volatile OutboundSession session;
     private final LaneQueue control;
     private final LaneQueue appends;
     private final Duration closeGrace;
     private final long openedNanos = System.nanoTime();
 
-    PeerConnection(WelcomedConnection session, RSocketTransportConfig config) {
+    PeerConnection(OutboundSession session, RSocketTransportConfig config) {
         this.session = session;
         closeGrace = config.closeGrace();
         control =
@@ -36,12 +36,13 @@ final class PeerConnection {
     /**
      * Opens the channels; the connection closes in order once both have completed, at once if one fails.
      *
-     * @param prompted what to do when the other side asks to be greeted again
+     * @param onHandshakeRequest what to do when the other side asks to be greeted again
      */
-    void open(Runnable prompted) {
+    void open(Runnable onHandshakeRequest) {
         Flux.merge(channel(control), channel(appends))
                 .contextWrite(LateErrors::ignored)
-                .subscribe(prompt -> prompted.run(), session.connection()::fail, session.connection()::dispose);
+                .subscribe(
+                        request -> onHandshakeRequest.run(), session.connection()::fail, session.connection()::dispose);
     }
 
     private Flux<Payload> channel(LaneQueue lane) {
@@ -49,27 +50,27 @@ final class PeerConnection {
         return session.socket().requestChannel(lane).onErrorComplete(CancellationException.class);
     }
 
-    WelcomedConnection session() {
+    OutboundSession session() {
         return session;
     }
 
     /** The other side answered another greeting. */
-    void greeted(Handshake.Welcome welcome) {
-        session = session.greeted(welcome);
+    void updateHandshake(Handshake.Result handshake) {
+        session = session.withHandshake(handshake);
     }
 
     /** These are all objections from now on. */
-    void judged(Map<String, Objection> now) {
-        session = session.judged(now);
+    void updateObjections(Map<String, Objection> objections) {
+        session = session.withObjections(objections);
     }
 
     LaneQueue lane(Lane lane) {
         return lane == Lane.CONTROL ? control : appends;
     }
 
-    /** See {@link WelcomedConnection#knowsAs}. Any thread. */
-    boolean knowsAs(String groupId, ByteString dataId) {
-        return session.knowsAs(groupId, dataId);
+    /** See {@link OutboundSession#peerKnowsDataId}. Any thread. */
+    boolean peerKnowsDataId(String groupId, ByteString dataId) {
+        return session.peerKnowsDataId(groupId, dataId);
     }
 
     /**
@@ -77,11 +78,13 @@ final class PeerConnection {
      * thread.
      */
     boolean offer(String groupId, ByteString dataId, Message message) {
-        WelcomedConnection now = session;
-        return now.knowsAs(groupId, dataId)
+        OutboundSession current = session;
+        return current.peerKnowsDataId(groupId, dataId)
                 && lane(Lane.of(message))
-                        .offer(DataIds.addressed(
-                                message, dataId, now.welcome().accepted().get(groupId)));
+                        .offer(DataIds.withDataIds(
+                                message,
+                                dataId,
+                                current.handshake().peerDataIds().get(groupId)));
     }
 
     /** How long it has stood. */
@@ -90,7 +93,7 @@ final class PeerConnection {
     }
 
     /** Takes nothing more, lets out what waits, and closes: at the latest when the configured grace is over. */
-    void finish() {
+    void closeGracefully() {
         control.finish();
         appends.finish();
         FrameConnection connection = session.connection();

@@ -3,6 +3,7 @@ package io.reactorraft.rsocket;
 import com.google.protobuf.ByteString;
 import io.reactorraft.proto.HelloReply;
 import io.reactorraft.rsocket.internal.standings.Introduction;
+import io.reactorraft.rsocket.internal.standings.VerdictTimeout;
 import io.reactorraft.spi.Metric;
 import io.reactorraft.spi.Transport.Refusal;
 import java.util.HashMap;
@@ -117,9 +118,9 @@ final class PeerGroups {
     }
 
     /** A connection stands, and this is in the way of single groups; {@code isNew}: it was not there before. */
-    void connected(WelcomedConnection session, boolean isNew) {
+    void connected(OutboundSession session, boolean isNew) {
         Map<String, Objection> before = objections;
-        judged(session.objections(), session.address());
+        updateObjections(session.objections(), session.address());
         if (isNew) {
             met.clear();
         }
@@ -142,7 +143,7 @@ final class PeerGroups {
     }
 
     /** These are all objections from now on. */
-    void judged(Map<String, Objection> found, String address) {
+    void updateObjections(Map<String, Objection> found, String address) {
         Map<String, Objection> now = new TreeMap<>();
         found.forEach((groupId, objection) -> {
             Objection before = objections.get(groupId);

@@ -121,7 +121,7 @@ final class PeerLinks {
     void groupsChangedAt(String peerId) {
         PeerLink link = links.get(peerId);
         if (link != null) {
-            link.greetings().greetAnew();
+            link.greetings().greetAgain();
         }
     }
 

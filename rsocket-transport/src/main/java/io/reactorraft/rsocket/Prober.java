@@ -39,7 +39,7 @@ final class Prober {
 
     // These three belong to the control loop.
     private final SweepPause pause = new SweepPause();
-    private @Nullable WelcomedConnection asked;
+    private @Nullable OutboundSession asked;
     private int waitingGroups;
 
     // These two are guarded by this.
@@ -54,12 +54,12 @@ final class Prober {
     }
 
     /** Asks at once and then in intervals, until the connection is gone; ends it where no answer comes. */
-    void watch(WelcomedConnection session) {
+    void watch(OutboundSession session) {
         session.connection().repeat(new Watch(session), wiring.config().keepAliveInterval());
     }
 
     /** Asks now, or after the question that is under way. One question serves all groups that wait. On the control loop. */
-    void askSoon(WelcomedConnection session) {
+    void askSoon(OutboundSession session) {
         if (asked != null && asked.connection().equals(session.connection())) {
             waitingGroups++;
             return;
@@ -71,7 +71,7 @@ final class Prober {
         ask(session).subscribe(null, lost -> later.run(), later);
     }
 
-    private void askAgainIfWanted(WelcomedConnection session) {
+    private void askAgainIfWanted(OutboundSession session) {
         if (asked != null && asked.connection().equals(session.connection())) {
             asked = null;
             pause.ended(waitingGroups);
@@ -82,7 +82,7 @@ final class Prober {
     }
 
     /** Asks once. Completes on the connection's event loop; fails with the connection, or where the answer is garbled. */
-    Mono<Void> ask(WelcomedConnection session) {
+    Mono<Void> ask(OutboundSession session) {
         return Mono.defer(() -> {
                     long askedMillis = System.currentTimeMillis();
                     long askedNanos = System.nanoTime();
@@ -98,12 +98,12 @@ final class Prober {
                 .then();
     }
 
-    private ByteBuffer question(WelcomedConnection session) {
+    private ByteBuffer question(OutboundSession session) {
         long known = session.remote().getTellsChanges() ? health.knownVersion(session.connection()) : 0;
         return ByteBuffer.wrap(Probe.newBuilder().setKnownVersion(known).build().toByteArray());
     }
 
-    private void answered(WelcomedConnection session, ProbeReply reply, long askedMillis, long tripNanos) {
+    private void answered(OutboundSession session, ProbeReply reply, long askedMillis, long tripNanos) {
         Duration skew = health.answered(session.connection(), reply, askedMillis, tripNanos);
         for (String groupId : toBeMeasured(reply, skew)) {
             wiring.groups().record(Metric.PEER_ROUND_TRIP, groupId, peerId, tripNanos);
@@ -138,11 +138,11 @@ final class Prober {
     /** One connection's questions, one at a time. Belongs to its event loop. */
     private final class Watch implements Runnable {
 
-        private final WelcomedConnection session;
+        private final OutboundSession session;
         private boolean owed;
         private long askedNanos;
 
-        Watch(WelcomedConnection session) {
+        Watch(OutboundSession session) {
             this.session = session;
         }
 

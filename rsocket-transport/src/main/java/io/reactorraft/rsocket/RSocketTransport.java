@@ -7,6 +7,7 @@ import io.reactorraft.proto.SnapshotMetadata;
 import io.reactorraft.rsocket.internal.frames.FrameConnection;
 import io.reactorraft.rsocket.internal.frames.HostilePeerException;
 import io.reactorraft.rsocket.internal.frames.Lane;
+import io.reactorraft.rsocket.internal.network.Linkage;
 import io.reactorraft.spi.PeerStatus;
 import io.reactorraft.spi.RaftMetrics;
 import io.reactorraft.spi.RaftSchedulers;

@@ -64,9 +64,9 @@ final class Requests {
 
     /** Finds or makes a connection to the address, and runs the exchange over it. */
     private Mono<ByteBuffer> over(
-            String groupId, String address, Function<WelcomedConnection, Mono<ByteBuffer>> exchange) {
+            String groupId, String address, Function<OutboundSession, Mono<ByteBuffer>> exchange) {
         PeerLink link = links.at(address);
-        WelcomedConnection session = link == null ? null : link.session();
+        OutboundSession session = link == null ? null : link.session();
         Refusal notYet = link == null ? null : link.awaitedStart(groupId);
         if (notYet != null) {
             // Hundreds of groups ask while a peer starts, and a connection for each question would slow that start.
@@ -76,7 +76,7 @@ final class Requests {
         boolean isUnfit = link != null
                 && session != null
                 && !(isThere(link, session, address)
-                        && session.knowsAs(groupId, wiring.groups().dataId(groupId)));
+                        && session.peerKnowsDataId(groupId, wiring.groups().dataId(groupId)));
         if (link == null || link.isRefused(groupId) || isUnfit) {
             return occasionally(groupId, address, exchange);
         }
@@ -87,12 +87,12 @@ final class Requests {
      * Whether the connection leads to the address, as far as we know. That a peer says of itself that it is there does not
      * show that anybody reaches it there, and that may be the question.
      */
-    private static boolean isThere(PeerLink link, WelcomedConnection session, String address) {
+    private static boolean isThere(PeerLink link, OutboundSession session, String address) {
         return session.address().equals(address) || link.namedAddresses().contains(address);
     }
 
     private Mono<ByteBuffer> occasionally(
-            String groupId, String address, Function<WelcomedConnection, Mono<ByteBuffer>> exchange) {
+            String groupId, String address, Function<OutboundSession, Mono<ByteBuffer>> exchange) {
         if (occasional.incrementAndGet() > MAX_OCCASIONAL_CONNECTIONS) {
             occasional.decrementAndGet();
             return notSent("more than " + MAX_OCCASIONAL_CONNECTIONS + " connections for single requests");
@@ -139,7 +139,7 @@ final class Requests {
         return new NotSentException(message, new DialRefusedException(kind, message, error));
     }
 
-    private Mono<ByteBuffer> ask(WelcomedConnection session, Payload request) {
+    private Mono<ByteBuffer> ask(OutboundSession session, Payload request) {
         Duration timeout = wiring.config().requestTimeout();
         return Mono.defer(() -> session.socket().requestResponse(request))
                 .timeout(
@@ -152,7 +152,7 @@ final class Requests {
                 .contextWrite(LateErrors::ignored);
     }
 
-    private RuntimeException inOneLine(WelcomedConnection session, Throwable error) {
+    private RuntimeException inOneLine(OutboundSession session, Throwable error) {
         if (error instanceof RejectedException) {
             return new NotSentException("refused by " + session.address() + ": " + error.getMessage(), error);
         }
@@ -170,7 +170,7 @@ final class Requests {
     static final class UnansweredException extends RuntimeException {
         private static final long serialVersionUID = 1;
 
-        UnansweredException(WelcomedConnection session, String reason, Throwable cause) {
+        UnansweredException(OutboundSession session, String reason, Throwable cause) {
             super("a request to " + session.address() + " may or may not have been carried out: " + reason, cause);
         }
     }

@@ -153,7 +153,7 @@ final class SnapshotSender {
                             .contextWrite(LateErrors::ignored));
         }
 
-        private Mono<SnapshotProgress> open(WelcomedConnection session) {
+        private Mono<SnapshotProgress> open(OutboundSession session) {
             return session.socket()
                     .requestResponse(
                             RequestRoute.SNAPSHOT.payload(opening.toByteString().asReadOnlyByteBuffer()))
@@ -176,7 +176,7 @@ final class SnapshotSender {
             }
         }
 
-        private Mono<Void> carry(WelcomedConnection session, Flux<byte[]> encoded) {
+        private Mono<Void> carry(OutboundSession session, Flux<byte[]> encoded) {
             Flux<Payload> chunks = Chunk.paced(encoded, session.connection())
                     .doOnError(error -> contentFailed = true)
                     .doOnRequest(n -> moved())

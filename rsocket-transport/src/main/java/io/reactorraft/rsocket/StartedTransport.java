@@ -3,6 +3,7 @@ package io.reactorraft.rsocket;
 import io.reactorraft.proto.Member;
 import io.reactorraft.proto.Message;
 import io.reactorraft.rsocket.internal.frames.Lane;
+import io.reactorraft.rsocket.internal.network.Linkage;
 import io.reactorraft.rsocket.internal.network.Loops;
 import io.reactorraft.spi.Transport.Identity;
 import java.time.Duration;

@@ -195,7 +195,7 @@ class GroupsTest {
     void anotherReceiverIsNewsOnlyIfItIsOfAnotherStart() {
         answerer.join("orders");
         caller.join("orders", startedAs("first"));
-        Handshake.Welcome welcome = caller.accept(answerer.judge(caller.hello()));
+        Handshake.Result welcome = caller.accept(answerer.judge(caller.hello()));
 
         caller.join("orders", startedAs("first")).join("billing", startedAs("first"));
         assertThat(caller.handshake.hasTold(welcome, "orders")).isTrue();
@@ -210,7 +210,7 @@ class GroupsTest {
     void aNodeThatHasFoundItsGroupIsNewsAlthoughItIsOfTheSameStart() {
         answerer.join("orders");
         caller.join("orders", startedAs("first"));
-        Handshake.Welcome welcome = caller.accept(answerer.judge(caller.hello()));
+        Handshake.Result welcome = caller.accept(answerer.judge(caller.hello()));
 
         Standing found =
                 startedAs("first").standing().toBuilder().setRole("FOLLOWER").build();
@@ -226,7 +226,7 @@ class GroupsTest {
                         .build());
     }
 
-    private static Map<String, Refusal> objections(Handshake.Welcome welcome) {
+    private static Map<String, Refusal> objections(Handshake.Result welcome) {
         return welcome.objections().entrySet().stream()
                 .collect(Collectors.toMap(
                         Map.Entry::getKey, each -> each.getValue().refusal()));
@@ -296,7 +296,7 @@ class GroupsTest {
             return handshake.judge(new Introduction(caller), Purpose.MESSAGES);
         }
 
-        Handshake.Welcome accept(HelloReply reply) {
+        Handshake.Result accept(HelloReply reply) {
             return handshake.accept(reply, hello(), "host:1", false);
         }
     }

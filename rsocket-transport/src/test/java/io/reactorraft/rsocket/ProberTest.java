@@ -55,10 +55,10 @@ class ProberTest {
         for (int i = 0; i < 100; i++) {
             bulk();
         }
-        prober().watch(new WelcomedConnection(
+        prober().watch(new OutboundSession(
                 pair.near(),
                 new Asker(),
-                new Handshake.Welcome(
+                new Handshake.Result(
                         new Introduction(Hello.getDefaultInstance()),
                         new Introduction(Hello.getDefaultInstance()),
                         Map.of()),
@@ -96,10 +96,10 @@ class ProberTest {
             }
         };
         Introduction nobody = new Introduction(Hello.getDefaultInstance());
-        WelcomedConnection session = new WelcomedConnection(
+        OutboundSession session = new OutboundSession(
                 pair.near(),
                 peer,
-                new Handshake.Welcome(nobody, nobody, Map.of()),
+                new Handshake.Result(nobody, nobody, Map.of()),
                 "far",
                 new RequestQueue(pair.near(), "far", 1, 1));
         Prober prober = prober();
@@ -183,10 +183,10 @@ class ProberTest {
         }
 
         void probe(int times) {
-            WelcomedConnection session = new WelcomedConnection(
+            OutboundSession session = new OutboundSession(
                     pair.near(),
                     this,
-                    new Handshake.Welcome(peer, peer, Map.of()),
+                    new Handshake.Result(peer, peer, Map.of()),
                     "far",
                     new RequestQueue(pair.near(), "far", 1, 1));
             prober.ask(session).repeat(times - 1).blockLast(SocketPair.SOON);

@@ -8,6 +8,7 @@ import io.reactorraft.proto.Member;
 import io.reactorraft.proto.Message;
 import io.reactorraft.proto.MessageType;
 import io.reactorraft.rsocket.fixtures.LogCapture;
+import io.reactorraft.rsocket.internal.standings.VerdictTimeout;
 import io.reactorraft.spi.Transport.Identity;
 import io.reactorraft.spi.Transport.NotSentException;
 import io.reactorraft.spi.Transport.Refusal;

@@ -124,7 +124,7 @@ public final class ChronicleLogStore implements LogStore {
         if (current != null) {
             return current.opened(owner, directory).delayUntil(check);
         }
-        SegmentRoom room = isTemporary ? SegmentRoom.temporary(config) : SegmentRoom.durable(config);
+        SegmentSpace room = isTemporary ? SegmentSpace.temporary(config) : SegmentSpace.durable(config);
         current = new OpenLog(owner, directory, new LogOpening.Sizes(config, budget, room), disk, metrics);
         log = current; // first, since the check reads this store
         current.begin(check);

@@ -98,13 +98,13 @@ final class LogOpening {
             return sizes.config();
         }
 
-        SegmentRoom room() {
-            return sizes.room();
+        SegmentSpace space() {
+            return sizes.space();
         }
     }
 
     /** A log's limits for disk space and memory. */
-    record Sizes(WalConfig config, LogBudget budget, SegmentRoom room) {}
+    record Sizes(WalConfig config, LogBudget budget, SegmentSpace space) {}
 
     private WalWriter begin(
             LogDirectory directory, Recovery.Result found, SegmentStart start, Wiring wiring, DirectoryLock held)

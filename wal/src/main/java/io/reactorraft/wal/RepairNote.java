@@ -59,7 +59,7 @@ final class RepairNote {
     record Mended(long offset, ByteBuffer bytes) {}
 
     /** Where the note after {@code end} lies: on the page after that with the last byte and the zeros after it. */
-    static long place(long end) {
+    static long offsetAfter(long end) {
         return (end + 2 * SegmentWriter.HEADER + PAGE - 1) & -PAGE;
     }
 
@@ -71,7 +71,7 @@ final class RepairNote {
      * @return up to where the buffer is to be written, in whole pages
      */
     int add(ByteBuffer buffer, int covered, long start, long lastRecord) {
-        int at = (int) place(covered);
+        int at = (int) offsetAfter(covered);
         if (covered > MAX_COVERED) {
             return at;
         }
@@ -102,7 +102,7 @@ final class RepairNote {
      */
     @Nullable
     Mended mend(FileChannel file, long end, long lastRecord) throws IOException {
-        for (long at = place(end); at <= place(end + MAX_COVERED); at += PAGE) {
+        for (long at = offsetAfter(end); at <= offsetAfter(end + MAX_COVERED); at += PAGE) {
             ByteBuffer head = FileWindow.read(file, at, HEAD);
             if (head == null) {
                 return null;
@@ -115,7 +115,7 @@ final class RepairNote {
                     && start % PAGE == 0
                     && covered > 0
                     && covered <= MAX_COVERED
-                    && place(start + covered) == at
+                    && offsetAfter(start + covered) == at
                     && head.getInt(12) == HEAD + pages(covered) * Integer.BYTES + Math.min(covered, PAGE);
             if (isOfLaterRecord) {
                 ByteBuffer note = FileWindow.read(file, at, head.getInt(12));

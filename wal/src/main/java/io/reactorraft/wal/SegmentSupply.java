@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * <p>If none can be made, for lack of room or of file handles, the disk counts as full. That is tried again every {@value
  * #RETRY_MILLIS} ms, and after a deletion. What fails here is no harm to what was written, so it ends nothing.
  *
- * <p><b>Threads.</b> All but {@link #full} on the log's thread; files are made on the background's.
+ * <p><b>Threads.</b> All but {@link #diskFullReason} on the log's thread; files are made on the background's.
  */
 final class SegmentSupply {
     static final long RETRY_MILLIS = 1_000;
@@ -32,14 +32,14 @@ final class SegmentSupply {
     private static final Logger log = LoggerFactory.getLogger(SegmentSupply.class);
 
     private final IntFunction<Path> segments;
-    private final SegmentRoom room;
+    private final SegmentSpace room;
     private final Disk disk;
     private final Executor background;
     private final SpareHandles handles;
-    private volatile @Nullable String full;
+    private volatile @Nullable String diskFullReason;
     private @Nullable CompletableFuture<Boolean> attempt;
     private @Nullable Object retry; // stands for the failure that is to be tried again
-    private int ready;
+    private int lastPrepared;
     private boolean closed;
 
     /**
@@ -52,12 +52,12 @@ final class SegmentSupply {
     SegmentSupply(
             IntFunction<Path> segments,
             int current,
-            SegmentRoom room,
+            SegmentSpace room,
             Disk disk,
             SpareHandles handles,
             Executor background) {
         this.segments = segments;
-        this.ready = current;
+        this.lastPrepared = current;
         this.room = room;
         this.disk = disk;
         this.background = background;
@@ -66,27 +66,27 @@ final class SegmentSupply {
 
     /** Why no file could be made when it was last tried; null: none was wanted, or it could. */
     @Nullable
-    String full() {
-        return full;
+    String diskFullReason() {
+        return diskFullReason;
     }
 
     /** The last segment whose file is there. */
-    synchronized int ready() {
-        return ready;
+    synchronized int lastPrepared() {
+        return lastPrepared;
     }
 
     /** How many files take room, or are about to, after that segment. */
     synchronized int filesAfter(int cycle) {
-        return ready - cycle + (attempt == null || full != null ? 0 : 1);
+        return lastPrepared - cycle + (attempt == null || diskFullReason != null ? 0 : 1);
     }
 
     /**
      * Has the file after that segment made, unless it is there, or on its way, or could not be made and will be tried again.
      *
-     * @param last the last {@link #ready} segment as the caller knows it; one more may have become ready since
+     * @param last the last {@link #lastPrepared} segment as the caller knows it; one more may have become ready since
      */
-    synchronized void order(int last) {
-        if (attempt == null && ready == last) {
+    synchronized void prepareAfter(int last) {
+        if (attempt == null && lastPrepared == last) {
             begin();
         }
     }
@@ -95,8 +95,8 @@ final class SegmentSupply {
     boolean await(int last) {
         CompletableFuture<Boolean> current;
         synchronized (this) {
-            order(last);
-            if (ready > last || attempt == null) {
+            prepareAfter(last);
+            if (lastPrepared > last || attempt == null) {
                 return true;
             }
             current = attempt;
@@ -126,13 +126,13 @@ final class SegmentSupply {
         if (current != null) {
             current.join();
         }
-        for (int cycle = last + 1; cycle <= ready(); cycle++) {
+        for (int cycle = last + 1; cycle <= lastPrepared(); cycle++) {
             Files.deleteIfExists(SegmentName.prepared(segments.apply(cycle)));
         }
     }
 
     private synchronized void begin() {
-        Path segment = segments.apply(ready + 1);
+        Path segment = segments.apply(lastPrepared + 1);
         attempt = CompletableFuture.completedFuture(false);
         try {
             if (!closed) {
@@ -157,7 +157,7 @@ final class SegmentSupply {
             return true;
         } catch (IOException | RuntimeException | Error failed) { // a class may need a file handle, too
             String why = why(segment, failed);
-            if (full == null) {
+            if (diskFullReason == null) {
                 log.error(
                         "{}, of {} bytes, cannot be prepared: {}. No more entries are taken once the segment before it is"
                                 + " used, until it can",
@@ -166,7 +166,7 @@ final class SegmentSupply {
                         why,
                         failed instanceof Error ? failed : null); // whose trace says more than its text
             }
-            full = why;
+            diskFullReason = why;
             retryLater();
             return false;
         }
@@ -214,11 +214,11 @@ final class SegmentSupply {
     }
 
     private synchronized void made() {
-        if (full != null) {
+        if (diskFullReason != null) {
             log.info("segments can be prepared again: entries are taken");
         }
-        full = null;
-        ready++;
+        diskFullReason = null;
+        lastPrepared++;
         attempt = null;
     }
 }

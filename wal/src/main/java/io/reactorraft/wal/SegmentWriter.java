@@ -55,19 +55,19 @@ final class SegmentWriter implements AutoCloseable {
     static final int HEADER = 4;
 
     private final Path directory;
-    private final SegmentRoom size;
+    private final SegmentSpace size;
     private final Disk disk;
     private final SegmentSupply supply;
     private final SpareHandles handles;
-    private final LongSupplier freeRoom;
+    private final LongSupplier freeSpace;
 
     /** What was missing when a batch found no room on a disk where segments promise none; 0: nothing. */
-    private volatile long missing;
+    private volatile long requiredFreeBytes;
 
     private final SingleChronicleQueue queue;
     private final ExcerptAppender appender;
-    private final RepairNote note;
-    private final byte[] lead = new byte[Disk.PAGE];
+    private final RepairNote repairNote;
+    private final byte[] pagePrefix = new byte[Disk.PAGE];
     private final ByteBuffer header = ByteBuffer.allocateDirect(HEADER).order(ByteOrder.LITTLE_ENDIAN);
     private final ByteBuffer zeros = ByteBuffer.allocateDirect(2 * Disk.PAGE);
     private ByteBuffer pages = ByteBuffer.allocateDirect(0);
@@ -77,21 +77,21 @@ final class SegmentWriter implements AutoCloseable {
     private @Nullable FileChannel file;
 
     private @Nullable MappedByteBuffer mapped;
-    private @Nullable MappedBytes pagesOfQueue;
+    private @Nullable MappedBytes queueBytes;
     private boolean wasSynced;
     private long end;
     private long unsyncedFrom = Long.MAX_VALUE;
     private long unsyncedTo;
 
     /** Opens a queue in a directory of its own; {@code firstCycle} is the segment it begins with. */
-    SegmentWriter(Path directory, int firstCycle, RepairNote note, LogOpening.Wiring wiring) throws IOException {
+    SegmentWriter(Path directory, int firstCycle, RepairNote repairNote, LogOpening.Wiring wiring) throws IOException {
         this.directory = directory;
-        this.note = note;
+        this.repairNote = repairNote;
         FileRights.createDirectories(directory);
         this.handles = new SpareHandles(directory);
         this.disk = wiring.disk();
-        this.freeRoom = disk.freeRoom(directory);
-        this.size = wiring.room();
+        this.freeSpace = disk.freeSpace(directory);
+        this.size = wiring.space();
         this.cycle = firstCycle;
         disk.prepare(SegmentName.prepared(path(firstCycle)), size.bytes());
         this.supply = new SegmentSupply(this::path, firstCycle, size, disk, handles, wiring.reader());
@@ -117,8 +117,8 @@ final class SegmentWriter implements AutoCloseable {
         return cycle;
     }
 
-    Path path(int ofCycle) {
-        return directory.resolve(SegmentName.of(ofCycle));
+    Path path(int segmentCycle) {
+        return directory.resolve(SegmentName.of(segmentCycle));
     }
 
     /** Whether a document of that size still goes into this segment. */
@@ -127,32 +127,32 @@ final class SegmentWriter implements AutoCloseable {
     }
 
     /** What segments take that are not full: this one and those prepared. */
-    long openBytes() {
+    long allocatedBytes() {
         return (1L + supply.filesAfter(cycle)) * size.bytes();
     }
 
     /** Why entries are, or soon will be, refused; null: they are not. From any thread. */
     @Nullable
-    String full() {
-        long needed = missing;
-        if (needed > 0 && freeRoom.getAsLong() >= needed) {
-            missing = 0;
+    String diskFullReason() {
+        long needed = requiredFreeBytes;
+        if (needed > 0 && freeSpace.getAsLong() >= needed) {
+            requiredFreeBytes = 0;
             needed = 0;
         }
         return needed > 0
                 ? "No space left on device: " + needed + " bytes are needed; make room on the disk"
-                : supply.full();
+                : supply.diskFullReason();
     }
 
     /** The files that were made for a refused append may fill the disk themselves. Smaller appends fit into them. */
-    boolean takesSmallerAppends() {
-        return missing == 0 && supply.ready() > cycle;
+    boolean acceptsSmallerAppends() {
+        return requiredFreeBytes == 0 && supply.lastPrepared() > cycle;
     }
 
     /** Has the next segment prepared in the background, in time. */
     void prepareNext() {
         if (end > size.bytes() / 4) {
-            supply.order(cycle);
+            supply.prepareAfter(cycle);
         }
     }
 
@@ -162,15 +162,15 @@ final class SegmentWriter implements AutoCloseable {
      *
      * @param usable what a new segment holds of them at least
      */
-    boolean hasRoom(long bytes, int usable) {
+    boolean ensureSpace(long bytes, int usable) {
         long needed = bytes + size.spareBytes(); // the file system writes more than the log does
-        if (freeRoom.getAsLong() < needed) {
-            missing = needed;
+        if (freeSpace.getAsLong() < needed) {
+            requiredFreeBytes = needed;
             return false;
         }
-        long room = size.bytes() - RESERVE - end;
-        int last = supply.ready();
-        while (room + (long) (last - cycle) * usable < bytes) {
+        long space = size.bytes() - RESERVE - end;
+        int last = supply.lastPrepared();
+        while (space + (long) (last - cycle) * usable < bytes) {
             if (!supply.await(last)) {
                 return false;
             }
@@ -188,39 +188,39 @@ final class SegmentWriter implements AutoCloseable {
      */
     long write(ByteBuffer document, long lastRecord) throws IOException {
         int length = document.remaining();
-        boolean whole = false;
-        long at;
+        boolean isComplete = false;
+        long offset;
         DocumentContext context =
                 file == null ? Mappings.of(path(cycle), appender::writingDocument) : appender.writingDocument();
         try {
             MappedBytes bytes = (MappedBytes) context.wire().bytes();
-            at = bytes.writePosition();
-            FileChannel current = file == null ? begin(bytes) : file;
-            ByteBuffer laid = lay(document, bytes, at, lastRecord);
-            unsyncedFrom = Math.min(unsyncedFrom, (at - HEADER) & -Disk.PAGE);
-            unsyncedTo = at + laid.remaining();
-            write(laid, current, at, (at + length) & -Disk.PAGE);
-            bytes.writePosition(at + length);
-            whole = true;
+            offset = bytes.writePosition();
+            FileChannel current = file == null ? mapSegment(bytes) : file;
+            ByteBuffer buffer = buildPages(document, bytes, offset, lastRecord);
+            unsyncedFrom = Math.min(unsyncedFrom, (offset - HEADER) & -Disk.PAGE);
+            unsyncedTo = offset + buffer.remaining();
+            write(buffer, current, offset, (offset + length) & -Disk.PAGE);
+            bytes.writePosition(offset + length);
+            isComplete = true;
         } finally {
-            if (!whole) {
+            if (!isComplete) {
                 context.rollbackOnClose(); // closing commits, also what an error cut short
             }
             context.close();
         }
-        check(at - HEADER, length);
-        end = at + length;
-        return at - HEADER;
+        verifyHeader(offset - HEADER, length);
+        end = offset + length;
+        return offset - HEADER;
     }
 
     /**
      * Writes the bytes, and those on another page {@code next} by themselves. The next document's header is going to be stored there
      * through the mapping. The kernel then takes all that it cached in one piece for changed, and the next sync would write it again.
      */
-    private static void write(ByteBuffer bytes, FileChannel file, long at, long next) throws IOException {
+    private static void write(ByteBuffer bytes, FileChannel file, long offset, long next) throws IOException {
         int end = bytes.limit();
-        long first = at - bytes.position();
-        if (next > at) {
+        long first = offset - bytes.position();
+        if (next > offset) {
             FileWindow.write(bytes.limit((int) (next - first)), file, first);
             FileWindow.write(bytes.limit((int) (next + Disk.PAGE - first)), file, first);
         }
@@ -228,11 +228,11 @@ final class SegmentWriter implements AutoCloseable {
     }
 
     /** Whether the header stands where it belongs: the JVM may tell much later that it could not read or write a mapped page. */
-    private void check(long at, int length) throws IOException {
-        boolean follows = end == 0 || at == end;
+    private void verifyHeader(long offset, int length) throws IOException {
+        boolean follows = end == 0 || offset == end;
         header.clear();
-        if (!follows || Objects.requireNonNull(file).read(header, at) != HEADER || header.getInt(0) != length) {
-            throw new IOException(path(cycle) + ":" + at + " does not hold what was written there");
+        if (!follows || Objects.requireNonNull(file).read(header, offset) != HEADER || header.getInt(0) != length) {
+            throw new IOException(path(cycle) + ":" + offset + " does not hold what was written there");
         }
     }
 
@@ -241,16 +241,16 @@ final class SegmentWriter implements AutoCloseable {
      * takes longer than all else that Chronicle does. So it is to come while nobody waits.
      */
     void touchNext() {
-        if (pagesOfQueue != null) {
-            pagesOfQueue.compareAndSwapInt(end, 0, 0);
+        if (queueBytes != null) {
+            queueBytes.compareAndSwapInt(end, 0, 0);
         }
     }
 
-    private FileChannel begin(MappedBytes bytes) throws IOException {
+    private FileChannel mapSegment(MappedBytes bytes) throws IOException {
         FileChannel opened = bytes.mappedFile().raf().getChannel();
         mapped = Mappings.of(path(cycle), () -> opened.map(FileChannel.MapMode.READ_WRITE, 0, size.bytes()));
         file = opened;
-        pagesOfQueue = bytes;
+        queueBytes = bytes;
         return opened;
     }
 
@@ -258,19 +258,19 @@ final class SegmentWriter implements AutoCloseable {
      * The pages from the document's first byte on: the document, zeros after it up to the end of a page, and its {@link RepairNote}.
      * The note covers what stands on the first page before, and the header as Chronicle is about to set it.
      */
-    private ByteBuffer lay(ByteBuffer document, MappedBytes bytes, long at, long lastRecord) {
+    private ByteBuffer buildPages(ByteBuffer document, MappedBytes bytes, long offset, long lastRecord) {
         int length = document.remaining();
-        long first = (at - HEADER) & -Disk.PAGE;
-        int before = (int) (at - first);
+        long first = (offset - HEADER) & -Disk.PAGE;
+        int before = (int) (offset - first);
         int needed = before + length + 2 * Disk.PAGE + RepairNote.MAX_BYTES;
         if (pages.capacity() < needed) {
             pages = ByteBuffer.allocateDirect(needed + needed / 2).order(ByteOrder.LITTLE_ENDIAN);
         }
-        bytes.read(first, lead, 0, before - HEADER);
-        pages.clear().put(lead, 0, before - HEADER).putInt(length).put(document);
+        bytes.read(first, pagePrefix, 0, before - HEADER);
+        pages.clear().put(pagePrefix, 0, before - HEADER).putInt(length).put(document);
         int covered = before + length;
-        pages.put(zeros.limit((int) RepairNote.place(covered) - covered).rewind());
-        int upTo = wasSynced ? note.add(pages, covered, first, lastRecord) : pages.position();
+        pages.put(zeros.limit((int) RepairNote.offsetAfter(covered) - covered).rewind());
+        int upTo = wasSynced ? repairNote.add(pages, covered, first, lastRecord) : pages.position();
         return pages.limit(upTo).position(before);
     }
 
@@ -283,7 +283,7 @@ final class SegmentWriter implements AutoCloseable {
         if (!wasSynced) {
             Directories.sync(directory);
             wasSynced = true;
-            handles.keep();
+            handles.reacquire();
         }
         unsyncedFrom = Long.MAX_VALUE;
         unsyncedTo = 0;
@@ -314,9 +314,9 @@ final class SegmentWriter implements AutoCloseable {
             throw new IllegalStateException("segment " + cycle + " is left before it is durable");
         }
         if (!supply.await(cycle)) {
-            throw new IOException("the segment after " + path(cycle) + " cannot be made: " + supply.full());
+            throw new IOException("the segment after " + path(cycle) + " cannot be made: " + supply.diskFullReason());
         }
-        handles.lend(); // the next document opens files, and its sync takes the handles again
+        handles.releaseForWriter(); // the next document opens files, and its sync takes the handles again
         unmap();
         int next = cycle + 1; // only this thread writes it
         cycle = next;
@@ -326,12 +326,12 @@ final class SegmentWriter implements AutoCloseable {
 
     /** Takes a segment that nobody needs any more out of the log, for good. */
     void delete(Path segment) throws IOException {
-        handles.lend();
+        handles.releaseForWriter();
         Path old = Files.move(segment, SegmentName.with(SegmentName.OLD, segment), StandardCopyOption.ATOMIC_MOVE);
         Directories.sync(Directories.parent(segment));
         supply.delete(old);
         queue.refreshDirectoryListing();
-        handles.keep();
+        handles.reacquire();
     }
 
     private void unmap() {
@@ -339,7 +339,7 @@ final class SegmentWriter implements AutoCloseable {
             IOTools.clean(mapped);
         }
         mapped = null;
-        pagesOfQueue = null;
+        queueBytes = null;
         file = null; // Chronicle closes it
     }
 

@@ -33,7 +33,7 @@ final class WalWriter implements AutoCloseable {
     private static final int SLACK = 16 << 10;
 
     private final WalConfig config;
-    private final SegmentRoom room;
+    private final SegmentSpace room;
     private final GroupLogs groups;
     private final SegmentWriter writer;
     private final WalMark mark;
@@ -65,7 +65,7 @@ final class WalWriter implements AutoCloseable {
 
     WalWriter(LogOpening.Wiring wiring, SegmentWriter writer, WalMark mark, SegmentStart owner, Recovery.Result found) {
         this.config = wiring.config();
-        this.room = wiring.room();
+        this.room = wiring.space();
         this.groups = wiring.groups();
         this.timer = wiring.timer();
         this.reader = wiring.reader();
@@ -133,13 +133,13 @@ final class WalWriter implements AutoCloseable {
     void checkRoom(long bytes, int largest, boolean mayUseSpare) {
         long needed = bytes + encoder.size() + SLACK + (mayUseSpare ? 0 : room.spareBytes());
         int usable = room.bytes() - 2 * SLACK - headBytes - RecordLayout.sizeOf(largest);
-        if (!writer.hasRoom(needed, usable)) {
+        if (!writer.ensureSpace(needed, usable)) {
             throw diskFull();
         }
     }
 
     private DiskFullException diskFull() {
-        String why = Objects.requireNonNullElse(writer.full(), "there may be room by now");
+        String why = Objects.requireNonNullElse(writer.diskFullReason(), "there may be room by now");
         return new DiskFullException("the log takes no entries, as it cannot go on after " + file() + " (" + why
                 + "); it goes on by itself once it can");
     }
@@ -147,8 +147,8 @@ final class WalWriter implements AutoCloseable {
     /** Why entries are, or soon will be, refused; null: they are not. From any thread. */
     @Nullable
     String full() {
-        String why = writer.full();
-        return why == null || writer.takesSmallerAppends() ? null : why;
+        String why = writer.diskFullReason();
+        return why == null || writer.acceptsSmallerAppends() ? null : why;
     }
 
     /** The view shows it after the next {@link #commit}. The same holds for marks and entries. */
@@ -427,7 +427,7 @@ final class WalWriter implements AutoCloseable {
     }
 
     private void measure() {
-        timer.size(sealedBytes + writer.openBytes());
+        timer.size(sealedBytes + writer.allocatedBytes());
     }
 
     /** The first records of a segment, from which alone a log can go on. */

@@ -156,14 +156,14 @@ class FullDiskTest {
         AtomicLong free = new AtomicLong(1L << 30);
         Disk copying = new Disk() {
             @Override
-            public LongSupplier freeRoom(Path ofDirectory) {
+            public LongSupplier freeSpace(Path ofDirectory) {
                 return free::get;
             }
         };
         ChronicleLogStore log = new ChronicleLogStore(Logs.SMALL, copying);
         log.open(other, "c1", "n1").block(Logs.SOON);
         Logs.append(log, Logs.entries(1, 1, ENTRY));
-        free.set(SegmentRoom.durable(Logs.SMALL).spareBytes() * 3L / 2);
+        free.set(SegmentSpace.durable(Logs.SMALL).spareBytes() * 3L / 2);
 
         assertThatThrownBy(() -> Logs.append(log, Logs.entries(2, 2, ENTRY)))
                 .isInstanceOf(DiskFullException.class)

@@ -24,7 +24,7 @@ class SegmentSupplyTest {
     private final SegmentSupply supply = new SegmentSupply(
             cycle -> Path.of(cycle + SegmentName.SUFFIX),
             1,
-            new SegmentRoom(1 << 20, 0),
+            new SegmentSpace(1 << 20, 0),
             new Disk() {
                 @Override
                 public void prepare(Path file, int bytes) {
@@ -36,22 +36,22 @@ class SegmentSupplyTest {
 
     @Test
     void theSegmentBehindIsMadeOnceHoweverOftenItIsAskedFor() {
-        supply.order(1);
-        supply.order(1);
+        supply.prepareAfter(1);
+        supply.prepareAfter(1);
         runBackground();
 
         assertThat(made).containsExactly(SegmentName.prepared(Path.of("2" + SegmentName.SUFFIX)));
-        assertThat(supply.ready()).isEqualTo(2);
+        assertThat(supply.lastPrepared()).isEqualTo(2);
     }
 
     /** The log looks, the background gets done, the log asks: a second file would take room that the stated bound has not. */
     @Test
     void aSegmentThatGotReadyMeanwhileIsNotMadeAgainOrWaitedFor() {
-        int last = supply.ready();
-        supply.order(last);
+        int last = supply.lastPrepared();
+        supply.prepareAfter(last);
         runBackground();
 
-        supply.order(last);
+        supply.prepareAfter(last);
         assertThat(supply.await(last)).isTrue();
         runBackground();
 
@@ -74,10 +74,10 @@ class SegmentSupplyTest {
     @Test
     void aClassThatCannotBeLoadedIsAsBadAsAFullDisk() {
         failure = new NoClassDefFoundError("too many open files");
-        supply.order(1);
+        supply.prepareAfter(1);
         runBackground();
 
-        assertThat(supply.full()).contains("too many open files");
+        assertThat(supply.diskFullReason()).contains("too many open files");
     }
 
     /** A cleaner of temporary files, for instance, takes the folder while the disk has room. */
@@ -87,14 +87,14 @@ class SegmentSupplyTest {
         SegmentSupply lost = new SegmentSupply(
                 cycle -> folder.resolve(cycle + SegmentName.SUFFIX),
                 1,
-                new SegmentRoom(1 << 20, 0),
+                new SegmentSpace(1 << 20, 0),
                 Disk.REAL,
                 new SpareHandles(Path.of(".")),
                 background::add);
-        lost.order(1);
+        lost.prepareAfter(1);
         runBackground();
 
-        assertThat(lost.full()).contains(folder + " was deleted or unmounted", "replace this member");
+        assertThat(lost.diskFullReason()).contains(folder + " was deleted or unmounted", "replace this member");
     }
 
     private void make(Path file) {

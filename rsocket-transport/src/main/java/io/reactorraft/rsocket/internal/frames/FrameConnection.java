@@ -20,14 +20,12 @@ import java.time.Duration;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.Map;
-import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import org.jspecify.annotations.Nullable;
@@ -35,7 +33,6 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 import reactor.netty.Connection;
-import reactor.util.concurrent.Queues;
 
 /**
  * One TCP connection that carries RSocket frames, each after its length in three bytes.
@@ -58,8 +55,7 @@ public final class FrameConnection implements DuplexConnection {
     /** What may wait at the very most, whatever the producers do. */
     public static final long MAX_BACKLOG_BYTES = 128L << 20;
 
-    private static final int COALESCED_BYTES = 32 << 10;
-    private static final int LENGTH_BYTES = 3;
+    static final int LENGTH_BYTES = 3;
     private static final Duration HARD_CLOSE_AFTER = Duration.ofSeconds(1);
 
     /** RSocket never releases the SETUP frame of a dial that is cancelled meanwhile. These buffers need no release. */
@@ -69,13 +65,8 @@ public final class FrameConnection implements DuplexConnection {
     private final Channel channel;
     private final FrameGuard guard;
     private final KeepAlive keepAlive;
-    private final Queue<ByteBuf> urgent =
-            Queues.<ByteBuf>unboundedMultiproducer().get();
-    private final Queue<ByteBuf> frames =
-            Queues.<ByteBuf>unboundedMultiproducer().get();
+    private final FrameQueue queue;
     private final AtomicInteger pendingDrains = new AtomicInteger();
-    private final AtomicLong backlogBytes = new AtomicLong();
-    private final AtomicLong urgentBytes = new AtomicLong();
     private final AtomicBoolean closing = new AtomicBoolean();
     private final Sinks.Empty<Void> closed = Sinks.empty();
     private volatile boolean setupIsDue;
@@ -87,11 +78,11 @@ public final class FrameConnection implements DuplexConnection {
     private final Set<Lane> waiting = EnumSet.noneOf(Lane.class);
     private @Nullable Lane sending;
     private @Nullable Runnable afterBacklog;
-    private long bytesBeforeTask;
 
     public FrameConnection(Connection connection, FrameGuard guard, Function<FrameConnection, KeepAlive> keepAlive) {
         this.connection = connection;
         this.channel = connection.channel();
+        this.queue = new FrameQueue(channel, this::alloc);
         this.guard = guard;
         this.setupIsDue = guard.isOfDialled();
         this.keepAlive = keepAlive.apply(this);
@@ -107,7 +98,7 @@ public final class FrameConnection implements DuplexConnection {
 
     /** Whether the lane should hold back. Event loop only; where it is told so, {@link #onRelief} is called later. */
     boolean congested(Lane lane) {
-        if (waitingBytes(lane) < CONGESTED_BYTES) {
+        if (queue.waitingBytes(lane) < CONGESTED_BYTES) {
             return false;
         }
         waiting.add(lane);
@@ -122,7 +113,7 @@ public final class FrameConnection implements DuplexConnection {
     /** Runs the task once the socket has taken the frames that wait now. Event loop only, and one task at a time. */
     void afterBacklog(Runnable task) {
         afterBacklog = task;
-        bytesBeforeTask = waitingBytes(Lane.APPENDS);
+        queue.mark();
         drainSoon();
     }
 
@@ -137,15 +128,9 @@ public final class FrameConnection implements DuplexConnection {
         }
     }
 
-    /** What a frame of the lane has to wait for. */
-    private long waitingBytes(Lane lane) {
-        long urgent = urgentBytes.get();
-        return lane == Lane.CONTROL ? urgent : backlogBytes.get() - urgent;
-    }
-
     /** Bytes that wait for the socket. */
     public long backlogBytes() {
-        return backlogBytes.get();
+        return queue.backlogBytes();
     }
 
     /** Whether it is encrypted. Once something came over it. */
@@ -202,7 +187,7 @@ public final class FrameConnection implements DuplexConnection {
 
     @Override
     public void sendFrame(int streamId, ByteBuf frame) {
-        long waiting = backlogBytes.addAndGet(frame.readableBytes());
+        long waiting = queue.reserve(frame);
         if (waiting > MAX_BACKLOG_BYTES) {
             fail(new HostilePeerException(
                     HostilePeerException.Kind.NOT_READING,
@@ -212,12 +197,7 @@ public final class FrameConnection implements DuplexConnection {
             setupIsDue = false;
             keepAlive.sending(frame);
         }
-        if (streamId == 0 || (channel.eventLoop().inEventLoop() && sending == Lane.CONTROL)) {
-            urgentBytes.addAndGet(frame.readableBytes());
-            urgent.add(frame);
-        } else {
-            frames.add(frame);
-        }
+        queue.add(frame, streamId == 0 || (channel.eventLoop().inEventLoop() && sending == Lane.CONTROL));
         drainSoon();
     }
 
@@ -320,7 +300,7 @@ public final class FrameConnection implements DuplexConnection {
             } catch (Throwable broken) { // out of direct memory, for instance: what is stuck must not look alive
                 terminated = true;
                 fail(broken);
-                releaseAll();
+                queue.releaseAll();
             }
             seen = pendingDrains.addAndGet(-seen);
         } while (seen != 0);
@@ -328,99 +308,29 @@ public final class FrameConnection implements DuplexConnection {
 
     private void drainOnce() {
         if (terminated) {
-            releaseAll();
-        } else if (channel.isWritable() && write()) {
+            queue.releaseAll();
+        } else if (channel.isWritable() && queue.write()) {
             channel.flush();
         }
-        if (closing.get() && !terminated && urgent.isEmpty() && frames.isEmpty()) {
+        if (closing.get() && !terminated && queue.isEmpty()) {
             channel.writeAndFlush(alloc().buffer(0)).addListener(ChannelFutureListener.CLOSE);
         }
         for (Lane lane : Lane.values()) {
-            if (waiting.contains(lane) && waitingBytes(lane) < CONGESTED_BYTES / 2) {
+            if (waiting.contains(lane) && queue.waitingBytes(lane) < CONGESTED_BYTES / 2) {
                 waiting.remove(lane);
                 relieved.getOrDefault(lane, () -> {}).run();
             }
         }
         Runnable task = afterBacklog;
-        if (task != null && !terminated && (bytesBeforeTask <= 0 || frames.isEmpty())) {
+        if (task != null && !terminated && queue.isWrittenUpToMark()) {
             afterBacklog = null;
             execute(task); // after the lanes, so that appends get their turn
         }
     }
 
-    /** Writes while the socket takes more; answers whether anything was written. */
-    private boolean write() {
-        boolean wrote = false;
-        ByteBuf together = null;
-        ByteBuf frame = null;
-        try {
-            while (channel.isWritable() && (frame = next()) != null) {
-                int length = frame.readableBytes();
-                boolean small = length <= SMALL_FRAME_BYTES;
-                if (together == null) {
-                    together = alloc().ioBuffer(small ? 2 * SMALL_FRAME_BYTES : LENGTH_BYTES);
-                }
-                together.writeMedium(length);
-                if (small) {
-                    together.writeBytes(frame);
-                    frame.release();
-                    frame = null;
-                }
-                if (!small || together.readableBytes() >= COALESCED_BYTES) {
-                    put(together);
-                    together = null;
-                }
-                if (frame != null) {
-                    ByteBuf large = frame;
-                    frame = null; // whoever writes it releases it, too
-                    put(large);
-                }
-                wrote = true;
-            }
-            if (together != null) {
-                put(together);
-                together = null;
-            }
-        } finally {
-            if (together != null) {
-                together.release(); // only half written, as something went wrong
-            }
-            if (frame != null) {
-                frame.release();
-            }
-        }
-        return wrote;
-    }
-
-    @SuppressWarnings("FutureReturnValueIgnored") // a failed write closes the channel, and that we notice
-    private void put(ByteBuf buffer) {
-        channel.write(buffer);
-    }
-
     @SuppressWarnings("FutureReturnValueIgnored") // its end is the close future, to which we listen
     private void closeNow() {
         channel.close();
-    }
-
-    private @Nullable ByteBuf next() {
-        ByteBuf frame = urgent.poll();
-        if (frame != null) {
-            urgentBytes.addAndGet(-frame.readableBytes());
-        } else {
-            frame = frames.poll();
-            bytesBeforeTask -= frame == null ? 0 : frame.readableBytes();
-        }
-        if (frame != null) {
-            backlogBytes.addAndGet(-frame.readableBytes());
-        }
-        return frame;
-    }
-
-    private void releaseAll() {
-        ByteBuf frame;
-        while ((frame = next()) != null) {
-            frame.release();
-        }
     }
 
     private void terminate() {

@@ -42,7 +42,7 @@ public interface Disk {
      * Tells, at each call, how many bytes are free for files that are there already. A file system that copies on write needs new room
      * for each byte that is written again, so a prepared segment promises nothing there. Others always answer {@link Long#MAX_VALUE}.
      */
-    default LongSupplier freeRoom(Path directory) throws IOException {
+    default LongSupplier freeSpace(Path directory) throws IOException {
         FileStore store = Files.getFileStore(directory);
         return () -> {
             try {

@@ -23,7 +23,7 @@ public final class SpareHandles implements AutoCloseable {
 
     private final Path directory;
     private final Deque<FileChannel> handles = new ArrayDeque<>();
-    private boolean lent;
+    private boolean isReleasedForWriter;
     private boolean closed;
 
     /** {@code directory}: exists; the handles are open on it. */
@@ -33,20 +33,20 @@ public final class SpareHandles implements AutoCloseable {
 
     /** Takes as many handles as are missing, unless they are lent. Fails where the process has none left. */
     public synchronized void fill() throws IOException {
-        while (!closed && !lent && handles.size() < KEPT) {
+        while (!closed && !isReleasedForWriter && handles.size() < KEPT) {
             handles.add(FileChannel.open(directory, StandardOpenOption.READ));
         }
     }
 
-    /** Gives up all handles, so that the log's thread can open files. The background takes none before {@link #keep}. */
-    public synchronized void lend() throws IOException {
-        lent = true;
+    /** Gives up all handles, so that the log's thread can open files. The background takes none before {@link #reacquire}. */
+    public synchronized void releaseForWriter() throws IOException {
+        isReleasedForWriter = true;
         release();
     }
 
     /** Takes back what was lent: as many handles as are missing, or as there are. */
-    public synchronized void keep() {
-        lent = false;
+    public synchronized void reacquire() {
+        isReleasedForWriter = false;
         try {
             fill();
         } catch (IOException noneLeft) {

@@ -25,7 +25,7 @@ public final class JvmFlags {
 
     /** Makes Chronicle work, or refuses. To be called before anything else touches a class of Chronicle's. */
     public static void prepare() {
-        calm();
+        disableBackgroundServices();
         Module chronicle = chronicle();
         JdkAccess.open(OPENED, chronicle);
         JdkAccess.open(EXPORTED, chronicle);
@@ -40,7 +40,7 @@ public final class JvmFlags {
     }
 
     /** Switches off what Chronicle would otherwise start or print by itself. What the user has set stays. */
-    private static void calm() {
+    private static void disableBackgroundServices() {
         for (String switchedOff : List.of(
                 "chronicle.analytics.disable", "chronicle.announcer.disable", "chronicle.disk.monitor.disable")) {
             if (System.getProperty(switchedOff) == null) {

@@ -22,11 +22,11 @@ class SpareHandlesTest {
             handles.fill();
             assertThat(open()).isEqualTo(8);
 
-            handles.lend();
+            handles.releaseForWriter();
             handles.fill();
             assertThat(open()).isZero();
 
-            handles.keep();
+            handles.reacquire();
             assertThat(open()).isEqualTo(8);
         }
         assertThat(open()).isZero();

@@ -1,4 +1,4 @@
-package io.reactorraft.rsocket;
+package io.reactorraft.rsocket.internal.network;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

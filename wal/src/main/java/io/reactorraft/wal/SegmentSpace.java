@@ -6,15 +6,15 @@ package io.reactorraft.wal;
  * @param bytes of each segment. If Chronicle's block is larger, the rest of the file is a hole
  * @param leftFreeBytes what a further segment must leave of the disk
  */
-record SegmentRoom(int bytes, int leftFreeBytes) {
+record SegmentSpace(int bytes, int leftFreeBytes) {
 
-    static SegmentRoom durable(WalConfig config) {
-        return new SegmentRoom(config.segmentBytes(), 0);
+    static SegmentSpace durable(WalConfig config) {
+        return new SegmentSpace(config.segmentBytes(), 0);
     }
 
     /** Half a block holds the largest record. What is left free takes the snapshot after which segments can go. */
-    static SegmentRoom temporary(WalConfig config) {
-        return new SegmentRoom(config.segmentBytes() / 2, config.segmentBytes() / 4);
+    static SegmentSpace temporary(WalConfig config) {
+        return new SegmentSpace(config.segmentBytes() / 2, config.segmentBytes() / 4);
     }
 
     /** What of each segment is kept for HardState, marks and configurations while the disk is full. */

@@ -1,4 +1,4 @@
-package io.reactorraft.rsocket;
+package io.reactorraft.rsocket.internal.standings;
 
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -8,25 +8,25 @@ import org.jspecify.annotations.Nullable;
  * of us reads its log back, and no reason to worry; one that never gets on with it, or starts again and again, must not
  * go unnoticed. Belongs to the control loop.
  */
-final class VerdictTimeout {
+public final class VerdictTimeout {
 
     /** After so many of the longest waits between two calls it is said, once: a minute, unless they are set otherwise. */
-    static final int WAITS_BEFORE_REPORT = 60;
+    public static final int WAITS_BEFORE_REPORT = 60;
 
     private final Duration patience;
     private @Nullable Long sinceNanos;
     private boolean said;
 
-    VerdictTimeout(Duration longestWait) {
+    public VerdictTimeout(Duration longestWait) {
         patience = longestWait.multipliedBy(WAITS_BEFORE_REPORT);
     }
 
-    Duration patience() {
+    public Duration patience() {
         return patience;
     }
 
     /** There is still no verdict. Whether it is to be said. */
-    boolean isToBeSaid(long nowNanos) {
+    public boolean isToBeSaid(long nowNanos) {
         if (sinceNanos == null) {
             sinceNanos = nowNanos;
         }
@@ -36,7 +36,7 @@ final class VerdictTimeout {
     }
 
     /** There is a verdict. Whether that is to be said, since it was said that there was none. */
-    boolean ends() {
+    public boolean ends() {
         boolean was = said;
         said = false;
         sinceNanos = null;

@@ -1,4 +1,4 @@
-package io.reactorraft.rsocket;
+package io.reactorraft.rsocket.internal.network;
 
 import java.util.function.Supplier;
 import reactor.core.publisher.Mono;
@@ -8,12 +8,12 @@ import reactor.core.publisher.Mono;
  * error when a class is first used. Reactor throws it on the subscribing thread, and on an event loop no caller would
  * see it.
  */
-final class Linkage {
+public final class Linkage {
 
     private Linkage() {}
 
     /** As {@link Mono#defer}, and a LinkageError ends the Mono like any other error. */
-    static <T> Mono<T> defer(Supplier<Mono<T>> source) {
+    public static <T> Mono<T> defer(Supplier<Mono<T>> source) {
         return Mono.defer(() -> {
             try {
                 return source.get();

@@ -1,4 +1,4 @@
-package io.reactorraft.rsocket;
+package io.reactorraft.rsocket.internal.network;
 
 import com.google.protobuf.ByteString;
 import org.jspecify.annotations.Nullable;
@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The method for each event returns whether the end should be reported. That happens once for each time that the
  * peer was connected. Only the control loop uses this class.
  */
-final class PeerProcess {
+public final class PeerProcess {
 
     private @Nullable ByteString boot;
     private boolean reached;
@@ -19,13 +19,13 @@ final class PeerProcess {
     private boolean nobody;
 
     /** Our connection to it stands. */
-    boolean connected(ByteString bootId) {
+    public boolean connected(ByteString bootId) {
         reached = true;
         return met(bootId);
     }
 
     /** Its connection to us stands. */
-    boolean arrived(ByteString bootId) {
+    public boolean arrived(ByteString bootId) {
         reaches = true;
         return met(bootId);
     }
@@ -38,25 +38,25 @@ final class PeerProcess {
     }
 
     /** Our connection to it is gone. */
-    boolean disconnected() {
+    public boolean disconnected() {
         reached = false;
         return judge();
     }
 
     /** Its connection to us is gone. */
-    boolean left() {
+    public boolean left() {
         reaches = false;
         return judge();
     }
 
     /** We dialled it, in vain; {@code nobodyThere} says whether somebody said that there is nobody. */
-    boolean missed(boolean nobodyThere) {
+    public boolean missed(boolean nobodyThere) {
         nobody = nobodyThere;
         return judge();
     }
 
     /** Whether it was connected, is not any more, and nobody knows yet why. */
-    boolean isInDoubt() {
+    public boolean isInDoubt() {
         return boot != null && !reached && !reaches && !nobody;
     }
 

@@ -1,0 +1,76 @@
+package io.reactorraft.rsocket;
+
+import java.nio.channels.ClosedChannelException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Logs the connections and failures of a {@link PeerLink}, at a limited rate if the link is flapping. Runs on the control loop. */
+final class PeerLinkLog {
+    private static final Logger LOG = LoggerFactory.getLogger(PeerLink.class);
+
+    /** From so many connections on that stood only briefly, one after another, they are no longer told of singly. */
+    private static final int FLAPPING = 3;
+
+    static final String CLOSED = "connection closed";
+
+    private final String peerId;
+    private final Wiring wiring;
+    private final PeerGroups groups;
+    private int briefConnections;
+
+    PeerLinkLog(String peerId, Wiring wiring, PeerGroups groups) {
+        this.peerId = peerId;
+        this.wiring = wiring;
+        this.groups = groups;
+    }
+
+    void connected(String address) {
+        if (briefConnections < FLAPPING && !groups.named().isEmpty()) {
+            wiring.log().forget("unreachable " + peerId);
+            LOG.info("'{}' is connected to '{}' at {}", wiring.selfId(), peerId, address);
+        }
+    }
+
+    void unreachable(Throwable error) {
+        wiring.warn(kind("unreachable"), "'" + peerId + "' is not connected: " + error.getMessage());
+    }
+
+    void moved(PeerConnection gone, @Nullable String address) {
+        LOG.info("'{}' moves from {} to {}", peerId, gone.session().address(), address);
+    }
+
+    void lost(PeerConnection gone, String reason) {
+        boolean brief = gone.age().compareTo(wiring.config().keepAliveTimeout()) < 0;
+        briefConnections = brief ? briefConnections + 1 : 0;
+        String line = "'" + wiring.selfId() + "' lost '" + peerId + "' at "
+                + gone.session().address() + ": " + reason;
+        // A peer that stops or was removed closes in order. If it is still needed and is away, the next dial warns.
+        boolean isOrderly = reason.equals(CLOSED);
+        if (isOrderly && groups.named().isEmpty()) {
+            wiring.log().info(kind("lost"), line);
+        } else if (briefConnections >= FLAPPING || groups.named().isEmpty()) {
+            wiring.warn(kind("flapping"), line);
+        } else if (isOrderly) {
+            LOG.info(line);
+        } else {
+            LOG.warn(line);
+        }
+    }
+
+    boolean wasLastConnectionBrief() {
+        return briefConnections != 0;
+    }
+
+    /** Whom no group names shares a kind with all others like it: anybody who connects may claim to be one of them. */
+    private String kind(String what) {
+        return groups.named().isEmpty() ? what + " stranger" : what + " " + peerId;
+    }
+
+    static String reason(Throwable error) {
+        if (error instanceof ClosedChannelException) {
+            return CLOSED;
+        }
+        return error.getMessage() == null ? error.toString() : error.getMessage();
+    }
+}
