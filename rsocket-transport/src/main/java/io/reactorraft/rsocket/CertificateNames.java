@@ -15,16 +15,16 @@ import javax.naming.ldap.Rdn;
 /**
  * The names and addresses for which a certificate was issued.
  *
- * @param hosts its alternative names that are names of hosts, perhaps with a wildcard
- * @param addresses its alternative names that are IP addresses
- * @param commonNames of its subject; one, as a rule
+ * @param hosts the DNS names among its subject alternative names, which may contain a wildcard
+ * @param addresses the IP addresses among its subject alternative names
+ * @param commonNames the common names of its subject, usually one
  */
 public record CertificateNames(List<String> hosts, List<String> addresses, List<String> commonNames) {
 
     private static final int DNS_NAME = 2;
     private static final int IP_ADDRESS = 7;
 
-    /** The names of this certificate; one that cannot be read names nobody. */
+    /** Reads the names of a certificate. All lists are empty if the certificate cannot be parsed. */
     public static CertificateNames of(X509Certificate certificate) {
         List<String> hosts = new ArrayList<>();
         List<String> addresses = new ArrayList<>();
@@ -52,18 +52,18 @@ public record CertificateNames(List<String> hosts, List<String> addresses, List<
         return new CertificateNames(List.copyOf(hosts), List.copyOf(addresses), List.copyOf(commonNames));
     }
 
-    /** Whether it names the id of a member, as it is written. An id is no host, so the common name counts. */
+    /** Whether any name matches the member id, exactly or by wildcard. An id is not a host name, so the common name counts too. */
     boolean coverId(String id) {
         return all().anyMatch(id::equals) || all().anyMatch(name -> isWildcardFor(name, id));
     }
 
     /**
-     * Whether it names the host or the IP address, as RFC 9525 has it: the common name does not count, and {@code *.example.com}
-     * names each {@code x.example.com} and nothing else.
+     * Whether the certificate is valid for the host name or IP address under RFC 9525. The common name is ignored, and a wildcard matches
+     * exactly one label: {@code *.example.com} matches {@code x.example.com}.
      */
     public boolean coverHost(String host) {
-        // NetUtil starts the logging and lists the network interfaces, which is slow for a short program. The usual
-        // cases avoid it.
+        // Avoid NetUtil in the common cases. Loading it starts the logging and lists the network interfaces, which
+        // slows down short-lived programs.
         if (addresses.contains(host)) {
             return true;
         }
@@ -77,7 +77,7 @@ public record CertificateNames(List<String> hosts, List<String> addresses, List<
         return hosts.stream().anyMatch(each -> each.equalsIgnoreCase(name) || isWildcardFor(each, name));
     }
 
-    /** As release 0.1 judged: the common name may name the host, too. */
+    /** Like {@link #coverHost}, but also accepts a match of the common name, as release 0.1 did. */
     boolean coverHostByAnyName(String host) {
         return coverHost(host) || all().anyMatch(name -> name.equalsIgnoreCase(host) || isWildcardFor(name, host));
     }
@@ -91,7 +91,6 @@ public record CertificateNames(List<String> hosts, List<String> addresses, List<
         return dot > 0 && name.equalsIgnoreCase("*" + asked.substring(dot));
     }
 
-    /** Everything that it names. */
     @Override
     public String toString() {
         return all().distinct().toList().toString();

@@ -17,21 +17,21 @@ import javax.security.auth.x500.X500Principal;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A private key with its certificate, and the authorities that are trusted, out of PEM files.
+ * A private key with its certificate chain, and the trusted certificate authorities (CAs), read from PEM files.
  *
- * @param key our private key
- * @param chain the certificate of that key, and then the others of its file
- * @param authorities whose certificates we trust
+ * @param key the local private key
+ * @param chain the certificate of that key, followed by the other certificates in the same file
+ * @param authorities the trusted CA certificates
  */
 public record Credentials(PrivateKey key, List<X509Certificate> chain, List<X509Certificate> authorities) {
 
-    /** Reads all files; may block. Any of them may hold blocks that it is not asked for, as a combined file does. */
+    /** Reads all files, and may block. Unrelated PEM blocks are ignored, so one file can hold both the key and the certificates. */
     public static Credentials read(TlsFiles files) throws IOException {
         List<X509Certificate> authorities = authorities(files.authorities());
         return read(files.certificate(), files.key(), files.keyPassword()).trusting(authorities);
     }
 
-    /** Reads our own files alone, so that nobody is trusted; may block. */
+    /** Reads only the certificate and its key, so the result trusts no CA. May block. */
     public static Credentials read(Path certificateFile, Path keyFile, @Nullable Path keyPassword) throws IOException {
         List<X509Certificate> chain = PemFile.read(certificateFile).certificates();
         List<PrivateKey> keys = PemFile.read(keyFile).keys(keyPassword);
@@ -46,17 +46,17 @@ public record Credentials(PrivateKey key, List<X509Certificate> chain, List<X509
                 + certificateFile + ", which is of " + chain.get(0).getSubjectX500Principal());
     }
 
-    /** The certificates of a file of authorities, at least one; may block. */
+    /** Reads the CA certificates in a file, and fails if there are none. May block. */
     public static List<X509Certificate> authorities(Path file) throws IOException {
         return PemFile.read(file).certificates();
     }
 
-    /** The same key and certificate, and these authorities. */
+    /** Returns a copy that trusts the given CA certificates instead. */
     public Credentials trusting(List<X509Certificate> others) {
         return new Credentials(key, chain, List.copyOf(others));
     }
 
-    /** Refuses a certificate that nobody accepts now. */
+    /** Throws if the certificate is not valid yet, or if it or one of its issuers has expired. */
     public Credentials requireValid() throws IOException {
         Instant now = Instant.now();
         Instant begin = chain.get(0).getNotBefore().toInstant();
@@ -70,8 +70,8 @@ public record Credentials(PrivateKey key, List<X509Certificate> chain, List<X509
     }
 
     /**
-     * When the certificate expires. Nobody accepts it any more once one of those that vouch for it has expired. Of an authority that was renewed, the newer
-     * certificate counts. Others do not.
+     * Returns the earliest expiry time of the certificate and its chain of issuers. If a CA certificate was renewed, the one that expires
+     * last is used. Certificates outside the chain of issuers are ignored.
      */
     public Instant end() {
         Set<X509Certificate> left = new LinkedHashSet<>(chain);
@@ -82,7 +82,7 @@ public record Credentials(PrivateKey key, List<X509Certificate> chain, List<X509
             X509Certificate signed = last;
             X500Principal issuer = last.getIssuerX500Principal();
             if (issuer.equals(last.getSubjectX500Principal())) {
-                return end; // nobody above vouches for it
+                return end;
             }
             X509Certificate next = left.stream()
                     .filter(each -> each.getSubjectX500Principal().equals(issuer) && hasIssued(each, signed))
@@ -104,12 +104,12 @@ public record Credentials(PrivateKey key, List<X509Certificate> chain, List<X509
         }
     }
 
-    /** TLS wants our own certificate to come first; some tools write the authority's before it. */
+    /** TLS requires the leaf certificate to come first, but some tools write the CA certificate before it. */
     private static List<X509Certificate> withFirst(X509Certificate own, List<X509Certificate> all) {
         return Stream.concat(Stream.of(own), all.stream()).distinct().toList();
     }
 
-    /** Without the key. */
+    /** Omits the private key. */
     @Override
     public String toString() {
         return "the certificate of " + chain.get(0).getSubjectX500Principal();

@@ -10,11 +10,11 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The data ids of the groups that have rejoined, as one greeting has told them. Immutable.
+ * The data ids that one handshake announced for groups that have rejoined. A data id identifies a member's stored data. Immutable.
  *
- * <p>A connection outlives the nodes of a group, and a greeting may overtake messages. So each message names the data id of its sender, and
- * the one that the sender has accepted for the addressee. The other side drops the message unless both are still right. Groups that have not
- * rejoined have the empty id, which costs nothing.
+ * <p>A connection can outlive a group's node, and a repeated handshake can overtake messages. So each message carries the sender's data id
+ * and the data id that the sender has accepted for the recipient. The recipient drops the message unless both are still current. A group
+ * that has never rejoined uses the empty id, which takes no space on the wire.
  */
 record DataIds(Map<String, ByteString> byGroup) {
 
@@ -28,7 +28,7 @@ record DataIds(Map<String, ByteString> byGroup) {
         return new DataIds(ids);
     }
 
-    /** Those of the answerer that our groups have judged, with no objection from either side. */
+    /** Returns the peer's data ids for the groups that took part in the handshake and that neither side rejected. */
     static DataIds accepted(Introduction sent, Introduction answerer, Set<String> refused) {
         DataIds ids = of(answerer.hello());
         if (!ids.byGroup.isEmpty()) {
@@ -42,7 +42,6 @@ record DataIds(Map<String, ByteString> byGroup) {
         return byGroup.getOrDefault(groupId, ByteString.EMPTY);
     }
 
-    /** The message with both ids. */
     static Message withDataIds(Message message, ByteString from, ByteString to) {
         return message.getFromDataId().equals(from) && message.getToDataId().equals(to)
                 ? message

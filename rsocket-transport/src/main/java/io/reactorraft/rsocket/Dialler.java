@@ -38,15 +38,15 @@ import reactor.core.publisher.Mono;
 import reactor.netty.Connection;
 import reactor.netty.tcp.TcpClient;
 
-/** Connects to a member and gets through the handshake, in bounded time, or says in one line why not. */
+/** Connects to a member and performs the handshake within a timeout. A failure has a one-line message with the reason. */
 final class Dialler {
 
-    /** Payloads travel in fragments of this size. */
+    /** Larger payloads are split into fragments of this size. */
     static final int FRAGMENT_BYTES = 64 << 10;
 
     /**
-     * How often a connection with a {@link Prober} asks for a sign of life beside that. Only the member that was dialled needs it:
-     * it gives up a dialler that vanished after 60 to 80 s, and nothing waits for that.
+     * The keepalive interval on a connection that a {@link Prober} already monitors. Only the accepting member relies on these keepalives,
+     * to close the connection of a vanished caller after 60 to 80 s. That cleanup is not urgent.
      */
     private static final Duration PROBED_INTERVAL = Duration.ofSeconds(20);
 
@@ -55,7 +55,7 @@ final class Dialler {
     private static final Pattern NOT_REFUSED =
             Pattern.compile("(?i)timed out|reset|unreachable|cannot assign|permi(ssion|tted)|too many open files");
 
-    /** TLS reports these as its own failures, although the other side has said nothing. */
+    /** Matches errors that are reported as TLS failures, although the peer has only timed out or closed the connection. */
     private static final Pattern TLS_UNANSWERED = Pattern.compile("(?i)timed out|closed|closing");
 
     private final RSocketTransportConfig config;
@@ -71,10 +71,10 @@ final class Dialler {
     }
 
     /**
-     * Cold: each subscription dials. Signals on the connection's event loop, or the control loop on a timeout.
+     * Opens a new connection for each subscription. Signals on the connection's event loop, or on the control loop after a timeout.
      *
-     * @param addressee the id of the member that is meant; empty: whoever answers
-     * @param groupId the group that it is for; null: all
+     * @param addressee the id of the expected member, or empty to accept any member
+     * @param groupId the group that needs the connection, or null for all groups
      */
     Mono<OutboundSession> dial(String address, String addressee, Purpose purpose, @Nullable String groupId) {
         return Linkage.defer(() -> {
@@ -103,8 +103,8 @@ final class Dialler {
     }
 
     /**
-     * Asks TLS itself why a connection was closed. Later versions of RSocket drop the cause, and a member that does not accept the names of
-     * our certificate gives none.
+     * Uses the result of the TLS handshake to explain why a connection was closed. Newer RSocket versions drop the cause, and a member that
+     * rejects the names in our certificate sends no reason.
      */
     private static DialException afterTls(DialException error, @Nullable SslHandler handler, String address) {
         if (!error.isNobodyThere() || handler == null) {
@@ -137,7 +137,7 @@ final class Dialler {
         Hello hello = handshake.hello(addressee, groupId, null);
         return RSocketConnector.create()
                 .setupPayload(purpose.setup(hello))
-                .keepAlive(KeepAlive.NEVER, KeepAlive.NEVER) // ours takes its place
+                .keepAlive(KeepAlive.NEVER, KeepAlive.NEVER) // replaced by our KeepAlive class
                 .fragment(FRAGMENT_BYTES)
                 .maxInboundPayloadSize(maxPayloadBytes(config))
                 .connect(new Established(connection))
@@ -146,7 +146,7 @@ final class Dialler {
                         .map(reply -> {
                             checkCertificate(
                                     connection, reply.getHello().getSelf().getId(), address);
-                            // A refusal counts only from whom we know.
+                            // The certificate is checked first, so only an authenticated peer can reject us.
                             Handshake.Result welcome = handshake.accept(reply, hello, address, false);
                             RequestQueue requests = new RequestQueue(
                                     connection, address, config.maxConcurrentRequests(), config.maxQueuedBytes());
@@ -159,14 +159,14 @@ final class Dialler {
                 .onErrorMap(error -> failure(error, address, isClosed(error)))
                 .doOnError(error -> connection.dispose())
                 .doOnCancel(connection::dispose)
-                .contextWrite(LateErrors::ignored); // a cancel closes the connection, which fails the handshake
+                .contextWrite(LateErrors::ignored); // cancelling closes the connection and fails the handshake
     }
 
     /**
-     * Introduces us again on a connection that stands, since groups have come, left, or changed their minds. Only to one that judges
-     * {@linkplain Hello#getByGroup by group}.
+     * Repeats the handshake on an open connection, after groups have started, stopped or changed their verdict. The peer must support
+     * {@linkplain Hello#getByGroup a verdict for each group}.
      *
-     * @param isEstablished whether the connection has served a group, and so may wait for a verdict
+     * @param isEstablished whether the connection is already in use. If so, it stays open while a group's verdict is pending
      */
     Mono<Handshake.Result> greet(
             OutboundSession session, String addressee, @Nullable String groupId, boolean isEstablished) {
@@ -184,7 +184,7 @@ final class Dialler {
                 : new KeepAlive(connection, config.unprobedInterval(), config.unprobedTimeout());
     }
 
-    /** Who answers has to show that it is who it says, or that it is at the host that we meant. */
+    /** Requires the peer's certificate to name its member id, the service, or the host that was dialled. */
     private void checkCertificate(FrameConnection connection, String id, String address) {
         if (tls != null && !tls.proves(connection, id, List.of(address))) {
             throw new HostilePeerException(
@@ -193,7 +193,7 @@ final class Dialler {
         }
     }
 
-    /** @param again a new introduction; null: that of the SETUP frame counts */
+    /** Asks whether the peer accepts this member. If {@code again} is null, the peer checks the Hello from the SETUP frame. */
     private static Mono<HelloReply> askForVerdict(RSocket socket, @Nullable Hello again) {
         ByteBuffer body = again == null ? ByteBuffer.allocate(0) : ByteBuffer.wrap(again.toByteArray());
         return socket.requestResponse(RequestRoute.HELLO.payload(body))
@@ -203,7 +203,7 @@ final class Dialler {
                 .contextWrite(LateErrors::ignored);
     }
 
-    /** What one payload may be at most: the largest message, and room for its route or its length. */
+    /** The largest payload: the largest message, plus space for its route or length prefix. */
     static int maxPayloadBytes(RSocketTransportConfig config) {
         return config.maxMessageBytes() + FRAGMENT_BYTES;
     }
@@ -223,7 +223,7 @@ final class Dialler {
         } else if (error instanceof UnknownHostException) {
             return "unknown host";
         }
-        // Netty says that no channel could be made, and the cause why: too many open files, for instance.
+        // Netty only reports that it could not create a channel. The root cause says why, e.g. too many open files.
         Throwable root = error;
         while (root.getCause() != null) {
             root = root.getCause();
@@ -232,8 +232,8 @@ final class Dialler {
     }
 
     /**
-     * The host answered that nobody listens there. Some systems name other failures by the same type, in English or in the
-     * language of the machine, so the others are told apart by their texts.
+     * Whether the error means "connection refused". Some systems use the same exception type for other failures, and the message may be
+     * localised. So the known other failures are excluded by their messages.
      */
     private static boolean isRefused(Throwable error) {
         return error instanceof ConnectException
@@ -241,12 +241,11 @@ final class Dialler {
                 && !NOT_REFUSED.matcher(String.valueOf(error.getMessage())).find();
     }
 
-    /** The connection ended before the handshake was answered: a proxy found nobody behind it, or the process has just ended. */
+    /** Whether the connection closed before the handshake response, because a proxy has no backend or the peer has just exited. */
     private static boolean isClosed(Throwable error) {
         return error instanceof IOException && !(error instanceof SSLException);
     }
 
-    /** Adapts an open connection for RSocket. */
     private record Established(FrameConnection connection) implements ClientTransport {
 
         @Override
@@ -260,7 +259,7 @@ final class Dialler {
         }
     }
 
-    /** No connection came about, or no handshake on it. */
+    /** The connection or its handshake failed. */
     static final class DialException extends RuntimeException {
         private static final long serialVersionUID = 1;
 
@@ -271,12 +270,12 @@ final class Dialler {
             this.nobody = nobody;
         }
 
-        /** Whether it was refused, or closed before the handshake was answered; else nobody knows. */
+        /** Whether the connection was refused or closed before the handshake response. Otherwise the peer may still be running. */
         boolean isNobodyThere() {
             return nobody;
         }
 
-        /** What was refused; null: nothing, as far as the failure tells. */
+        /** Returns whether the connection or the handshake was rejected, or null if the failure shows no rejection. */
         DialRefusedException.@Nullable Kind refused() {
             Throwable cause = Objects.requireNonNull(getCause());
             if (isRefused(cause)) {
@@ -290,7 +289,7 @@ final class Dialler {
             return isOfHandshake ? DialRefusedException.Kind.HANDSHAKE : null;
         }
 
-        /** Of a dial that was not refused: whether the connection stood, and was closed or brought something unreadable. */
+        /** If nothing was rejected: whether the connection was established, but was then closed or delivered unreadable data. */
         boolean isBrokenOff() {
             return nobody || getCause() instanceof HostilePeerException;
         }

@@ -26,11 +26,11 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * Finds all addresses of a name in the hosts file, else in DNS. The resolver of the JDK would add its 30 s of cache to the age of each
- * answer, and cannot tell a name that does not exist from a server that fails.
+ * Resolves a name to all its addresses, using the hosts file and then DNS. The JDK's resolver is unsuitable, because it caches results for
+ * 30 s and cannot distinguish a name that does not exist from a failing DNS server.
  *
- * <p>With {@code -Djdk.net.hosts.file} only that file counts, as in the JDK. Files are read at each look-up. IPv6 addresses count only if
- * the name has no IPv4 address.
+ * <p>If {@code -Djdk.net.hosts.file} is set, only that file is used, as in the JDK. The files are read again for each lookup. IPv6
+ * addresses are returned only if the name has no IPv4 address.
  */
 public final class DnsNameService implements NameService {
 
@@ -40,10 +40,10 @@ public final class DnsNameService implements NameService {
     private final DnsQueries queries;
     private final Predicate<InetAddress> isOwn;
 
-    /** The full names that have had addresses: at most one for each name and search domain. */
+    /** The fully qualified names that have resolved before. There is at most one for each name and search domain. */
     private final Set<String> existed = ConcurrentHashMap.newKeySet();
 
-    /** With the settings of this machine; for {@link java.util.ServiceLoader}. */
+    /** Creates a resolver with this machine's settings. Used by {@link java.util.ServiceLoader}. */
     public DnsNameService() {
         this(
                 Path.of("/etc/resolv.conf"),
@@ -77,8 +77,8 @@ public final class DnsNameService implements NameService {
     }
 
     /**
-     * A container whose host name is the service's name finds only itself in its hosts file, once for each of its networks. It would
-     * bootstrap a group of its own.
+     * Whether the result from the hosts file is complete without DNS. A container whose host name equals the service name finds only its
+     * own addresses there, one for each network. Without asking DNS, it would bootstrap a separate group.
      */
     private boolean isWhole(List<InetAddress> inHostsFile) {
         return onlyHostsFile != null
@@ -97,7 +97,7 @@ public final class DnsNameService implements NameService {
         try {
             return NetworkInterface.getByInetAddress(address) != null;
         } catch (SocketException unknown) {
-            return true; // so DNS is asked, too
+            return true; // so that DNS is queried too
         }
     }
 
@@ -114,7 +114,7 @@ public final class DnsNameService implements NameService {
         return hosts.ipv4Entries().getOrDefault(host, hosts.ipv6Entries().getOrDefault(host, List.of()));
     }
 
-    /** The name does not exist only if every search domain says so. */
+    /** Tries the search domains in order. The result is empty only if all of them report that the name does not exist. */
     private Mono<List<InetAddress>> inDns(String name) {
         List<Throwable> passedOver = new ArrayList<>();
         return Flux.fromIterable(SearchDomains.read(resolverFile).candidates(name))
@@ -128,8 +128,8 @@ public final class DnsNameService implements NameService {
     }
 
     /**
-     * Empty if the next search domain is to be asked. A domain that answers with an error is passed over, unless it is known to have the name:
-     * then the same name in a later domain is another service.
+     * Completes empty if the next search domain should be tried. A domain that returns an error is skipped, unless the name has resolved in
+     * that domain before. In that case, the same name in a later domain would be a different service.
      */
     private Mono<List<InetAddress>> addressesOf(String fullName, List<Throwable> passedOver) {
         return queries.addresses(fullName)

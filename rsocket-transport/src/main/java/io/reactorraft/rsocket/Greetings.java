@@ -8,10 +8,10 @@ import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Greets a connected peer again, so that single groups can come, leave and change their minds while the connection serves the others:
- * when a group of ours does, when the peer asks for it, and now and then while a group is refused, as a redial would.
+ * Repeats the handshake with a connected peer, so that one group can start, stop or change its verdict while other groups keep using the
+ * connection. That happens after a local group has changed, at the peer's request, and with backoff while a group is rejected.
  *
- * <p>Belongs to the control loop. One greeting is under way at a time.
+ * <p>Runs on the control loop. Only one handshake is in progress at a time.
  */
 final class Greetings {
 
@@ -20,11 +20,11 @@ final class Greetings {
     private final PeerGroups groups;
     private final Backoff backoff;
     private final SweepPause pause = new SweepPause();
-    private final Set<String> changed = new HashSet<>(); // groups that have joined or left since the latest greeting
+    private final Set<String> changed = new HashSet<>(); // groups that started or stopped since the last handshake
     private @Nullable PeerConnection active;
     private boolean underWay;
     private boolean isDueAgain;
-    private long ticket; // a later greeting, or connection, takes the place of one that is planned
+    private long ticket; // incremented to cancel a scheduled handshake
 
     Greetings(String peerId, Wiring wiring, PeerGroups groups) {
         this.peerId = peerId;
@@ -34,7 +34,7 @@ final class Greetings {
                 new Backoff(wiring.config().minRedialDelay(), wiring.config().maxRedialDelay(), new SplittableRandom());
     }
 
-    /** This connection stands now; null: none does. */
+    /** Switches to a new connection. Null means that the connection was lost. */
     void connected(@Nullable PeerConnection current) {
         active = current;
         changed.clear();
@@ -46,13 +46,13 @@ final class Greetings {
         repeatIfRefused();
     }
 
-    /** Something has changed, so the next waits are short. */
+    /** Repeats the handshake after a change, and resets the backoff. */
     void greetAgain() {
         backoff.reset();
         greet();
     }
 
-    /** A group of ours has joined or left. That is no news if its node has only changed its receiver, as each node does after a bootstrap. */
+    /** Called when a local group starts or stops. No handshake is needed if the node only replaced its receiver, as after a bootstrap. */
     void groupChanged(String groupId) {
         PeerConnection current = active;
         if (current != null) {
@@ -125,7 +125,7 @@ final class Greetings {
         }
     }
 
-    /** Refused by all groups, the next call tells why. An answer that is late costs no group the connection. */
+    /** Closes the connection if all groups were rejected, and the next dial reports why. Other errors, such as timeouts, cause a retry. */
     private void failed(PeerConnection current, Throwable error) {
         if (active != current) {
             return;

@@ -16,11 +16,11 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks which groups accept the messages of one inbound connection. Each group decides for itself, and may change its
- * mind. Thread-safe.
+ * Tracks which groups accept messages from one inbound connection. Each group has its own verdict, which can change. Thread-safe.
  *
- * <p>For a group that refuses the caller, its acknowledgements do not count from then on: another disk may have the caller's id, and would
- * get the credit. Its other messages are heard for a while, since they may be the last ones of a leader that was removed.
+ * <p>Once a group rejects the caller, the caller's acknowledgements are dropped immediately. Another data directory may now have the same
+ * member id, and they would be credited to it. Other messages are delivered during a grace period, because they may be the last messages of
+ * a removed leader.
  */
 final class GroupAccess {
 
@@ -33,10 +33,10 @@ final class GroupAccess {
     private volatile DataIds dataIds;
     private Set<String> toldRefused = Set.of();
 
-    /** The group that last had a use for the connection. It is asked first, since the question comes up whenever any group changes. */
+    /** The group that last needed the connection. It is checked first, which usually avoids a scan of all groups after each change. */
     private volatile String usefulFor = "";
 
-    /** @param closesNanos when nothing of a refused caller is heard any more */
+    /** A group's verdict. After {@code closesNanos}, all messages from a rejected caller are dropped. */
     private record Access(@Nullable Refusal refusal, long closesNanos) {}
 
     GroupAccess(Wiring wiring, Purpose purpose, Introduction caller) {
@@ -46,7 +46,7 @@ final class GroupAccess {
         this.dataIds = DataIds.of(caller.hello());
     }
 
-    /** The caller has introduced itself again, and was answered this. */
+    /** Records the caller's latest handshake and the response that it was sent. */
     synchronized void told(Introduction again, HelloReply reply) {
         caller = again;
         dataIds = DataIds.of(again.hello());
@@ -55,10 +55,10 @@ final class GroupAccess {
                 reply.getRefusalsList().stream().map(GroupRefusal::getGroupId).collect(Collectors.toUnmodifiableSet());
     }
 
-    /** Whether the group takes this from the caller. */
+    /** Whether the message may be delivered to its group. */
     boolean admits(Message message) {
         if (!message.getFromDataId().equals(dataIds.get(message.getGroupId()))) {
-            return false; // the verdict is about an earlier or later node of the caller
+            return false; // the sender's data id is not the one that the handshake checked
         }
         Access access = accessOf(message.getGroupId());
         return access.refusal() == null
@@ -67,12 +67,12 @@ final class GroupAccess {
                         && access.closesNanos() - System.nanoTime() > 0);
     }
 
-    /** Why the group does not answer the caller; null: it does. */
+    /** Returns why the group rejects the caller's requests, or null if the group accepts them. */
     @Nullable
     Refusal refusalOf(String groupId) {
         Refusal older = wiring.handshake().refusalOfOlderRelease(groupId, caller.hello());
         if (older != null) {
-            return older; // at once, whatever the group's earlier node has said
+            return older; // applies immediately, even if the group's previous node accepted the caller
         }
         Access access = accessOf(groupId);
         return access.closesNanos() - System.nanoTime() > 0 ? null : access.refusal();
@@ -83,7 +83,7 @@ final class GroupAccess {
         return known == null || isDueAgain(known) ? judge(groupId) : known;
     }
 
-    /** A member up to release 0.2 does not call again because one of several groups could not answer yet. */
+    /** Whether to check a pending verdict again. Members up to release 0.2 do not repeat the handshake for a single group. */
     private boolean isDueAgain(Access known) {
         return known.refusal() != null
                 && known.refusal().isNotYet()
@@ -94,7 +94,7 @@ final class GroupAccess {
 
     private synchronized Access judge(String groupId) {
         if (wiring.groups().find(groupId) == null) {
-            return OPEN; // nobody hears it, and nothing is remembered of groups that a caller makes up
+            return OPEN; // no receiver exists. Not cached, because a caller can invent any number of group ids
         }
         Refusal refusal = wiring.handshake().refusalOf(groupId, caller);
         Access access = refusal == null ? OPEN : new Access(refusal, System.nanoTime());
@@ -102,7 +102,7 @@ final class GroupAccess {
         return access;
     }
 
-    /** The group has other members now, or has come or gone. Returns whether the caller has yet to hear of its verdict. */
+    /** Checks the caller again after the group has started, stopped or changed members. Returns whether the caller must be notified. */
     synchronized boolean judgeAgain(String groupId) {
         boolean isHere = wiring.groups().find(groupId) != null;
         Refusal refusal = isHere ? wiring.handshake().refusalOf(groupId, caller) : null;
@@ -128,7 +128,7 @@ final class GroupAccess {
         return wiring.groups().find(groupId) == null || (access != null && access.refusal() != null);
     }
 
-    /** Whether no group is left for which the caller is welcome, or may be soon. */
+    /** Whether none of the caller's groups accepts the caller or has a verdict pending. */
     boolean isOfNoUse() {
         Set<String> concerned = wiring.handshake().concerned(caller, purpose);
         String last = usefulFor;
@@ -150,7 +150,7 @@ final class GroupAccess {
         return wiring.groups().find(groupId) != null && (refusal == null || refusal.isNotYet());
     }
 
-    /** By group, which start of it speaks on the connection. A caller up to release 0.2 speaks for all. */
+    /** Returns the caller's run id for each group that both sides accept. A caller up to release 0.2 represents all groups. */
     Map<String, ByteString> open() {
         Map<String, ByteString> open = new HashMap<>();
         Introduction now = caller;

@@ -28,8 +28,7 @@ import reactor.core.Disposables;
 /**
  * The groups that share this transport, each with its receiver. Thread-safe.
  *
- * <p>A receiver that throws breaks its own contract; it is named in the log, and neither the connection nor the other
- * groups suffer for it.
+ * <p>A receiver must not throw. If it does, the exception is logged, and the connection and the other groups are not affected.
  */
 final class Groups {
 
@@ -37,7 +36,7 @@ final class Groups {
 
     private final Map<String, Receiver> receivers = new ConcurrentHashMap<>();
 
-    /** Of the groups that have rejoined. An id stays until the group's next receiver, since a node that has left may still send. */
+    /** The data ids of rejoined groups. An id is kept until the group gets a new receiver, because a stopped node may still send. */
     private final Map<String, ByteString> dataIds = new ConcurrentHashMap<>();
 
     private final OwnStandings standings = new OwnStandings();
@@ -62,12 +61,12 @@ final class Groups {
         }
     }
 
-    /** The group's own data id; empty: it has that of the directory. */
+    /** Returns the data id that the group got when it rejoined, or an empty id if the group uses the id of the data directory. */
     ByteString dataId(String groupId) {
         return dataIds.getOrDefault(groupId, ByteString.EMPTY);
     }
 
-    /** Whether a group can say which disk and which process calls. Without that, peers could not tell a clone from the original. */
+    /** Whether any group is registered. Before that, a handshake would lack the ids by which peers detect a cloned member. */
     boolean hasJoined() {
         return !receivers.isEmpty();
     }
@@ -79,7 +78,7 @@ final class Groups {
 
     void receive(Message message) {
         Receiver receiver = receivers.get(message.getGroupId());
-        // The id is read after the receiver, so a new receiver never gets what was meant for the one before it.
+        // Read the id after the receiver, so that a new receiver never gets a message for its predecessor.
         if (receiver == null || !message.getToDataId().equals(dataId(message.getGroupId()))) {
             return;
         }
@@ -108,7 +107,6 @@ final class Groups {
         tell(groupId, "told that '" + peerId + "' refuses it", receiver -> receiver.refused(peerId, refusal));
     }
 
-    /** Gives the news to the group, if it has joined. */
     private void tell(String groupId, String occasion, Consumer<Receiver> news) {
         Receiver receiver = receivers.get(groupId);
         if (receiver != null) {
@@ -120,12 +118,11 @@ final class Groups {
         }
     }
 
-    /** Those that have joined. */
     Set<String> joined() {
         return receivers.keySet();
     }
 
-    /** What the group has against the member; null: nothing. A group that has not joined has yet to be heard. */
+    /** Returns why the group rejects the member, or null if it accepts the member. A group that is not running returns NOT_YET. */
     @Nullable
     Refusal judge(String groupId, Member member) {
         Receiver receiver = receivers.get(groupId);
@@ -140,13 +137,12 @@ final class Groups {
         }
     }
 
-    /** Whether the group has it as a member. */
     boolean knows(String groupId, Member member) {
         Receiver receiver = receivers.get(groupId);
         return receiver != null && Boolean.TRUE.equals(ask(groupId, () -> receiver.knows(member)));
     }
 
-    /** Where the group stands here. */
+    /** Returns the current status of the local group, such as its role and term. */
     Standing standing(String groupId) {
         Receiver receiver = receivers.get(groupId);
         Standing said = receiver == null ? null : ask(groupId, receiver::standing);
@@ -157,14 +153,13 @@ final class Groups {
                         : Standing.newBuilder().setDataId(dataId(groupId)).build());
     }
 
-    /** Tells what time it is, and where those groups stand of which the peer does not know it. */
+    /** Answers a probe with the local time and the group statuses that have changed since the peer's previous probe. */
     ProbeReply answer(Probe probe) {
         long nowMillis = System.currentTimeMillis();
         receivers.keySet().forEach(this::standing);
         return standings.since(probe.getKnownVersion()).setTimeMillis(nowMillis).build();
     }
 
-    /** Null if the group throws. */
     private static <T> @Nullable T ask(String groupId, Supplier<T> question) {
         try {
             return question.get();
@@ -182,7 +177,7 @@ final class Groups {
         metrics.record(metric, groupId, peerId, value);
     }
 
-    /** The group names this peer no more. Metrics that cannot forget it are left with values that raise no alert. */
+    /** Removes the metrics of a former peer. The clock skew is reset first, so that a registry that keeps the metric raises no alert. */
     void forget(String groupId, String peerId) {
         metrics.record(Metric.PEER_CLOCK_SKEW, groupId, peerId, 0);
         metrics.forget(groupId, peerId);

@@ -20,19 +20,18 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Establishes the identities of both ends of a connection before anything else is sent. The caller identifies itself in
- * the SETUP frame, and asks for a verdict. The accepting side checks the caller and identifies itself, and the caller
- * checks that answer in turn.
+ * Establishes the identities of both ends of a connection before anything else is sent. The caller identifies itself in the SETUP frame,
+ * and requests a verdict: accepted, rejected, or not decided yet. The accepting side checks the caller and identifies itself, and the
+ * caller checks that response in turn.
  *
- * <p>Protocol, cluster and id are settled for the connection. All else is settled for each group that the caller speaks for, and the
- * connection stays while one of them is welcome. See {@link OlderPeers} for members that know one verdict alone.
+ * <p>The protocol version, cluster id and member id are checked for the whole connection. Everything else is checked for each of the
+ * caller's groups, and the connection stays open while at least one group is accepted. See {@link OlderPeers} for older releases.
  *
- * <p>The verdict is asked for because RSocket reports a connection as established before the other side has seen its
- * SETUP frame.
+ * <p>The verdict needs its own request, because RSocket reports a connection as established before the other side has seen its SETUP frame.
  */
 final class Handshake {
 
-    /** What this version speaks. A later one raises it only where an older peer would misunderstand. */
+    /** The version of the peer protocol. Increase it only for a change that an older peer would misinterpret. */
     static final int PROTOCOL_VERSION = 1;
 
     private final Identity identity;
@@ -44,11 +43,11 @@ final class Handshake {
     }
 
     /**
-     * Our introduction.
+     * Builds the Hello that identifies this member.
      *
-     * @param addressee the member that is meant; empty: whoever answers
-     * @param groupId the group that speaks; null: all that have joined
-     * @param answerer what the other side said of itself, if that is known; groups that refuse it say so
+     * @param addressee the id of the expected member, or empty to accept any member
+     * @param groupId the group to include, or null for all registered groups
+     * @param answerer the peer's Hello, if known. The result then lists the local groups that reject the peer
      */
     Hello hello(String addressee, @Nullable String groupId, @Nullable Introduction answerer) {
         return helloOf(groupId == null ? groups.joined() : Set.of(groupId), addressee, answerer);
@@ -77,21 +76,20 @@ final class Handshake {
         return hello.build();
     }
 
-    /** Our groups among these that refuse the other side. */
     private Set<String> refusing(Collection<String> speaking, Introduction other) {
         return speaking.stream()
                 .filter(groupId -> objectionOf(groupId, other) != null)
                 .collect(Collectors.toSet());
     }
 
-    /** Whether the other side has yet to hear which of our groups refuse it. Members up to release 0.2 are never told. */
+    /** Whether another handshake must tell the peer which local groups now reject it. Always false for members up to release 0.2. */
     boolean isToBeGreetedAgain(Result last) {
         return last.answerer().hello().getByGroup()
                 && !refusing(last.sent().groups(), last.answerer())
                         .equals(last.sent().refusing());
     }
 
-    /** Whether one of our groups has joined or rejoined since this greeting was sent. */
+    /** Whether a local group has started or rejoined since this handshake was sent. */
     boolean isOutdated(Result last) {
         Set<String> told = last.sent().groups();
         return groups.joined().stream()
@@ -100,8 +98,8 @@ final class Handshake {
     }
 
     /**
-     * Whether this greeting has introduced the very start of the group that runs here now. A node that was still searching has
-     * no role, and has not shown to which group it belongs, so the peer has to judge it again.
+     * Whether the handshake already described the group's current run. A node that was still searching for its group had no role and could
+     * not show which group it belongs to, so the peer must check it again.
      */
     boolean hasTold(Result last, String groupId) {
         Standing told = last.sent().standing(groupId);
@@ -115,7 +113,7 @@ final class Handshake {
                 && told.getRole().isEmpty() == now.getRole().isEmpty();
     }
 
-    /** Judges who dialled us. */
+    /** Decides whether to accept an inbound caller, and builds the response. */
     HelloReply judge(Introduction introduction, Purpose purpose) {
         Hello caller = introduction.hello();
         HelloReply.Builder reply = HelloReply.newBuilder()
@@ -154,7 +152,7 @@ final class Handshake {
                         .build();
     }
 
-    /** The groups that introduce themselves to the caller. A connection for one group's request or snapshot needs no other group. */
+    /** Returns the local groups to describe in the response. A connection for a request or a snapshot needs only the caller's groups. */
     private Set<String> answering(Introduction caller, Purpose purpose) {
         Set<String> named = caller.groups();
         boolean needsNoOthers = purpose != Purpose.MESSAGES
@@ -164,7 +162,7 @@ final class Handshake {
         return needsNoOthers ? named : groups.joined();
     }
 
-    /** The groups whose verdicts decide whether the caller's connection stays. */
+    /** Returns the groups whose verdicts decide whether the caller's connection stays open. */
     Set<String> concerned(Introduction caller, Purpose purpose) {
         Set<String> named = caller.groups();
         return caller.hello().getByGroup() && !named.isEmpty()
@@ -173,8 +171,8 @@ final class Handshake {
     }
 
     /**
-     * One verdict for several groups that all refuse: the one that does least harm, as a member that does not know of single verdicts
-     * takes it for that of each. Whose log it rests on is not said, so neither is how far that is known.
+     * Combines the rejections of several groups into the least harmful one, because an older member applies a single verdict to all its
+     * groups. The known log index is capped at 1, because the caller cannot tell which group's log it refers to.
      */
     private static Refusal mildest(Collection<Refusal> refusals) {
         Refusal first = refusals.iterator().next();
@@ -191,21 +189,21 @@ final class Handshake {
         return new Refusal(mildest.verdict(), mildest.reason(), Math.min(1, mildest.knownIndex()));
     }
 
-    /** What the group has against the other side; null: nothing. */
+    /** Returns why the local group rejects the peer, or null if it accepts the peer. */
     @Nullable
     Refusal refusalOf(String groupId, Introduction other) {
         Refusal earlier = refusalOfEarlier(groupId, other);
         return earlier != null ? earlier : groups.judge(groupId, other.shownTo(groupId));
     }
 
-    /** As {@link #refusalOf}, of a group that may only ask something and is not here itself. */
+    /** Like {@link #refusalOf}, but returns null for a group that only sends a request and is not running here. */
     private @Nullable Refusal objectionOf(String groupId, Introduction answerer) {
         return groups.find(groupId) == null ? null : refusalOf(groupId, answerer);
     }
 
     /**
-     * Refuses a member that would ignore the group's own data id, and so might count this node as the voter that it was before. Null: the
-     * group has no such id, or the other side honours it.
+     * Rejects a peer whose release ignores the data id of a rejoined group, because that peer could count this node as the voter that it
+     * was before. Returns null if the group has not rejoined, or if the peer supports rejoining.
      */
     @Nullable
     Refusal refusalOfOlderRelease(String groupId, Hello other) {
@@ -221,8 +219,8 @@ final class Handshake {
     }
 
     /**
-     * As {@link #refusalOf}, of a member that has answered a greeting. If it has said that the group does not run there, it has not told the
-     * group's data id, and that of its directory may be the wrong one.
+     * Like {@link #refusalOf}, for the peer of an outbound connection. A peer on which the group is not running has not sent the group's
+     * data id. The id of its directory may differ from that id, so the peer must not be rejected as wiped.
      */
     @Nullable
     Refusal refusalOfAnswerer(String groupId, OutboundSession session) {
@@ -238,7 +236,7 @@ final class Handshake {
                 : new Refusal(Verdict.NOT_YET, "it has yet to say whether group '" + groupId + "' runs there");
     }
 
-    /** Refuses a member of an earlier release or generation. Its own verdict does not count. */
+    /** Rejects a peer that runs too old a release, or belongs to an earlier generation of the cluster. This overrides the peer's verdict. */
     private @Nullable Refusal refusalOfEarlier(String groupId, Introduction other) {
         Refusal older = refusalOfOlderRelease(groupId, other.hello());
         if (older != null) {
@@ -246,7 +244,7 @@ final class Handshake {
         }
         long ours = standing(groupId).getGeneration();
         if (ours <= 0) {
-            return null; // nobody is of an earlier generation
+            return null; // no earlier generation exists
         }
         Standing shown = other.standing(groupId);
         long theirs = shown != null && shown.hasGeneration()
@@ -266,7 +264,7 @@ final class Handshake {
                         + " back with an empty one and --join, and without itself in --initial-cluster");
     }
 
-    /** With the group's own generation. One that is not here yet has none. */
+    /** Returns the group's status with its generation. A group that has not started, while other groups have, gets no generation. */
     private Standing standing(String groupId) {
         Standing standing = groups.standing(groupId);
         long others = groups.hasJoined() && groups.find(groupId) == null ? NO_GENERATION : identity.generation();
@@ -276,11 +274,11 @@ final class Handshake {
     }
 
     /**
-     * Judges the answer of whom we dialled.
+     * Checks the handshake response on an outbound connection.
      *
-     * @param hello what we said to it
-     * @param isEstablished whether the connection has served a group: it then waits for groups that have no verdict yet
-     * @throws RefusedException if nothing is to pass between us, or it is not whom we meant
+     * @param hello the Hello that this member sent
+     * @param isEstablished whether the connection is already in use. If so, it stays open while a group's verdict is pending
+     * @throws RefusedException if all groups are rejected, or if the wrong member responded
      */
     Result accept(HelloReply reply, Hello hello, String address, boolean isEstablished) {
         Introduction sent = new Introduction(hello);
@@ -298,7 +296,7 @@ final class Handshake {
         Map<String, Objection> objections = new TreeMap<>();
         for (String groupId : speaking) {
             Refusal their = theirs.get(groupId);
-            // A member of an earlier generation has no say.
+            // A rejection by a member of an earlier generation is ignored.
             Refusal our = groups.find(groupId) == null
                     ? null
                     : their == null ? refusalOf(groupId, answerer) : refusalOfEarlier(groupId, answerer);
@@ -322,7 +320,7 @@ final class Handshake {
         return new Result(sent, answerer, objections);
     }
 
-    /** What stands between our groups and the other side by now. */
+    /** Checks the peer again, and returns the current rejections by either side, keyed by group. */
     Map<String, Objection> judgeAgain(OutboundSession session) {
         Map<String, Objection> now = new TreeMap<>();
         for (String groupId : groups.joined()) {
@@ -353,7 +351,7 @@ final class Handshake {
         return theirs;
     }
 
-    /** What may end a node, or keep it from elections, counts from nobody but the member that was called. */
+    /** Whether the verdict can stop a node or keep it out of elections. Only the member that was dialled may send such a verdict. */
     private static boolean speaksForAGroup(Verdict verdict) {
         return switch (verdict) {
             case REMOVED, WIPED, WRONG_GENERATION, NOT_YET -> true;
@@ -362,10 +360,9 @@ final class Handshake {
     }
 
     /**
-     * Refuses a member of another protocol or cluster, and then a call that reached another member than the one that was meant. Null:
-     * neither is so.
+     * Rejects a peer with a different protocol version or cluster id, or a call that reached the wrong member. Otherwise returns null.
      *
-     * @param called the member that was meant; empty: whoever answers
+     * @param called the id of the expected member, or empty to accept any member
      */
     private @Nullable Refusal refusalOfStranger(Hello other, String called, String answers) {
         String self = "'" + identity.self().getId() + "'";
@@ -388,12 +385,12 @@ final class Handshake {
     }
 
     /**
-     * The connection stays.
+     * The result of a handshake after which the connection stays open.
      *
-     * @param sent what we said of ourselves
-     * @param objections by group, of those for which nothing passes
-     * @param ownDataIds the data ids that we have told
-     * @param peerDataIds the data ids of the other side that our groups have accepted
+     * @param sent the Hello that this member sent
+     * @param objections the rejections by either side, keyed by group
+     * @param ownDataIds the data ids that this member announced
+     * @param peerDataIds the peer's data ids that the local groups have accepted
      */
     record Result(
             Introduction sent,
@@ -412,7 +409,7 @@ final class Handshake {
         }
     }
 
-    /** The other side answered, and nothing is to pass between us. Dialling again rarely helps. */
+    /** The peer responded, but every group was rejected by one of the two sides. An immediate retry rarely helps. */
     static final class RefusedException extends RuntimeException {
         private static final long serialVersionUID = 1;
 
@@ -427,12 +424,10 @@ final class Handshake {
             this.objections = objections;
         }
 
-        /** Each group for a reason of its own. */
         RefusedException(String address, Map<String, Objection> objections) {
             this(address, objections.values().iterator().next(), objections);
         }
 
-        /** All groups for the same reason. */
         RefusedException(String address, Objection common, Set<String> groups) {
             this(address, common, new TreeMap<>());
             groups.forEach(groupId -> objections.put(groupId, common));
@@ -447,12 +442,10 @@ final class Handshake {
             return address;
         }
 
-        /** By group. */
         Map<String, Objection> objections() {
             return objections;
         }
 
-        /** That of one group, where each has its own. */
         Objection first() {
             return first;
         }

@@ -27,13 +27,12 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * One accepted connection: the handshake first, and only then what it was made for.
+ * Performs the handshake of one inbound connection, and then passes its traffic to {@link InboundTraffic}.
  *
- * <p>Called on the connection's event loop, on which every message it carries is decoded and delivered, in order.
+ * <p>RSocket calls it on the connection's event loop, where all messages are decoded and delivered in order.
  */
 final class Inbound implements SocketAcceptor, RSocket {
 
-    /** The longest id of a member that is taken from a handshake. */
     private static final int MAX_ID_LENGTH = 256;
 
     private static final Duration REFUSAL_LINGERS = Duration.ofSeconds(1);
@@ -47,7 +46,7 @@ final class Inbound implements SocketAcceptor, RSocket {
     private volatile boolean welcome;
     private final AtomicBoolean met = new AtomicBoolean();
 
-    /** The groups that go on with the caller, and it with them. Belongs to the event loop. */
+    /** The caller's run id for each group that both sides have accepted. Used only on the event loop. */
     private Map<String, ByteString> open = Map.of();
 
     Inbound(FrameConnection connection, Wiring wiring, PeerLinks links, Listener listener) {
@@ -58,7 +57,7 @@ final class Inbound implements SocketAcceptor, RSocket {
         this.traffic = new InboundTraffic(connection, wiring);
     }
 
-    /** Who it is, once it said so; null before. */
+    /** Returns the caller's member id, or null before its SETUP frame has arrived. */
     @Nullable
     String peerId() {
         Caller known = caller;
@@ -66,8 +65,8 @@ final class Inbound implements SocketAcceptor, RSocket {
     }
 
     /**
-     * The group has other members now, or has come or gone. The caller is asked to greet again if it has to know. Returns whether the
-     * connection is to be closed, since no group has a use for it.
+     * Checks the caller again after the group has started, stopped or changed members, and requests a new handshake if the verdict has
+     * changed. Returns true if no group needs the connection any more.
      */
     boolean judgeAgain(String groupId) {
         Caller known = caller;
@@ -100,7 +99,7 @@ final class Inbound implements SocketAcceptor, RSocket {
         try {
             return judge(setup);
         } catch (RuntimeException torn) {
-            // Thrown, it would cost RSocket the buffer of the frame.
+            // If the exception were thrown, RSocket would leak the frame's buffer.
             return reject("a torn SETUP frame");
         }
     }
@@ -130,8 +129,8 @@ final class Inbound implements SocketAcceptor, RSocket {
     }
 
     /**
-     * Whether the caller shows that it is who it says: by the id, or by a host where we know it to be. Only of one that we
-     * know nothing of its own word on its host is taken.
+     * Whether the caller's certificate names its member id, the service, or one of its configured hosts. The addresses that the caller
+     * claims are used only if no local group has an address for it.
      */
     private boolean certified(Member self) {
         Tls tls = wiring.tls();
@@ -185,7 +184,7 @@ final class Inbound implements SocketAcceptor, RSocket {
         };
     }
 
-    /** The same process speaks, perhaps for other groups. */
+    /** Handles a repeated handshake. It must come from the same process, but may list different groups. */
     private Mono<Payload> greetedAgain(Caller known, Payload payload) {
         Introduction again;
         try {
@@ -206,10 +205,10 @@ final class Inbound implements SocketAcceptor, RSocket {
     }
 
     private Mono<Payload> verdict(Caller known) {
-        if (!certified(known.hello().getSelf())) { // by now its host may be known here
+        if (!certified(known.hello().getSelf())) { // checked again, because a group may know its host by now
             return traffic.hostile(uncertified(known.id()));
         }
-        // Not before it is known here: who is refused from then on is let go of when the groups name their peers.
+        // The caller is recorded before this check, so judgeAgain() sees it if the members change afterwards.
         HelloReply judged = wiring.handshake().judge(known.introduction(), known.purpose());
         known.access().told(known.introduction(), judged);
         Payload reply = DefaultPayload.create(judged.toByteArray());
@@ -233,7 +232,7 @@ final class Inbound implements SocketAcceptor, RSocket {
         }));
     }
 
-    /** Tells the groups which of the caller's have come or gone, and has them greeted in turn. */
+    /** Notifies the local groups whose nodes have started or stopped at the caller, and repeats the outbound handshake. */
     private void groupsChanged(Caller known) {
         Map<String, ByteString> before = open;
         Map<String, ByteString> now = known.access().open();
@@ -261,7 +260,7 @@ final class Inbound implements SocketAcceptor, RSocket {
         });
     }
 
-    /** It goes on: so it has judged us as well, and makes us welcome. One that refuses us hangs up instead. */
+    /** Reports the caller to the groups at its first traffic. That traffic shows that the caller has accepted this member too. */
     private void met(Caller known) {
         if (met.compareAndSet(false, true)) {
             Set<String> groups = Set.copyOf(open.keySet());

@@ -30,7 +30,7 @@ import reactor.core.publisher.Sinks;
 
 /** Serves the messages, requests, probes and snapshots of an inbound connection after its handshake, on the connection's event loop. */
 final class InboundTraffic {
-    /** Payloads that a peer may send ahead; replenished in part as they are delivered. */
+    /** The number of payloads that a peer may send ahead. More are requested as they are delivered. */
     static final int PREFETCH = 128;
 
     private final FrameConnection connection;
@@ -73,7 +73,7 @@ final class InboundTraffic {
                 .onErrorMap(InboundTraffic::asFailure);
     }
 
-    /** As the other side of a snapshot gets to know it. */
+    /** Converts an error into the RSocket error that the sender of the snapshot receives. */
     private static Throwable asFailure(Throwable error) {
         return error instanceof RejectedException
                 ? error
@@ -88,7 +88,7 @@ final class InboundTraffic {
             return hostile("an undecodable probe");
         }
         Payload payload = DefaultPayload.create(reply.toByteArray());
-        // Ahead of all bulk, as the question came: who owes it for long is taken for dead.
+        // Respond in the control lane, ahead of bulk data. The peer treats a late response as a dead connection.
         return Mono.create(sink -> connection.send(Lane.CONTROL, () -> sink.success(payload)));
     }
 
@@ -108,8 +108,7 @@ final class InboundTraffic {
             return Mono.error(
                     new RejectedException("more than maxConcurrentRequests=" + limit + " requests are outstanding"));
         }
-        // The place is free before the answer leaves, since the caller sends its next request as soon as it has the
-        // answer.
+        // Free the slot before the response is sent, because the caller may send its next request immediately.
         return Mono.using(
                         () -> requests, counted -> receiver.request(payload.getData()), AtomicInteger::decrementAndGet)
                 .switchIfEmpty(Mono.error(() -> new ApplicationErrorException("no answer was given")))
@@ -153,7 +152,7 @@ final class InboundTraffic {
         connection.execute(() -> prompts.tryEmitNext(true));
     }
 
-    /** An empty payload asks the caller to greet again. Callers up to release 0.2 ignore it, and are sent none. */
+    /** Emits an empty payload to request a new handshake. Callers up to release 0.2 do not support that, and are sent none. */
     private Flux<Payload> promptsUntil(Mono<Void> delivered) {
         Sinks.Empty<Void> ended = Sinks.empty();
         return Flux.merge(
@@ -164,7 +163,7 @@ final class InboundTraffic {
                         .takeUntilOther(ended.asMono()));
     }
 
-    /** RSocket expects that a channel is subscribed to, even where none of its payloads is wanted. */
+    /** Rejects a channel. RSocket requires a subscription to the channel even if its payloads are discarded. */
     Flux<Payload> refuseChannel(Publisher<Payload> payloads, String what) {
         Mono<Payload> refusal = hostile(what);
         return Flux.from(payloads).thenMany(refusal).contextWrite(LateErrors::ignored);
@@ -189,7 +188,7 @@ final class InboundTraffic {
         }
     }
 
-    /** Nobody speaks in another's name, and what a node says to itself never travels. */
+    /** Rejects a message with the wrong sender or recipient, or with a type that is only used inside a node. */
     private void check(Message message, Caller known) {
         String fault = null;
         if (!message.getFrom().equals(known.id())) {
@@ -215,7 +214,7 @@ final class InboundTraffic {
         connection.fail(reason);
     }
 
-    /** Closes the connection; completes once no message of it is being delivered or will be. */
+    /** Closes the connection. Completes once no further message from it can be delivered. */
     Mono<Void> retire() {
         return Mono.create(sink -> connection.execute(() -> {
             retired = true;

@@ -42,13 +42,13 @@ import reactor.netty.DisposableServer;
 import reactor.netty.tcp.TcpServer;
 
 /**
- * Accepts a bounded number of connections on the transport's port, and takes each through its handshake. Of several
- * message connections of one member the latest counts: the older ones are of a network, or of a process, that is gone.
+ * Accepts a limited number of connections on the transport's port, and starts their handshakes. A member's latest message connection
+ * replaces the older one, which is left over from a network failure or from a previous process.
  */
 final class Listener {
     private static final Logger LOG = LoggerFactory.getLogger(Listener.class);
 
-    /** So many characters tell reasons apart; after them may stand what the other side chose. */
+    /** TLS failures are grouped for logging by this many leading characters. The rest may be text that the peer controls. */
     private static final int TOLD_APART = 40;
 
     private final Wiring wiring;
@@ -66,7 +66,7 @@ final class Listener {
         this.links = links;
     }
 
-    /** Binds, and answers the address with the port that was bound. */
+    /** Binds the port, and emits the address with the actual port number. */
     Mono<String> bind(String listenAddress) {
         return Linkage.defer(() -> {
                     HostPort target = HostPort.split(listenAddress);
@@ -92,7 +92,7 @@ final class Listener {
                 .onErrorResume(error -> !(error instanceof LinkageError), error -> explained(listenAddress, error));
     }
 
-    /** Reactor Netty 1.1 drops the system's answer, so a second attempt has to fetch it. */
+    /** Reactor Netty 1.1 drops the operating system's reason for a failed bind, so this binds again to get the reason. */
     private static Mono<String> explained(String listenAddress, Throwable error) {
         Mono<String> refused = Mono.error(refusal(listenAddress, error));
         return error instanceof ChannelBindException && error.getCause() == null
@@ -109,7 +109,7 @@ final class Listener {
         }
     }
 
-    /** Binds and lets go again; may block. */
+    /** Checks that the address is available by binding and releasing it. May block. */
     static void probe(String listenAddress) {
         try (ServerSocket socket = new ServerSocket()) {
             HostPort target = HostPort.split(listenAddress);
@@ -169,7 +169,7 @@ final class Listener {
                 .fragment(Dialler.FRAGMENT_BYTES)
                 .payloadDecoder(new OneCopyDecoder())
                 .maxInboundPayloadSize(Dialler.maxPayloadBytes(wiring.config()))
-                .maxTimeToFirstFrame(KeepAlive.NEVER) // its timer runs on the application's scheduler
+                .maxTimeToFirstFrame(KeepAlive.NEVER) // its timer would run on the application's scheduler
                 .asConnectionAcceptor(FrameConnection.MAX_FRAME_BYTES)
                 .apply(new QuietlyClosing(connection))
                 .subscribe(null, error -> connection.fail(setupFailure(error)));
@@ -199,24 +199,22 @@ final class Listener {
         }
     }
 
-    /** Each way to fail at TLS is spoken of by itself: the operator has to mend another thing. */
+    /** Logs and counts a rejected connection. Each cause of a TLS failure has its own rate limit, because each needs a different fix. */
     private void report(HostilePeerException.Kind kind, String who, String why) {
         boolean tls = kind == HostilePeerException.Kind.TLS;
         wiring.warn(tls ? why.substring(0, Math.min(why.length(), TOLD_APART)) : kind.name(), who + why);
         hostile.merge(kind, 1L, Long::sum);
     }
 
-    /** How often something of the kind was refused. */
     long hostile(HostilePeerException.Kind kind) {
         return hostile.getOrDefault(kind, 0L);
     }
 
-    /** Connections that stand now. */
     int openConnections() {
         return open.get();
     }
 
-    /** Makes this the peer's connection. Completes when no message of its former one can be delivered any more. */
+    /** Replaces the peer's message connection. Completes once no message from the previous connection can be delivered. */
     Mono<Void> succeed(String peerId, Inbound latest) {
         return Mono.defer(() -> {
             Inbound former = byPeer.put(peerId, latest);
@@ -224,10 +222,10 @@ final class Listener {
         });
     }
 
-    /** Says that a caller was refused: once for each caller and verdict, until it is made welcome. */
+    /** Logs a rejection once for each caller and verdict, until that caller is accepted. */
     void refused(Hello caller, HelloReply reply) {
         if (reply.getVerdict() == HelloReply.Verdict.NOT_YET) {
-            return; // it calls again soon
+            return; // the caller retries soon
         }
         String peerId = caller.getSelf().getId();
         String refusal = peerId + '\n' + reply.getVerdict();
@@ -237,7 +235,7 @@ final class Listener {
             String line = "'" + wiring.selfId() + "' refuses '" + peerId + "' as " + reply.getVerdict() + ": "
                     + reply.getReason();
             if (reply.getVerdict() == HelloReply.Verdict.REMOVED) {
-                wiring.log().info(kind, line); // every orderly removal ends so
+                wiring.log().info(kind, line); // expected after every removal
             } else {
                 wiring.warn(kind, line);
             }
@@ -249,8 +247,8 @@ final class Listener {
     }
 
     /**
-     * The group judges again who is connected. Closes the connections that no group has a use for, once they had time to let out their
-     * last messages, and unless a group has come by then: one that starts leaves for a moment.
+     * Lets the group check all inbound connections again. A connection that no group needs is closed after a grace period for its last
+     * messages. It stays open if a group needs it again by then, because a starting group unregisters briefly.
      */
     void judgeAgain(String groupId) {
         connections.forEach((connection, inbound) -> {
@@ -260,7 +258,7 @@ final class Listener {
         });
     }
 
-    /** Gives the port back; connections stay. */
+    /** Releases the port, but leaves existing connections open. */
     Mono<Void> unbind() {
         DisposableServer bound = server;
         if (bound == null) {
@@ -270,7 +268,7 @@ final class Listener {
         return bound.onDispose();
     }
 
-    /** Closes every connection that was accepted; done, at the latest, shortly after the time that closing one takes. */
+    /** Closes all inbound connections. Completes when they are closed, or after the timeout. */
     Mono<Void> closeConnections(Duration atMost) {
         List<FrameConnection> all = List.copyOf(connections.keySet());
         all.forEach(FrameConnection::dispose);
@@ -280,7 +278,7 @@ final class Listener {
                 .timeout(atMost, Mono.empty(), wiring.loops().scheduler());
     }
 
-    /** Netty pauses for a second after each connection that cannot be accepted, and would log each time. */
+    /** Limits the log rate of accept failures. Netty retries every second, and would log each failure. */
     private final class AcceptFailures extends ChannelInboundHandlerAdapter {
 
         @Override

@@ -4,10 +4,10 @@ import io.reactorraft.spi.Transport.Refusal;
 import java.time.Instant;
 
 /**
- * A refusal that blocks the traffic between two members, for all their groups or for one group.
+ * A handshake rejection that blocks the traffic between two members, for one group or for all groups.
  *
- * @param byPeer whether the other side refuses us; else we refuse it
- * @param since when that began
+ * @param byPeer true if the peer rejects this member, false if this member rejects the peer
+ * @param since the time of the first such rejection
  */
 record Objection(boolean byPeer, Refusal refusal, Instant since) {
 
@@ -15,12 +15,10 @@ record Objection(boolean byPeer, Refusal refusal, Instant since) {
         this(byPeer, refusal, Instant.now());
     }
 
-    /** Whether the same was said before. */
     boolean repeats(Objection before) {
         return byPeer == before.byPeer && refusal.verdict() == before.refusal.verdict();
     }
 
-    /** The same objection, as it was put last. */
     Objection with(Refusal latest) {
         return new Objection(byPeer, latest, since);
     }

@@ -15,11 +15,11 @@ final class OlderPeers {
     private OlderPeers() {}
 
     /**
-     * The groups whose verdicts count towards the one that such a caller is told.
+     * Returns the groups whose verdicts are combined into the single verdict for such a caller.
      *
-     * @param named the groups that it named; members of release 0.1 name none
-     * @param here the groups that run here
-     * @param sendsMessages else it may ask for a group to which it does not belong yet
+     * @param named the groups that the caller listed. Members of release 0.1 list none
+     * @param here the local groups
+     * @param sendsMessages false if the connection is not for Raft messages. The caller may then address a group that it has not joined
      */
     static Set<String> concerned(Set<String> named, Set<String> here, boolean sendsMessages) {
         Set<String> common = new LinkedHashSet<>(named);
@@ -27,7 +27,10 @@ final class OlderPeers {
         return sendsMessages && !common.isEmpty() ? common : here;
     }
 
-    /** What such a member has against each group that we speak for. It refuses a disk if one of its groups does, and does not say which. */
+    /**
+     * Derives a rejection for each local group from the single verdict of such a member. The member rejects a data directory if any of its
+     * groups does, without naming that group. So if several groups could be meant, they all wait.
+     */
     static Map<String, Refusal> refusals(Hello answerer, Refusal told, Set<String> speaking) {
         Set<String> common = new LinkedHashSet<>(new Introduction(answerer).groups());
         common.retainAll(speaking);

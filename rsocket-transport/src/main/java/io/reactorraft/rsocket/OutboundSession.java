@@ -9,41 +9,38 @@ import io.rsocket.RSocket;
 import java.util.Map;
 
 /**
- * An outbound connection whose handshake the other side has accepted.
+ * An outbound connection whose handshake the peer has accepted.
  *
- * @param handshake what was said in the last greeting
- * @param address where the other side was reached
- * @param requests the requests that wait for it
+ * @param handshake the result of the latest handshake
+ * @param address the address at which the peer was reached
+ * @param requests the requests that are waiting to be sent
  */
 record OutboundSession(
         FrameConnection connection, RSocket socket, Handshake.Result handshake, String address, RequestQueue requests) {
 
-    /** The same connection after another greeting. */
     OutboundSession withHandshake(Handshake.Result latest) {
         return new OutboundSession(connection, socket, latest, address, requests);
     }
 
-    /** The same connection, with other objections. */
     OutboundSession withObjections(Map<String, Objection> now) {
         return withHandshake(new Handshake.Result(handshake.sent(), answerer(), now));
     }
 
-    /** What the other side said of itself. */
+    /** Returns the peer's Hello from the latest handshake. */
     Hello remote() {
         return answerer().hello();
     }
 
-    /** The same, by group. */
     Introduction answerer() {
         return handshake.answerer();
     }
 
-    /** Whether the other side knows the group by this data id of ours. If not, its verdict was about other data. */
+    /** Whether the handshake told the peer this data id for the group. If not, the peer's verdict applies to different data. */
     boolean peerKnowsDataId(String groupId, ByteString dataId) {
         return handshake.ownDataIds().get(groupId).equals(dataId) && (dataId.isEmpty() || remote().getKnowsRejoin());
     }
 
-    /** By group, why nothing passes for it. */
+    /** Returns the rejections that block traffic, keyed by group. */
     Map<String, Objection> objections() {
         return handshake.objections();
     }

@@ -13,8 +13,8 @@ import java.util.concurrent.CancellationException;
 import reactor.core.publisher.Flux;
 
 /**
- * A connection to a peer with its two lanes. What waits in them when it is lost is lost with it, and Raft sends it again
- * in its own way.
+ * An outbound connection to a peer, with one RSocket channel for control messages and one for appends. If the connection is lost, its
+ * queued messages are dropped, and Raft resends what is still needed.
  */
 final class PeerConnection {
 
@@ -34,9 +34,9 @@ final class PeerConnection {
     }
 
     /**
-     * Opens the channels; the connection closes in order once both have completed, at once if one fails.
+     * Opens both channels. The connection closes gracefully when both have completed, and immediately if one fails.
      *
-     * @param onHandshakeRequest what to do when the other side asks to be greeted again
+     * @param onHandshakeRequest called when the peer asks for a new handshake
      */
     void open(Runnable onHandshakeRequest) {
         Flux.merge(channel(control), channel(appends))
@@ -46,7 +46,7 @@ final class PeerConnection {
     }
 
     private Flux<Payload> channel(LaneQueue lane) {
-        // RSocket ends a channel with this error if it closes before its first message.
+        // RSocket signals this error if a channel completes before its first message.
         return session.socket().requestChannel(lane).onErrorComplete(CancellationException.class);
     }
 
@@ -54,12 +54,10 @@ final class PeerConnection {
         return session;
     }
 
-    /** The other side answered another greeting. */
     void updateHandshake(Handshake.Result handshake) {
         session = session.withHandshake(handshake);
     }
 
-    /** These are all objections from now on. */
     void updateObjections(Map<String, Objection> objections) {
         session = session.withObjections(objections);
     }
@@ -68,15 +66,11 @@ final class PeerConnection {
         return lane == Lane.CONTROL ? control : appends;
     }
 
-    /** See {@link OutboundSession#peerKnowsDataId}. Any thread. */
     boolean peerKnowsDataId(String groupId, ByteString dataId) {
         return session.peerKnowsDataId(groupId, dataId);
     }
 
-    /**
-     * Takes the message of a group with this data id. Answers false if its lane is full, or if the other side does not know that id. Any
-     * thread.
-     */
+    /** Queues a message from any thread. Returns false if its queue is full or closed, or if the peer does not know the group's data id. */
     boolean offer(String groupId, ByteString dataId, Message message) {
         OutboundSession current = session;
         return current.peerKnowsDataId(groupId, dataId)
@@ -87,12 +81,11 @@ final class PeerConnection {
                                 current.handshake().peerDataIds().get(groupId)));
     }
 
-    /** How long it has stood. */
     Duration age() {
         return Duration.ofNanos(System.nanoTime() - openedNanos);
     }
 
-    /** Takes nothing more, lets out what waits, and closes: at the latest when the configured grace is over. */
+    /** Stops accepting messages, sends the queued ones, and closes the connection, at the latest after the grace period. */
     void closeGracefully() {
         control.finish();
         appends.finish();

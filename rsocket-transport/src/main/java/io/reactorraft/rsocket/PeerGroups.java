@@ -19,11 +19,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tracks which local groups name one peer, and which of them are blocked by a refusal, whether or not a connection is
- * open. Each group hears of its own objections alone.
+ * Tracks which local groups have one peer as a member, and which of them are blocked by a handshake rejection. This state outlives the
+ * connections. Each group is notified only of its own rejections.
  *
- * <p><b>Threads.</b> {@link #named}, {@link #objectionTo} and {@link #reportIsDue} may be called from any thread, everything else on the
- * control loop.
+ * <p><b>Threads.</b> Any thread may call {@link #named}, {@link #objectionTo}, {@link #awaitedStart} and {@link #reportIsDue}. Everything
+ * else runs on the control loop.
  */
 final class PeerGroups {
 
@@ -40,7 +40,7 @@ final class PeerGroups {
     private final Map<String, ByteString> met = new HashMap<>();
     private volatile Map<String, Objection> objections = new ConcurrentHashMap<>();
 
-    /** The last refusal for one group, and the timer for its missing verdict. */
+    /** The last rejection reported for one group, and the timer for its pending verdict. */
     private static final class Told {
         final VerdictTimeout undecided;
 
@@ -57,50 +57,50 @@ final class PeerGroups {
         this.wiring = wiring;
     }
 
-    /** The groups that name this peer; none: only a connection of its own holds it. */
+    /** Returns the groups that list this peer. If there are none, the link exists only because the peer has connected to this member. */
     Set<String> named() {
         return named;
     }
 
-    /** Why nothing passes for the group, as far as it is known; null: nothing is in its way. */
+    /** Returns the rejection that blocks the group's traffic, or null if none is known. */
     @Nullable
     Objection objectionTo(String groupId) {
         Map<String, Objection> now = objections;
         return now.isEmpty() ? null : now.get(groupId);
     }
 
-    /** See {@link PeerLink#awaitedStart}. Any thread. */
+    /** See {@link PeerLink#awaitedStart}. */
     @Nullable
     Refusal awaitedStart(String groupId, boolean isConnected) {
         if (named.size() <= 1) {
             return null;
         }
         Objection objection = objectionTo(groupId);
-        if (objection == null) { // the link dials again for each group that joins
+        if (objection == null) { // the link redials whenever a group starts
             return isConnected || wiring.groups().find(groupId) == null ? null : NOT_GREETED;
         }
         return objection.refusal().isNotYet() && (!isConnected || named.contains(groupId)) ? objection.refusal() : null;
     }
 
-    /** Whether there is an objection to each of our groups, so that no connection is of use. */
+    /** Whether every local group is blocked, so that a connection would be useless. */
     boolean areAllRefused() {
         Set<String> joined = wiring.groups().joined();
         return !joined.isEmpty() && objections.keySet().containsAll(joined);
     }
 
-    /** Whether a group that names the peer waits for it; whether only for a verdict is of no interest here. */
+    /** Whether any group that lists the peer is blocked, by a rejection or by a pending verdict. */
     boolean isAnyRefused() {
         return named.stream().anyMatch(objections::containsKey);
     }
 
-    /** Whether a group that names the peer may soon hear another verdict. */
+    /** Whether any group that lists the peer has a pending verdict. */
     boolean isAnyUndecided() {
         return named.stream()
                 .map(objections::get)
                 .anyMatch(each -> each != null && each.refusal().isNotYet());
     }
 
-    /** One report to a refused group is enough for each redial. */
+    /** Limits the "unreachable" reports to a blocked group to one per minimum redial delay. */
     boolean reportIsDue(String groupId) {
         long now = System.nanoTime();
         long pause = wiring.config().minRedialDelay().toNanos();
@@ -112,12 +112,11 @@ final class PeerGroups {
         return true;
     }
 
-    /** The group refuses the peer from now on. */
     void refuse(String groupId, Refusal refusal) {
         objections.put(groupId, new Objection(false, refusal));
     }
 
-    /** A connection stands, and this is in the way of single groups; {@code isNew}: it was not there before. */
+    /** Applies the result of a handshake to the groups. {@code isNew} is false if the connection was already open. */
     void connected(OutboundSession session, boolean isNew) {
         Map<String, Objection> before = objections;
         updateObjections(session.objections(), session.address());
@@ -128,7 +127,7 @@ final class PeerGroups {
             boolean isRefused = objections.containsKey(groupId);
             wiring.groups().record(Metric.PEER_UP, groupId, peerId, isRefused ? 0 : 1);
             if (isRefused && !isNew && !before.containsKey(groupId)) {
-                wiring.groups().unreachable(groupId, peerId); // what was on its way may be lost
+                wiring.groups().unreachable(groupId, peerId); // messages in flight may be lost
             }
         }
         Introduction peer = session.answerer();
@@ -142,7 +141,7 @@ final class PeerGroups {
         }
     }
 
-    /** These are all objections from now on. */
+    /** Replaces all rejections. A repeated rejection keeps its original time. */
     void updateObjections(Map<String, Objection> found, String address) {
         Map<String, Objection> now = new TreeMap<>();
         found.forEach((groupId, objection) -> {
@@ -155,7 +154,7 @@ final class PeerGroups {
         tell(now, address);
     }
 
-    /** Tells the groups, and the log what is new. */
+    /** Reports new rejections to the groups, and logs them. */
     void tell(Map<String, Objection> now, String address) {
         told.keySet().removeIf(groupId -> !groupId.isEmpty() && !named.contains(groupId));
         Map<Line, Set<String>> lines = new LinkedHashMap<>();
@@ -174,10 +173,7 @@ final class PeerGroups {
         lines.forEach(this::warn);
     }
 
-    /**
-     * Told once for each verdict, and when there is news of it: every redial meets the same one until somebody changes
-     * something.
-     */
+    /** Reports a final rejection only if it is new or has changed, because every redial gets the same verdict until the cause is fixed. */
     private void tell(String groupId, Objection objection, String address, Map<Line, Set<String>> lines) {
         Refusal refusal = objection.refusal();
         Told before = told.computeIfAbsent(
@@ -186,7 +182,7 @@ final class PeerGroups {
         String line = Handshake.RefusedException.describe(objection, address);
         if (refusal.isNotYet()) {
             before.last = null;
-            // Anybody may call and then never say who its members are.
+            // Warn only about listed peers, because any unknown caller could leave its verdict pending forever.
             if (!groupId.isEmpty() && before.undecided.isToBeSaid(System.nanoTime())) {
                 lines.computeIfAbsent(undecided(before.undecided, line), text -> new TreeSet<>())
                         .add(groupId);
@@ -223,7 +219,7 @@ final class PeerGroups {
     }
 
     private void warn(Line line, Set<String> groupIds) {
-        if (groupIds.contains("")) { // anybody who connects may claim to be one
+        if (groupIds.contains("")) { // rate-limited, because any unknown caller can cause this
             if (line.isRemoval()) {
                 wiring.log().info("refused stranger", line.with(""));
             } else {
@@ -234,13 +230,13 @@ final class PeerGroups {
         boolean isOfAll = wiring.groups().joined().size() == 1 || (named.size() > 1 && groupIds.containsAll(named));
         String text = line.with(isOfAll ? "" : " in group " + quoted(groupIds));
         if (line.isRemoval()) {
-            LOG.info(text); // every orderly removal ends so, and a node that ends unasked warns of that itself
+            LOG.info(text); // expected after every removal. A node that stops unexpectedly logs its own warning
         } else {
             LOG.warn(text);
         }
     }
 
-    /** A warning with a gap for the groups that it concerns. */
+    /** A log message into which the names of the affected groups are inserted. */
     private record Line(String before, String after, boolean isRemoval) {
         String with(String groups) {
             return before + groups + after;

@@ -23,7 +23,7 @@ final class PeerHealth {
         since = Instant.now();
     }
 
-    /** A connection was lost, or none came about; {@code standing} tells whether another one stands. */
+    /** Records a lost connection or a failed attempt. {@code standing} is true if another connection is still open. */
     synchronized void failed(String reason, boolean standing) {
         Instant now = Instant.now();
         failure = reason;
@@ -35,16 +35,16 @@ final class PeerHealth {
         }
     }
 
-    /** The version of the standings that have come over this connection; 0: none have. Another process counts its own versions. */
+    /** Returns the version of the group statuses received on this connection, or 0. Versions are only valid within one peer process. */
     synchronized long knownVersion(Object connection) {
         return connection.equals(measured.connection()) ? measured.version() : 0;
     }
 
     /**
-     * A probe was answered.
+     * Records the response to a probe.
      *
-     * @param askedMillis our wall clock at the question
-     * @return how far the peer's clock is ahead, beyond what the round trip itself may explain
+     * @param askedMillis the local wall-clock time when the probe was sent
+     * @return how far the peer's clock is ahead, after subtracting the uncertainty of the round trip
      */
     synchronized Duration answered(Object connection, ProbeReply reply, long askedMillis, long roundTripNanos) {
         long tripMillis = Duration.ofNanos(roundTripNanos).toMillis();
@@ -63,7 +63,7 @@ final class PeerHealth {
         return Duration.ofMillis(skew < 0 ? -certain : certain);
     }
 
-    /** As one group sees it; {@code objection}: why nothing passes for that group although a connection stands. */
+    /** Returns the peer's status for one group. {@code objection} is set if that group is blocked although a connection is open. */
     synchronized PeerStatus status(
             String peerId, String groupId, @Nullable String address, @Nullable Objection objection) {
         return new PeerStatus(

@@ -23,18 +23,17 @@ import reactor.core.publisher.Sinks;
 import reactor.util.context.Context;
 
 /**
- * The outbound link to one peer. It dials the peer, and redials after each lost connection, until it is released. At
- * most one attempt is under way at any time.
+ * The outbound link to one peer. It dials the peer, and redials after each lost connection, until it is released. At most one attempt is in
+ * progress at a time.
  *
- * <p>While no connection stands, messages are dropped at once: what waited for a dead peer would be stale when it comes
- * back, and Raft has better to send by then.
+ * <p>Messages are dropped while there is no connection. They would be stale when the peer returns, and Raft then sends current ones.
  *
- * <p><b>Threads.</b> {@link #send}, {@link #session}, {@link #status} and {@link #groups} may be used from any thread;
- * everything else runs on the control loop, and so do the reports to the receivers.
+ * <p><b>Threads.</b> Any thread may call {@link #send} and the methods that only read, such as {@link #session} and {@link #status}.
+ * Everything else runs on the control loop, including the calls to the receivers.
  */
 final class PeerLink {
 
-    /** A connection that stood for so many of the shortest waits may be dialled again without one. */
+    /** A connection that lasted this many times the minimum redial delay is redialled immediately when it is lost. */
     private static final int STABLE_AFTER_DELAYS = 5;
 
     private final String peerId;
@@ -51,8 +50,8 @@ final class PeerLink {
     private volatile @Nullable PeerConnection active;
     private volatile boolean refused;
 
-    // All below belongs to the control loop. Each attempt and each wait has a ticket; a late answer to an older one
-    // means nothing any more.
+    // Only the control loop uses the fields below. Each attempt or delay gets a new ticket number, and results with an
+    // older number are ignored.
     private final Backoff backoff;
     private @Nullable Disposable attempt;
     private boolean wasStable = true;
@@ -73,12 +72,11 @@ final class PeerLink {
                 new Backoff(wiring.config().minRedialDelay(), wiring.config().maxRedialDelay(), new SplittableRandom());
     }
 
-    /** The groups that name this peer; none: only a connection of its own holds it. */
     Set<String> groups() {
         return groups.named();
     }
 
-    /** The connection that stands; null: none does. */
+    /** Returns the open connection, or null if there is none. */
     @Nullable
     OutboundSession session() {
         PeerConnection current = active;
@@ -86,16 +84,16 @@ final class PeerLink {
     }
 
     /**
-     * Whether nothing passes for the group because one side refuses the other. It is asked seldom then, and may have come to another
-     * mind; who asks something of it is to hear the verdict of now.
+     * Whether one side rejects the other for this group. The link then retries rarely, so the verdict may be stale. A request therefore
+     * opens its own connection to get a current verdict.
      */
     boolean isRefused(String groupId) {
         return active == null ? refused : groups.objectionTo(groupId) != null;
     }
 
     /**
-     * Why one side has no verdict for the group yet, if several groups share this link and the link will learn of the verdict
-     * by itself. Otherwise null.
+     * Returns why the group's verdict is still pending, if several groups share this link and the link will get the verdict without a
+     * separate connection. Otherwise returns null.
      */
     @Nullable
     Refusal awaitedStart(String groupId) {
@@ -112,17 +110,17 @@ final class PeerLink {
         return addresses.named();
     }
 
-    /** Where the peer is reached, else where it should be; null where nobody said. */
+    /** Returns the address of the open connection, or else the next address to dial, or null if no address is known. */
     @Nullable
     String address() {
         OutboundSession current = session();
         return current != null ? current.address() : addresses.current();
     }
 
-    /** Asks the peer where it stands, soon. */
+    /** Probes the peer for its status soon. Does nothing while disconnected, because each new connection is probed immediately. */
     void ask() {
         OutboundSession current = session();
-        if (current != null) { // the next connection is asked at once
+        if (current != null) {
             prober.askSoon(current);
         }
     }
@@ -135,10 +133,7 @@ final class PeerLink {
         return health.status(peerId, groupId, address(), active == null ? null : groups.objectionTo(groupId));
     }
 
-    /**
-     * Where the group says that the peer is to be found. A connection to anywhere else is replaced, in order, once the
-     * peer was found to answer at the new address.
-     */
+    /** Sets the peer's addresses. A connection to any other address is closed gracefully once the peer has responded at a new address. */
     void locate(List<String> named) {
         if (released || !addresses.name(named)) {
             return;
@@ -149,7 +144,7 @@ final class PeerLink {
         dial();
     }
 
-    /** Tells the group, which has only now named the peer, what the others know already. */
+    /** Reports the current state of the link to a group that has just added this peer. */
     void introduceTo(String groupId) {
         OutboundSession current = session();
         boolean isOpen = current != null && groups.objectionTo(groupId) == null;
@@ -159,10 +154,7 @@ final class PeerLink {
         }
     }
 
-    /**
-     * The group has other members now, and may have another verdict on this peer. Returns whether nothing is to pass any more, for any
-     * group.
-     */
+    /** Checks the peer again after the group's members have changed. Returns true if all groups are now blocked. */
     boolean judgeAgain(String groupId) {
         PeerConnection current = active;
         if (current == null || wiring.groups().find(groupId) == null) {
@@ -181,7 +173,7 @@ final class PeerLink {
         if (isRefused ? before == null : before != null) {
             if (session.remote().getByGroup()) {
                 greetings.greetAgain();
-            } else { // a member up to release 0.2, which is greeted once and told nothing of single groups
+            } else { // members up to release 0.2 support neither repeated handshakes nor verdicts for each group
                 current.updateObjections(wiring.handshake().judgeAgain(session));
                 groups.connected(current.session(), false);
             }
@@ -189,12 +181,11 @@ final class PeerLink {
         return false;
     }
 
-    /** To be told when a group of ours has come or gone, or one of the peer's has. */
     Greetings greetings() {
         return greetings;
     }
 
-    /** The peer dialled us, so it is there. If it was started anew, what we are connected to is there no more. */
+    /** Called when the peer connects to this member. If the peer has restarted, the outbound connection is stale and is replaced. */
     void awake(Member peer, ByteString bootId) {
         reportGone(process.arrived(bootId));
         PeerConnection current = active;
@@ -211,7 +202,7 @@ final class PeerLink {
         dialNow();
     }
 
-    /** Lets what waits out, and dials anew. */
+    /** Closes the connection gracefully. The link then redials. */
     void hangUp() {
         PeerConnection current = active;
         if (current != null) {
@@ -219,7 +210,7 @@ final class PeerLink {
         }
     }
 
-    /** The peer's connection to us is gone. */
+    /** Called when the peer's inbound connection has closed. */
     void left() {
         reportGone(process.left());
         if (process.isInDoubt() && wasStable) {
@@ -233,7 +224,7 @@ final class PeerLink {
         }
     }
 
-    /** Dials without a pause, unless a connection stands or is being made. */
+    /** Resets the backoff and dials immediately, unless a connection is open or being opened. */
     void dialNow() {
         backoff.reset();
         dialAtOnce();
@@ -247,8 +238,8 @@ final class PeerLink {
     }
 
     /**
-     * Dials where the peer should be; while a connection stands, only to find out whether it is there. Dials nobody before a group has
-     * joined, which then calls {@link #dialNow}.
+     * Dials the peer's current address. If a connection to an old address is open, this only checks that the peer responds at the new one.
+     * Does nothing until a group is registered, which triggers {@link #dialNow}.
      */
     private void dial() {
         String address = addresses.current();
@@ -259,14 +250,14 @@ final class PeerLink {
         }
         long mine = ++ticket;
         Purpose purpose = current == null ? Purpose.MESSAGES : Purpose.REQUESTS;
-        // The attempt may end before the field is set, but what follows comes by way of the control loop, busy here.
+        // The callbacks run later on this same loop, so the field is set first even if the attempt ends immediately.
         attempt = wiring.dialler()
                 .dial(address, peerId, purpose, null)
                 .subscribe(
                         established -> wiring.loops().execute(() -> answered(established, purpose, mine)),
                         error -> wiring.loops().execute(() -> failed(error, mine)),
                         null,
-                        LateErrors.ignored(Context.empty())); // it may fail as it is cancelled
+                        LateErrors.ignored(Context.empty())); // the attempt may fail while it is being cancelled
     }
 
     private void answered(OutboundSession established, Purpose purpose, long ticketOfIt) {
@@ -278,14 +269,14 @@ final class PeerLink {
         PeerConnection current = active;
         Map<String, Objection> since = wiring.handshake().judgeAgain(established);
         if (!since.isEmpty() && since.keySet().containsAll(wiring.groups().joined())) {
-            // The members changed since it was judged, and nobody might judge it again.
+            // The members changed during the handshake, and no later event may check this peer again.
             established.connection().dispose();
             failed(new Handshake.RefusedException(established.address(), since), ticketOfIt);
         } else if (purpose == Purpose.MESSAGES) {
             connected(established.withObjections(since));
             if (!since.keySet().equals(established.objections().keySet())
                     || wiring.handshake().isOutdated(established.handshake())) {
-                greetings.greetAgain(); // a group has come, or changed its mind since
+                greetings.greetAgain(); // a group started or changed its verdict during the handshake
             }
         } else {
             established.connection().dispose();
@@ -330,7 +321,7 @@ final class PeerLink {
         if (error instanceof Handshake.RefusedException refusal) {
             if (active == null) {
                 groups.updateObjections(refusal.objections(), refusal.address());
-            } else { // only another address refuses us
+            } else { // the rejection came from another address, not from the open connection
                 groups.tell(refusal.objections(), refusal.address());
             }
             isFinal = refusal.objections().values().stream()
@@ -375,23 +366,23 @@ final class PeerLink {
         } else {
             log.lost(gone, reason);
         }
-        // What was on its way may or may not have arrived.
+        // Messages in flight may or may not have arrived.
         sender.reportUnreachable();
         reportGone(process.disconnected());
         cancelAttempt();
-        // Else a process and its successor, whose connections take each other's place, would dial in turns without a
-        // pause.
+        // Back off after a very short connection. Otherwise an old and a new process with the same member id would keep
+        // replacing each other's connections in a tight loop.
         wasStable = gone.age().compareTo(wiring.config().minRedialDelay().multipliedBy(STABLE_AFTER_DELAYS)) >= 0;
         if (moved || !log.wasLastConnectionBrief()) {
-            dialNow(); // the connection broke, or the process behind it ended: the groups want to know which
+            dialNow(); // quickly shows whether only the connection broke, or the peer's process has ended
         } else if (wasStable) {
-            dialAtOnce(); // and goes on with longer waits, should it break again and again
+            dialAtOnce(); // keeps the backoff, in case the connection keeps breaking
         } else {
             redialLater(false);
         }
     }
 
-    /** Lets what waits out, up to the grace, and never dials again. Completes when nothing of it is left. */
+    /** Stops redialling, and sends the queued messages within the grace period. Completes when the connection is closed. */
     Mono<Void> release() {
         if (!released) {
             released = true;

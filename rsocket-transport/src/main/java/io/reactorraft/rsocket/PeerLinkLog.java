@@ -9,7 +9,7 @@ import org.slf4j.LoggerFactory;
 final class PeerLinkLog {
     private static final Logger LOG = LoggerFactory.getLogger(PeerLink.class);
 
-    /** From so many connections on that stood only briefly, one after another, they are no longer told of singly. */
+    /** After this many short-lived connections in a row, further ones are logged at a limited rate. */
     private static final int FLAPPING = 3;
 
     static final String CLOSED = "connection closed";
@@ -45,7 +45,7 @@ final class PeerLinkLog {
         briefConnections = brief ? briefConnections + 1 : 0;
         String line = "'" + wiring.selfId() + "' lost '" + peerId + "' at "
                 + gone.session().address() + ": " + reason;
-        // A peer that stops or was removed closes in order. If it is still needed and is away, the next dial warns.
+        // A peer that stops or is removed closes gracefully. If it is still needed, the next failed dial warns.
         boolean isOrderly = reason.equals(CLOSED);
         if (isOrderly && groups.named().isEmpty()) {
             wiring.log().info(kind("lost"), line);
@@ -62,7 +62,7 @@ final class PeerLinkLog {
         return briefConnections != 0;
     }
 
-    /** Whom no group names shares a kind with all others like it: anybody who connects may claim to be one of them. */
+    /** Returns the key for the log's rate limit. Peers that no group lists share one key, because a caller can claim any id. */
     private String kind(String what) {
         return groups.named().isEmpty() ? what + " stranger" : what + " " + peerId;
     }

@@ -17,10 +17,10 @@ import reactor.core.publisher.Mono;
 /**
  * The outbound links, one for each peer, which all groups share.
  *
- * <p>A link lives while a group names the peer, or while the peer is connected to us: a member that our own, perhaps
- * old, list does not know is answered at the address of its handshake.
+ * <p>A link exists while a group lists the peer, or while the peer is connected to this member. The local member list may be outdated, so
+ * responses to an unknown member go to the address from its handshake.
  *
- * <p>{@link #find}, {@link #at} and {@link #status} may be called from any thread; everything else belongs to the control loop.
+ * <p>Any thread may call {@link #find}, {@link #at} and {@link #status}. Changes run on the control loop.
  */
 final class PeerLinks {
 
@@ -37,7 +37,6 @@ final class PeerLinks {
         return links.get(peerId);
     }
 
-    /** The link to whoever is supposed to be at the address; null where no peer is. */
     @Nullable
     PeerLink at(String address) {
         for (PeerLink link : links.values()) {
@@ -48,13 +47,13 @@ final class PeerLinks {
         return null;
     }
 
-    /** Where the groups say that the peer is; empty where none names it. Any thread. */
+    /** Returns the addresses that the groups have configured for the peer, if any. May be called from any thread. */
     List<String> namedAddresses(String peerId) {
         PeerLink link = links.get(peerId);
         return link == null ? List.of() : link.namedAddresses();
     }
 
-    /** Whom the group talks to from now on. */
+    /** Replaces the group's list of peers, and creates or releases links accordingly. */
     void name(String groupId, Collection<Member> peers) {
         Set<String> named = new HashSet<>();
         for (Member peer : peers) {
@@ -76,10 +75,7 @@ final class PeerLinks {
         });
     }
 
-    /**
-     * Who was removed is let go of though it still calls, and who was made welcome by mistake, too; when it calls again,
-     * or is called, it is told why.
-     */
+    /** Disconnects from a peer that all groups now reject, such as a removed member. The peer learns the reason at the next handshake. */
     private void letGoIfRefused(String groupId, String peerId, PeerLink link) {
         if (!link.judgeAgain(groupId)) {
             return;
@@ -91,12 +87,11 @@ final class PeerLinks {
         }
     }
 
-    /** How many links there are, those to strangers included. */
     int size() {
         return links.size();
     }
 
-    /** A group has joined or left, so peers are told who calls. */
+    /** Notifies all peers that a local group has started or stopped. */
     void groupChanged(String groupId) {
         links.values().forEach(link -> {
             link.greetings().groupChanged(groupId);
@@ -108,7 +103,6 @@ final class PeerLinks {
         links.values().stream().filter(link -> link.groups().contains(groupId)).forEach(PeerLink::ask);
     }
 
-    /** What is known of the group's peers. */
     List<PeerStatus> status(String groupId) {
         return links.values().stream()
                 .filter(link -> link.groups().contains(groupId))
@@ -117,7 +111,7 @@ final class PeerLinks {
                 .toList();
     }
 
-    /** Groups of a connected peer have come or gone. */
+    /** Called when groups have started or stopped on a connected peer. */
     void groupsChangedAt(String peerId) {
         PeerLink link = links.get(peerId);
         if (link != null) {
@@ -125,7 +119,7 @@ final class PeerLinks {
         }
     }
 
-    /** A peer connected to us and was made welcome. */
+    /** Called when an inbound connection from a peer has been accepted. */
     void arrived(Hello peer) {
         String peerId = peer.getSelf().getId();
         guests.add(peerId);
@@ -133,7 +127,7 @@ final class PeerLinks {
         link.awake(peer.getSelf(), peer.getBootId());
     }
 
-    /** The peer's connection to us is gone. */
+    /** Called when the peer's inbound connection has closed. */
     void left(String peerId) {
         guests.remove(peerId);
         PeerLink link = links.get(peerId);
@@ -154,7 +148,7 @@ final class PeerLinks {
         }
     }
 
-    /** Lets go of all peers; completes when the last connection is closed. */
+    /** Releases all links. Completes when the last connection is closed. */
     Mono<Void> release() {
         List<PeerLink> all = List.copyOf(links.values());
         links.clear();

@@ -20,7 +20,7 @@ final class PeerSender {
         this.groups = groups;
     }
 
-    /** Hands the message to the connection, or drops it and says so. Any thread; never waits. */
+    /** Queues the message on the connection, or drops it and reports that. May be called from any thread, and never blocks. */
     void send(@Nullable PeerConnection current, String groupId, Message message) {
         boolean tooLarge = Batch.sizeOf(message) > wiring.config().maxMessageBytes();
         ByteString dataId = wiring.groups().dataId(groupId);
@@ -52,7 +52,7 @@ final class PeerSender {
         }
     }
 
-    /** Every group asks for much while a peer is down; one report for each redial is enough for all of it. */
+    /** Limits the "unreachable" reports to one per minimum redial delay, because the groups keep sending while a peer is down. */
     private boolean reportIsDue() {
         long due = nextReportNanos.get();
         long now = System.nanoTime();

@@ -16,20 +16,20 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
 /**
- * Asks a connected peer, now and then, where its groups stand and what time it is. That tells the round trip and how far
- * its clock is off; and a peer that owes an answer for too long is dead, or as good as dead, whatever its socket says.
+ * Periodically asks a connected peer for its time and the status of its groups. The response gives the round-trip time and the clock skew.
+ * If the peer does not respond in time, the connection is closed, even if the socket looks healthy.
  *
- * <p>RSocket's keepalive would tell the last alone, and wake both sides once more for it.
+ * <p>RSocket's keepalive could only detect the dead peer, and would cost both sides an extra wake-up.
  */
 final class Prober {
 
-    /** Clocks that are further apart are warned of: leases, and whoever reads logs side by side, rely on them. */
+    /** A larger clock skew is logged as a warning, because leases and the comparison of log files depend on accurate clocks. */
     static final Duration MAX_SKEW = Duration.ofSeconds(1);
 
-    /** Idle groups get their metrics with one of so many answers. */
+    /** The metrics of idle groups are updated once in this many responses. */
     static final int ANSWERS_A_MEASUREMENT = 8;
 
-    /** All groups get their metrics at once if the skew has changed by this much. */
+    /** The metrics of all groups are updated immediately if the skew has changed by this much. */
     private static final Duration SKEW_STEP = Duration.ofMillis(50);
 
     private final String peerId;
@@ -37,12 +37,12 @@ final class Prober {
     private final PeerHealth health;
     private final Set<String> groups;
 
-    // These three belong to the control loop.
+    // Only the control loop uses these three fields.
     private final SweepPause pause = new SweepPause();
     private @Nullable OutboundSession asked;
     private int waitingGroups;
 
-    // These two are guarded by this.
+    // These two fields are guarded by this object's lock.
     private int unmeasured;
     private Duration measuredSkew = Duration.ZERO;
 
@@ -53,12 +53,12 @@ final class Prober {
         this.groups = groups;
     }
 
-    /** Asks at once and then in intervals, until the connection is gone; ends it where no answer comes. */
+    /** Probes immediately and then periodically. Closes the connection if a probe times out. */
     void watch(OutboundSession session) {
         session.connection().repeat(new Watch(session), wiring.config().keepAliveInterval());
     }
 
-    /** Asks now, or after the question that is under way. One question serves all groups that wait. On the control loop. */
+    /** Probes now, or after the probe that is in progress. All waiting groups share one probe. Runs on the control loop. */
     void askSoon(OutboundSession session) {
         if (asked != null && asked.connection().equals(session.connection())) {
             waitingGroups++;
@@ -81,7 +81,7 @@ final class Prober {
         }
     }
 
-    /** Asks once. Completes on the connection's event loop; fails with the connection, or where the answer is garbled. */
+    /** Sends one probe. Completes on the connection's event loop. Fails if the connection fails or the response cannot be parsed. */
     Mono<Void> ask(OutboundSession session) {
         return Mono.defer(() -> {
                     long askedMillis = System.currentTimeMillis();
@@ -118,7 +118,7 @@ final class Prober {
         }
     }
 
-    /** All groups get the same values. So among many groups, those without news get them only now and then, or when a clock has moved. */
+    /** Selects the groups whose metrics to update. Among many groups, unchanged ones are updated only periodically or if the skew changes. */
     private synchronized Collection<String> toBeMeasured(ProbeReply reply, Duration skew) {
         boolean areAllDue = !reply.getIsPartial()
                 || groups.size() <= SweepPause.FEW_GROUPS
@@ -135,7 +135,7 @@ final class Prober {
                 .toList();
     }
 
-    /** One connection's questions, one at a time. Belongs to its event loop. */
+    /** Sends the periodic probes of one connection, one at a time, on its event loop. */
     private final class Watch implements Runnable {
 
         private final OutboundSession session;
@@ -153,7 +153,7 @@ final class Prober {
             if (!owed) {
                 owed = true;
                 askedNanos = now;
-                // In the lane that waits for no bulk, or a peer that is sent much would look dead.
+                // Use the control lane. Behind bulk data, the probe of a healthy peer could time out.
                 session.connection()
                         .send(
                                 Lane.CONTROL,

@@ -15,7 +15,7 @@ import org.slf4j.Logger;
  */
 public final class QuietLog {
 
-    /** Kinds that are told apart; whatever comes beyond shares one. */
+    /** The maximum number of kinds with their own rate limit. All further kinds share one limit. */
     static final int MAX_KINDS = 256;
 
     private static final Pattern CONTROL = Pattern.compile("\\p{Cc}");
@@ -26,24 +26,24 @@ public final class QuietLog {
     private final LongSupplier nanoTime;
     private final Map<String, Kind> kinds = new ConcurrentHashMap<>();
 
-    /** Writes into this log, by this clock. */
+    /** Creates a rate limiter that writes to the given logger, and measures time with the given clock. */
     public QuietLog(Logger log, LongSupplier nanoTime) {
         this.log = log;
         this.nanoTime = nanoTime;
     }
 
-    /** Says it, unless something of the kind was said within the last minute. */
+    /** Logs a warning, unless a warning of the same kind was logged within the last minute. */
     public void warn(String kind, String message) {
         say(kind, message, line -> log.warn("{}", line));
     }
 
-    /** The same for what is no fault. It holds back no warning of its kind. */
+    /** Like {@link #warn}, but at INFO level and with a separate rate limit. */
     void info(String kind, String message) {
         say("info " + kind, message, line -> log.info("{}", line));
     }
 
     private void say(String kind, String message, Consumer<String> logger) {
-        if (kinds.size() >= MAX_KINDS) { // kinds name peers, and a self-managed group has ever new ones
+        if (kinds.size() >= MAX_KINDS) { // kinds contain peer ids, which keep changing in a self-managed group
             kinds.values().removeIf(each -> nanoTime.getAsLong() - each.next.get() >= PAUSE_NANOS);
         }
         Kind seen = kinds.computeIfAbsent(
@@ -54,13 +54,12 @@ public final class QuietLog {
         long now = nanoTime.getAsLong();
         if (now - next >= 0 && seen.next.compareAndSet(next, now + PAUSE_NANOS)) {
             seen.passedOver.set(0);
-            String line =
-                    CONTROL.matcher(message).replaceAll("?"); // a stranger's text must not look like lines of ours
+            String line = CONTROL.matcher(message).replaceAll("?"); // prevents a remote caller from forging log lines
             logger.accept(passedOver == 0 ? line : line + " (and " + passedOver + " like it before)");
         }
     }
 
-    /** Forgets the kind: the next of it is logged at once. */
+    /** Resets the rate limit, so that the next warning of this kind is logged immediately. */
     void forget(String kind) {
         kinds.remove(kind);
     }

@@ -32,16 +32,15 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * Peers over RSocket on TCP: each member dials every other one and sends on its own connection, so that there is one
- * channel for each direction and nobody waits for the other to call.
+ * Connects peers with RSocket over TCP. Each member dials every other member and sends on its own connection, so there is one connection in
+ * each direction, and no member has to wait for another to connect.
  *
- * <p>Does nothing until {@link #start}; owns every thread it makes, and gives back all of them on {@link #close}.
+ * <p>The transport does nothing until {@link #start}. It owns its threads, and stops all of them on {@link #close}.
  *
- * <p><b>Threads.</b> As {@link Transport} says. Receivers are called on event loops named {@code raft-io-…} and {@code
- * raft-snapshot-…}.
+ * <p><b>Threads.</b> See {@link Transport}. Receivers are called on event loops named {@code raft-io-…} and {@code raft-snapshot-…}.
  *
- * <p><b>Loss.</b> A message is dropped, counted and reported where no connection to its addressee stands or too much
- * waits for it already. What was on its way when a connection broke is reported once.
+ * <p><b>Message loss.</b> A message is dropped if there is no connection to its recipient, or if the queue is full. The transport counts
+ * the message and reports the peer as unreachable. A broken connection causes one such report for all messages in flight.
  */
 public final class RSocketTransport implements Transport {
 
@@ -58,7 +57,7 @@ public final class RSocketTransport implements Transport {
     /** A check of whether the port is free. All groups share its result. */
     private record Probe(String listenAddress, Mono<Void> result) {}
 
-    /** With {@link RSocketTransportConfig#defaults}; for {@link java.util.ServiceLoader}. */
+    /** Creates a transport with {@link RSocketTransportConfig#defaults}. Used by {@link java.util.ServiceLoader}. */
     public RSocketTransport() {
         this(RSocketTransportConfig.defaults());
     }
@@ -87,7 +86,7 @@ public final class RSocketTransport implements Transport {
         return Mono.defer(() -> probeOnce(listenAddress));
     }
 
-    /** Groups may start at the same time. If each probed for itself, it could take another one's probe for a port that is in use. */
+    /** Groups that start concurrently share one check. Otherwise one group's check could make the port look occupied to another. */
     private synchronized Mono<Void> probeOnce(String listenAddress) {
         Probe latest = probe;
         if (running != null) {
@@ -129,11 +128,11 @@ public final class RSocketTransport implements Transport {
         namedEarly.forEach(starting::peers);
         namedEarly.clear();
         Mono<String> address = starting.address();
-        address.subscribe(bound -> {}, error -> forget(starting)); // also if the caller has left by then
+        address.subscribe(bound -> {}, error -> forget(starting)); // cleans up even if the caller has cancelled
         return address;
     }
 
-    /** A port that was taken may be free the next time. */
+    /** Cleans up after a failed start so that it can be retried, for example once the port is free. */
     private synchronized void forget(StartedTransport failed) {
         if (running == failed) {
             running = null;
@@ -143,14 +142,14 @@ public final class RSocketTransport implements Transport {
                 .subscribe(null, error -> LOG.warn("cannot clean up after a failed start: {}", String.valueOf(error)));
     }
 
-    /** The thread of the connections, if there is one only: with several, the loop does better on a thread of its own. */
+    /** Returns the I/O thread if there is exactly one. With several I/O threads, the Raft loop is faster on its own thread. */
     @Override
     public @Nullable Executor loopThread() {
         StartedTransport started = running;
         return started == null ? null : started.loopThread();
     }
 
-    /** A message waits for the socket as a whole, so it may take only a part of what a connection holds. */
+    /** A message is queued for the socket as a whole, so it is also limited to half of a connection's maximum backlog. */
     @Override
     public long maxMessageBytes() {
         return Math.min(config.maxMessageBytes(), FrameConnection.MAX_BACKLOG_BYTES / 2);
@@ -204,7 +203,7 @@ public final class RSocketTransport implements Transport {
         return sending(snapshots -> snapshots.send(peerId, metadata, content));
     }
 
-    /** After a broken connection the transfer continues from its latest chunks. If those do not suffice, it fails. */
+    /** After a broken connection, the transfer resumes from its buffered recent chunks. It fails if the receiver needs an older chunk. */
     @Override
     public Mono<Void> streamSnapshot(String peerId, SnapshotMetadata metadata, Flux<ByteBuffer> content) {
         return sending(snapshots -> snapshots.stream(peerId, metadata, content));
@@ -253,8 +252,8 @@ public final class RSocketTransport implements Transport {
     }
 
     /**
-     * Connections that were refused or cut since the start because of what came over them, by reason: {@code tls} for instance,
-     * where the other side spoke plain text or had no certificate that counts here. The log says more.
+     * Returns how many inbound connections were rejected or closed for a violation since the start, by reason. For example, {@code tls}
+     * counts callers that used plain text or had no trusted certificate. The log has the details.
      */
     public Map<String, Long> refusals() {
         StartedTransport started = running;
@@ -283,7 +282,7 @@ public final class RSocketTransport implements Transport {
         return closing;
     }
 
-    /** For tests, what is inside; fails where the transport does not run. */
+    /** Gives tests access to the internals. Throws if the transport is not running. */
     StartedTransport running() {
         return Objects.requireNonNull(running, "the transport is not running");
     }

@@ -8,10 +8,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The settings of the transport. The class is immutable: each {@code with} method returns a changed copy, and rejects
- * an invalid value at once.
+ * The settings of the transport. The class is immutable: each {@code with} method returns a changed copy, and rejects an invalid value
+ * immediately.
  *
- * <p>All members of a cluster should agree on {@link #maxMessageBytes}: it bounds what is sent as well as what is taken.
+ * <p>All members of a cluster should use the same {@link #maxMessageBytes}, because it limits both sent and received messages.
  */
 public final class RSocketTransportConfig {
 
@@ -24,118 +24,112 @@ public final class RSocketTransportConfig {
         validate();
     }
 
-    /** What suits a cluster in one data centre. */
+    /** Returns the default settings, which suit a cluster in one data centre. */
     public static RSocketTransportConfig defaults() {
         return DEFAULTS;
     }
 
-    /** Threads that read and write connections; one more accepts and dials. Two, or one on fewer than four cores. */
+    /** The number of I/O threads. An additional thread accepts and dials. Defaults to 2, or to 1 on fewer than four cores. */
     public int ioThreads() {
         return values.ioThreads;
     }
 
-    /**
-     * Whether peers may be reached through io_uring, where Netty's transport for it is on the class path. Otherwise, and by default,
-     * it is epoll, kqueue or NIO.
-     */
+    /** Whether to use io_uring if Netty's transport for it is on the class path. Defaults to false, which means epoll, kqueue or NIO. */
     public boolean ioUring() {
         return values.ioUring;
     }
 
-    /** Bytes of the largest message, request or response. 16 MiB: an append of 1 MiB, or of one entry of up to 8 MiB. */
+    /** The maximum size of a message, request or response. Defaults to 16 MiB, enough for a 1 MiB append or a single 8 MiB entry. */
     public int maxMessageBytes() {
         return values.maxMessageBytes;
     }
 
-    /** Messages that may wait for one peer in each lane; the next one is dropped and the peer reported unreachable. 4,096. */
+    /**
+     * The maximum number of queued messages for one peer, counted separately for appends and control messages. Further messages are
+     * dropped, and the peer is reported as unreachable. Defaults to 4,096.
+     */
     public int maxQueuedMessages() {
         return values.maxQueuedMessages;
     }
 
-    /** Bytes of messages that may wait for one peer in each lane, and likewise of requests other than proposals. 64 MiB. */
+    /** The maximum queued bytes for one peer, each for appends, control messages, and requests other than proposals. Defaults to 64 MiB. */
     public long maxQueuedBytes() {
         return values.maxQueuedBytes;
     }
 
     /**
-     * Requests that may be outstanding on one connection, in each direction. Further requests wait at their sender. Give all members the
-     * same value, since a member refuses what exceeds its own. 16,384.
+     * The maximum number of outstanding requests on one connection, in each direction. Further requests wait at the sender. Use the same
+     * value on all members, because a member rejects requests above its own limit. Defaults to 16,384.
      */
     public int maxConcurrentRequests() {
         return values.maxConcurrentRequests;
     }
 
-    /** Connections that are accepted at a time; one more is closed at once. 1,024. */
+    /** The maximum number of open inbound connections. Further connections are closed immediately. Defaults to 1,024. */
     public int maxConnections() {
         return values.maxConnections;
     }
 
-    /** A request that has no answer so long after it left fails, its fate unknown. 10 s. */
+    /** How long to wait for a response after sending a request. The request then fails with an unknown outcome. Defaults to 10 s. */
     public Duration requestTimeout() {
         return values.requestTimeout;
     }
 
-    /** A connection that is not established by then is given up. 1 s. */
+    /** The timeout for establishing a TCP connection. Defaults to 1 s. */
     public Duration connectTimeout() {
         return values.connectTimeout;
     }
 
-    /** Who connects and has not introduced itself by then is cut off; so is who does not answer. 3 s. */
+    /** How long either side waits for the other side's handshake before it closes the connection. Defaults to 3 s. */
     public Duration handshakeTimeout() {
         return values.handshakeTimeout;
     }
 
-    /** How often a connected peer is asked whether it lives, what time it is there and where its groups stand. 4 s. */
+    /** How often a connected peer is probed for liveness, its clock, and the status of its groups. Defaults to 4 s. */
     public Duration keepAliveInterval() {
         return values.keepAliveInterval;
     }
 
     /**
-     * A peer that has not answered for so long, when the next question is due, is given up and dialled anew: unless configured
-     * otherwise 4 to 8 s after it fell silent. So is a connection that carries a request or a snapshot. Give it more where so much may
-     * be on its way that an answer would arrive later. 4 s.
+     * How long a probe may remain unanswered before the connection is closed and redialled. This is checked when the next probe is due, so
+     * by default a silent peer is detected after 4 to 8 s. Connections for requests and snapshots time out similarly. Increase the value if
+     * data in flight can delay a response for longer. Defaults to 4 s.
      */
     public Duration keepAliveTimeout() {
         return values.keepAliveTimeout;
     }
 
-    /**
-     * The interval of RSocket's keepalives on a connection without a {@link Prober}. RSocket checks for a timeout only
-     * when it sends a keepalive, so it sends them twice as often.
-     */
+    /** The keepalive interval without a {@link Prober}. It is halved because the timeout is checked only when a keepalive is due. */
     Duration unprobedInterval() {
         return values.keepAliveInterval.dividedBy(2);
     }
 
-    /**
-     * The time for which RSocket waits for a keepalive. It ends between two checks, so that a small delay does not
-     * change the result.
-     */
+    /** The keepalive timeout without a {@link Prober}. It expires between two checks, so that a small delay does not change the result. */
     Duration unprobedTimeout() {
         return values.keepAliveTimeout.plus(values.keepAliveInterval.dividedBy(4));
     }
 
-    /** The wait before a lost peer is dialled again; doubled, with jitter, up to {@link #maxRedialDelay}. 100 ms. */
+    /** The initial delay before redialling a peer. It doubles, with jitter, up to {@link #maxRedialDelay}. Defaults to 100 ms. */
     public Duration minRedialDelay() {
         return values.minRedialDelay;
     }
 
-    /** The longest wait between two attempts to reach a peer; five times that for one that refuses us. 1 s. */
+    /** The maximum delay between attempts to reach a peer. It is five times as long after a rejected handshake. Defaults to 1 s. */
     public Duration maxRedialDelay() {
         return values.maxRedialDelay;
     }
 
-    /** How long closing waits for queued messages to leave. 1 s. */
+    /** How long a closing connection waits for queued messages to be sent. Defaults to 1 s. */
     public Duration closeGrace() {
         return values.closeGrace;
     }
 
-    /** What secures connections; null: they are plain text, which belongs on a network that is trusted alone. */
+    /** The PEM files for TLS, or null. Without these or {@link #tlsManagers}, connections use plain text, which needs a trusted network. */
     public @Nullable TlsFiles tls() {
         return values.tls;
     }
 
-    /** What secures connections where that is in memory; null: {@link #tls} counts. */
+    /** The in-memory keys and certificates for TLS, or null if {@link #tls} applies. */
     public @Nullable Supplier<TlsManagers> tlsManagers() {
         return values.tlsManagers;
     }
@@ -148,17 +142,16 @@ public final class RSocketTransportConfig {
         return values.tls == null ? null : TlsSource.of(values.tls);
     }
 
-    /** Whether peers may also speak plain text, though there are certificates. False. */
+    /** Whether plain-text peers are accepted although TLS is configured. Defaults to false. */
     public boolean plainTextPeers() {
         return values.plainTextPeers;
     }
 
-    /** Whether a certificate names this host. */
     boolean accepts(CertificateNames shown, String host) {
         return values.strictHostNames ? shown.coverHost(host) : shown.coverHostByAnyName(host);
     }
 
-    /** A snapshot of which nothing moves for this long, neither here nor there, has failed. 30 s. */
+    /** A snapshot transfer fails if neither side makes progress for this long. Defaults to 30 s. */
     public Duration snapshotStallTimeout() {
         return values.snapshotStallTimeout;
     }
@@ -203,7 +196,7 @@ public final class RSocketTransportConfig {
         return with(draft -> draft.handshakeTimeout = handshakeTimeout);
     }
 
-    /** Both at once, where changing one alone would not be valid. */
+    /** Sets the keepalive interval and timeout together, because they are validated against each other. */
     public RSocketTransportConfig withKeepAlive(Duration interval, Duration timeout) {
         return with(draft -> {
             draft.keepAliveInterval = interval;
@@ -211,7 +204,7 @@ public final class RSocketTransportConfig {
         });
     }
 
-    /** Both at once, where changing one alone would not be valid. */
+    /** Sets the minimum and maximum redial delay together, because they are validated against each other. */
     public RSocketTransportConfig withRedialDelay(Duration min, Duration max) {
         return with(draft -> {
             draft.minRedialDelay = min;
@@ -223,7 +216,7 @@ public final class RSocketTransportConfig {
         return with(draft -> draft.closeGrace = closeGrace);
     }
 
-    /** Mutual TLS, 1.3 or 1.2; all members have to use it or none. */
+    /** Enables mutual TLS 1.3 or 1.2. Either all members or none must use TLS, except with {@link #withPlainTextPeers}. */
     public RSocketTransportConfig withTls(TlsFiles tls) {
         return with(draft -> {
             draft.tls = tls;
@@ -232,8 +225,8 @@ public final class RSocketTransportConfig {
     }
 
     /**
-     * As {@link #withTls}, with keys and certificates in memory. The supplier is asked every second, on a thread that may block.
-     * It answers with the same object until there are new ones; connections that stand are then kept, and later ones use the new.
+     * Like {@link #withTls}, but with keys and certificates in memory. The supplier is called every second, on a thread that may block. It
+     * must return the same object until the keys or certificates change. Open connections are kept, and new ones use the new keys.
      */
     public RSocketTransportConfig withTlsManagers(Supplier<TlsManagers> managers) {
         return with(draft -> {
@@ -243,17 +236,15 @@ public final class RSocketTransportConfig {
     }
 
     /**
-     * Has peers speak plain text too, while a running cluster changes to TLS: first all members get certificates and this, one
-     * after the other, then all of them lose this again. Who can reach a member meanwhile can speak to it.
+     * Also allows plain-text connections, so that a running cluster can migrate to TLS. First restart the members one by one with
+     * certificates and this option. Then restart them again without the option. In between, anyone who can reach a member can connect to it
+     * without a certificate.
      */
     public RSocketTransportConfig withPlainTextPeers(boolean plainTextPeers) {
         return with(draft -> draft.plainTextPeers = plainTextPeers);
     }
 
-    /**
-     * Has a certificate name hosts by its alternative names alone, as RFC 9525 says. Otherwise its common name counts, too, as it
-     * did at release 0.1.
-     */
+    /** Matches host names only against subject alternative names, as RFC 9525 requires. By default, the common name may match too. */
     public RSocketTransportConfig withStrictHostNames(boolean strictHostNames) {
         return with(draft -> draft.strictHostNames = strictHostNames);
     }
@@ -314,7 +305,7 @@ public final class RSocketTransportConfig {
         }
     }
 
-    /** The values while they are put together; never seen outside, never changed once validated. */
+    /** The mutable values from which a configuration is built. They are never exposed, and never changed after validation. */
     private static final class Draft implements Cloneable {
         int ioThreads = Runtime.getRuntime().availableProcessors() < 4 ? 1 : 2;
         boolean ioUring;

@@ -17,10 +17,10 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * A value that is built from files, and is rebuilt when the files change. Where the new files cannot be used, what was
- * made before stays in use, and the log says so once.
+ * A value that is built from files, and is rebuilt when the files change. If the new files are unusable, the previous value stays in use,
+ * and one warning is logged.
  *
- * <p>Files are read on a scheduler that may block; {@link #now} may be called from any thread.
+ * <p>Files are read on a scheduler that may block. Any thread may call {@link #now}.
  */
 public final class Reloaded<T> {
 
@@ -35,19 +35,19 @@ public final class Reloaded<T> {
     private boolean said;
 
     /**
-     * Builds the value from its files. Called on threads that may block; {@code toString} names it in the log.
+     * Builds the value from its files, on threads that may block. Log messages identify the source by its {@code toString}.
      *
-     * @param <T> what is made
+     * @param <T> the type of the value
      */
     public interface Source<T> {
 
-        /** Equal to the last answer as long as there is nothing new. */
+        /** Returns an object that equals the previous result as long as the source has not changed. */
         Object version();
 
-        /** Makes it; the message of an error names the file, and what is wrong with it. */
+        /** Builds the value. The message of an exception should name the file and the problem. */
         T make() throws IOException;
 
-        /** The same, in place of something that works: fails, too, if it is known not to work. */
+        /** Builds a replacement for a working value. It should also fail for a value that cannot work, such as an expired certificate. */
         default T makeAnew() throws IOException {
             return make();
         }
@@ -55,7 +55,7 @@ public final class Reloaded<T> {
 
     private record Made<T>(Object version, T value) {}
 
-    /** Reads nothing before {@link #first} is subscribed to. */
+    /** Creates the holder. Nothing is read until {@link #first} is subscribed to. */
     public Reloaded(Source<T> source) {
         this.source = source;
         first = Mono.fromCallable(() -> use(source.version(), source.make()))
@@ -63,7 +63,7 @@ public final class Reloaded<T> {
                 .cache();
     }
 
-    /** A version of files: it changes when one of them is replaced or written. A file that is missing has one, too. */
+    /** Returns a version that changes when one of the files is replaced or modified. A missing file is not an error here. */
     public static Object versionOf(Collection<Path> files) {
         return files.stream().map(Reloaded::versionOf).toList();
     }
@@ -72,22 +72,22 @@ public final class Reloaded<T> {
         try {
             BasicFileAttributes now = Files.readAttributes(file, BasicFileAttributes.class);
             return List.of(now.lastModifiedTime(), now.size(), String.valueOf(now.fileKey()));
-        } catch (IOException unreadable) { // reading it tells why
+        } catch (IOException unreadable) { // the error is reported when the file is read
             return List.of();
         }
     }
 
-    /** What was made first; an error where the files cannot be used. */
+    /** Emits the initial value, or an error if the files are unusable. */
     public Mono<T> first() {
         return first;
     }
 
-    /** What is to be used now. Only after {@link #first} completed. */
+    /** Returns the current value. Call it only after {@link #first} has completed. */
     public T now() {
         return Objects.requireNonNull(made, "nothing is used before the files are read").value;
     }
 
-    /** Looks for changed files every second, until disposed of. Holds no thread in between. */
+    /** Checks the files for changes every second, until disposed. No thread is held between checks. */
     public Disposable watch() {
         return Flux.interval(POLL_INTERVAL, RaftSchedulers.timers())
                 .onBackpressureDrop()
@@ -104,7 +104,7 @@ public final class Reloaded<T> {
         Object version;
         try {
             version = Objects.requireNonNull(source.version(), "it has no version");
-        } catch (RuntimeException away) { // a program's own source may fail for a while
+        } catch (RuntimeException away) { // an application's source may fail temporarily
             if (!said) {
                 said = true;
                 LOG.warn("{} cannot be looked at, so what was read before counts: {}", source, away.toString());

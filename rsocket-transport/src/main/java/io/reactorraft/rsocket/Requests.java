@@ -18,14 +18,14 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
 /**
- * Sends requests to an address, over the open connection to a peer if there is one, and otherwise over a temporary
- * connection. A request waits in the connection's {@code RequestQueue} while the socket is full.
+ * Sends requests to an address, over the open connection to a peer if there is one, and otherwise over a temporary connection. A request
+ * waits in the connection's {@code RequestQueue} while the socket is full.
  *
- * <p>What certainly never began is told apart from what may have been carried out: callers repeat only the former.
+ * <p>Errors distinguish requests that were certainly not executed from those that may have been. Callers retry only the former.
  */
 final class Requests {
 
-    /** Connections made for the occasion, at a time. */
+    /** The maximum number of concurrent temporary connections. */
     static final int MAX_OCCASIONAL_CONNECTIONS = 64;
 
     private final Wiring wiring;
@@ -62,14 +62,14 @@ final class Requests {
                 : Mono.just(new RequestRoute(RequestRoute.Kind.REQUEST, groupId).payload(body));
     }
 
-    /** Finds or makes a connection to the address, and runs the exchange over it. */
+    /** Finds or opens a connection to the address, and runs the exchange on it. */
     private Mono<ByteBuffer> over(
             String groupId, String address, Function<OutboundSession, Mono<ByteBuffer>> exchange) {
         PeerLink link = links.at(address);
         OutboundSession session = link == null ? null : link.session();
         Refusal notYet = link == null ? null : link.awaitedStart(groupId);
         if (notYet != null) {
-            // Hundreds of groups ask while a peer starts, and a connection for each question would slow that start.
+            // Fail fast. Hundreds of groups may poll a starting peer, and a connection for each would slow it down.
             String message = "refused at " + address + " as " + notYet.verdict() + ": " + notYet.reason();
             return Mono.error(new NotSentException(notYet, message, new IllegalStateException(message)));
         }
@@ -84,8 +84,8 @@ final class Requests {
     }
 
     /**
-     * Whether the connection leads to the address, as far as we know. That a peer says of itself that it is there does not
-     * show that anybody reaches it there, and that may be the question.
+     * Whether the connection is known to lead to the address. An address that only the peer itself announced is not enough, because the
+     * purpose of the request may be to test whether that address is reachable.
      */
     private static boolean isThere(PeerLink link, OutboundSession session, String address) {
         return session.address().equals(address) || link.namedAddresses().contains(address);
@@ -103,10 +103,10 @@ final class Requests {
                 .flatMap(session -> exchange.apply(session)
                         .doFinally(signal -> session.connection().dispose()))
                 .doFinally(signal -> occasional.decrementAndGet())
-                .contextWrite(LateErrors::ignored); // the dial may fail as its caller gives up
+                .contextWrite(LateErrors::ignored); // the dial may fail just as its caller cancels
     }
 
-    /** A search for a group has to tell "nobody is there" from "somebody is there", and both from "I cannot ask". */
+    /** Classifies a failed dial. Discovery must distinguish a closed port, a running member, and an address that is unreachable. */
     private Mono<NotSentException> explained(String address, Throwable error) {
         String message = String.valueOf(error.getMessage());
         if (error instanceof Handshake.RefusedException refused) {
@@ -166,7 +166,7 @@ final class Requests {
         return Mono.error(new NotSentException(why));
     }
 
-    /** The request left, and no answer came: it may have been carried out. */
+    /** The request was sent but got no successful response, so it may have been executed. */
     static final class UnansweredException extends RuntimeException {
         private static final long serialVersionUID = 1;
 

@@ -23,17 +23,17 @@ import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 
 /**
- * A snapshot on its way in, which outlives the connections that carry it: where one breaks, the next one goes on after
- * the last chunk that the group took, and the group notices nothing but a pause.
+ * An incoming snapshot, which can outlive its connection. If the connection breaks, the next one resumes after the last chunk that the
+ * group consumed, and the group only sees a pause.
  *
- * <p>To the group the content is one Flux; here it is a sequence of {@link Part}s, one a connection, of which the next
- * begins only once all of the one before is delivered. So a chunk is counted exactly when it is delivered.
+ * <p>The group receives the content as one Flux. Internally there is one {@link Part} for each connection. A part starts only after the
+ * previous part has been fully delivered, so the chunk counter always matches what the group has received.
  *
- * <p>Thread-safe. The content signals on the event loops of the connections, or on the thread that asks for more.
+ * <p>Thread-safe. The content signals on the connections' event loops, or on the thread that requests more.
  */
 final class SnapshotIntake {
 
-    /** Begins the text with which a busy receiver rejects an opening. Senders up to 0.6 take that for a failure, and log it. */
+    /** The message prefix with which a busy receiver rejects a transfer. Senders up to release 0.6 log it as a failure. */
     static final String BUSY = "the receiver is busy: ";
 
     private final SnapshotOpening opening;
@@ -59,7 +59,7 @@ final class SnapshotIntake {
         return opening.getTransferId();
     }
 
-    /** Has the group store it. Once. */
+    /** Passes the snapshot to the group, which stores it. Must be called only once. */
     void begin(Receiver receiver) {
         Flux<ByteBuffer> content = parts.asFlux().concatMap(Part::buffers, 1);
         storing = Mono.defer(() -> receiver.snapshot(opening.getMetadata(), content))
@@ -69,7 +69,7 @@ final class SnapshotIntake {
                 });
     }
 
-    /** Gives it up; the group gets the error, and so does whoever still waits. */
+    /** Aborts the transfer, both for the group and for a sender that is still waiting. */
     synchronized void fail(Throwable reason) {
         done = true;
         stored.tryEmitError(
@@ -82,12 +82,11 @@ final class SnapshotIntake {
         }
     }
 
-    /** Whether it is stored or given up. */
     boolean isDone() {
         return done;
     }
 
-    /** A connection wants to carry it from now on, in place of any other. */
+    /** Continues the transfer on the given connection, which replaces any previous one. */
     synchronized Part carriedBy(FrameConnection connection) {
         Part former = latest;
         if (former != null) {
@@ -163,23 +162,22 @@ final class SnapshotIntake {
         private final Sinks.One<Flux<Payload>> attached = Sinks.one();
         private final Sinks.Empty<Void> ended = Sinks.empty();
 
-        /** The number of the chunk to begin with; known once nothing of an earlier connection is under way. */
+        /** Emits the number of the first chunk to send, once all chunks from earlier connections have been delivered. */
         Mono<Long> position() {
             return Mono.firstWithSignal(positioned.asMono(), stored.asMono().then(Mono.fromSupplier(() -> next)));
         }
 
-        /** Takes the chunks; the answer completes, or fails, once the group has stored the snapshot, or has not. */
+        /** Receives the chunks. Completes when the group has stored the snapshot, and fails if it could not. */
         Mono<Void> receive(Publisher<Payload> payloads) {
             Flux<Payload> chunks = Flux.from(payloads);
             if (whole || done) {
-                return Mono.when(chunks.limitRate(Credits.FIRST_WINDOW), stored.asMono()); // none of them is kept
+                return Mono.when(chunks.limitRate(Credits.FIRST_WINDOW), stored.asMono()); // discards the chunks
             }
             attached.tryEmitValue(chunks);
-            // What the sender itself said went wrong it need not be told.
+            // Do not send the sender's own error back to it.
             return stored.asMono().onErrorResume(ApplicationErrorException.class, error -> Mono.never());
         }
 
-        /** This connection carries nothing further. */
         private void end() {
             ended.tryEmitEmpty();
             attached.tryEmitEmpty();
@@ -193,7 +191,7 @@ final class SnapshotIntake {
                     .takeUntilOther(ended.asMono())
                     .transform(credits::ahead)
                     .takeUntilOther(
-                            stored.asMono().onErrorComplete()) // frees the credits of a group that never cancels
+                            stored.asMono().onErrorComplete()) // frees the credits if the group never cancels
                     .concatMapIterable(SnapshotIntake.this::take, 1)
                     .doOnComplete(this::giveUpUnlessContinued);
         }

@@ -8,19 +8,16 @@ import io.rsocket.exceptions.RejectedException;
 import java.util.HashMap;
 import java.util.Map;
 
-/**
- * The snapshots on their way in: at most one from each member for each group, so that a later one takes the place of
- * one that its sender has given up. Thread-safe.
- */
+/** The incoming snapshots, at most one for each sender and group. A new transfer replaces the sender's abandoned one. Thread-safe. */
 final class SnapshotIntakes {
 
-    /** For one group at a time, done ones included until their place is needed. */
+    /** The maximum number of transfers for one group. Finished transfers are remembered until this limit is reached. */
     static final int MAX_INTAKES = 64;
 
     private final Map<Key, SnapshotIntake> intakes = new HashMap<>();
     private final Credits credits = new Credits(System::nanoTime);
 
-    /** The snapshot that is opened, or opened again; begun where it is new. */
+    /** Returns the existing transfer with the same transfer id, or starts a new one. */
     synchronized SnapshotIntake open(String peerId, SnapshotOpening opening, Wiring wiring) {
         SnapshotMetadata metadata = opening.getMetadata();
         Receiver receiver = wiring.groups().find(metadata.getGroupId());
@@ -55,7 +52,6 @@ final class SnapshotIntakes {
                 >= MAX_INTAKES;
     }
 
-    /** Gives all of them up. */
     synchronized void close() {
         intakes.values().forEach(intake -> intake.fail(new IllegalStateException("the transport was closed")));
         intakes.clear();

@@ -29,19 +29,19 @@ import reactor.core.publisher.Sinks;
 import reactor.util.retry.Retry;
 
 /**
- * Streams snapshots to peers (§7), each on a connection and a thread apart from the messages: on theirs, heartbeats
- * would wait for bulk and leadership would change hands for it.
+ * Streams snapshots to peers (§7 of the Raft paper). Each snapshot has its own connection, on a different thread from the messages.
+ * Otherwise heartbeats would wait behind bulk data, which could cause an election.
  *
- * <p>The receiver asks for chunks as fast as it makes them durable. If the connection breaks, another one continues after the last
- * chunk that the receiver took. A file is read again for that, and a stream continues from its {@link RecentChunks}. If nothing moves for
- * a while, neither disk nor network nor receiver, the transfer fails, so that Raft hears of it.
+ * <p>The receiver requests chunks as fast as it stores them. If the connection breaks, a new one resumes after the last chunk that the
+ * receiver consumed. A file is read again for that, and a stream resumes from its {@link RecentChunks}. A transfer that makes no progress
+ * within the stall timeout fails, so that Raft can react.
  */
 final class SnapshotSender {
 
     private static final int CHECKS_PER_STALL = 4;
     private static final int TRANSFER_ID_BYTES = 16;
 
-    /** Connections in a row over which the receiver took nothing further, before the transfer is given up. */
+    /** A transfer fails after this many consecutive connections without progress. */
     static final int MAX_VAIN_CONNECTIONS = 10;
 
     private final Wiring wiring;
@@ -54,7 +54,7 @@ final class SnapshotSender {
         this.links = links;
     }
 
-    /** Sends a content that can be read again. Its store may use a buffer again, so each is copied. */
+    /** Sends content that can be read again. Each buffer is copied, because the store may reuse it. */
     Mono<Void> send(String peerId, SnapshotMetadata metadata, Flux<ByteBuffer> content) {
         return Mono.defer(() -> {
             Transfer transfer = new Transfer(peerId, metadata);
@@ -65,7 +65,7 @@ final class SnapshotSender {
         });
     }
 
-    /** Sends a content that can be read only once. */
+    /** Sends content that can be read only once. */
     Mono<Void> stream(String peerId, SnapshotMetadata metadata, Flux<ByteBuffer> content) {
         return Mono.defer(() -> {
             Transfer transfer = new Transfer(peerId, metadata);
@@ -76,7 +76,7 @@ final class SnapshotSender {
         });
     }
 
-    /** Fails all transfers. Their timers end with the transport's threads, so nothing else would cancel their contents. */
+    /** Fails all transfers. Their timers stop with the transport's threads, so nothing else would cancel their sources. */
     void close() {
         closed.tryEmitError(new IllegalStateException("the transport was closed"));
     }
@@ -85,7 +85,7 @@ final class SnapshotSender {
         return link == null ? "" : " at " + link.address();
     }
 
-    /** One snapshot to one peer, over as many connections as it takes. */
+    /** The transfer of one snapshot to one peer, including its reconnects. */
     private final class Transfer {
         private final String peerId;
         private final SnapshotOpening opening;
@@ -100,7 +100,7 @@ final class SnapshotSender {
         Transfer(String peerId, SnapshotMetadata metadata) {
             this.peerId = peerId;
             byte[] id = new byte[TRANSFER_ID_BYTES];
-            // No secret, only another one each time; what is truly random may block.
+            // The id must be unique but not secret, and SecureRandom may block.
             ThreadLocalRandom.current().nextBytes(id);
             opening = SnapshotOpening.newBuilder()
                     .setTransferId(ByteString.copyFrom(id))
@@ -116,7 +116,7 @@ final class SnapshotSender {
             return Chunk.chunks(content.doOnNext(buffer -> moved()), from, SnapshotStore.MAX_BUFFER_BYTES);
         }
 
-        /** @param source the encoded chunks from a number on; asked once for each connection that the receiver has accepted */
+        /** Runs the transfer. For each accepted connection, {@code source} supplies the encoded chunks from a given chunk number. */
         Mono<Void> run(LongFunction<Flux<byte[]>> source) {
             Mono<Void> attempts = Mono.defer(() -> attempt(source)).retryWhen(Retry.from(this::whenToGoOn));
             return Mono.firstWithSignal(closed.asMono(), attempts, stall()).onErrorMap(this::ended);
@@ -165,7 +165,7 @@ final class SnapshotSender {
                     });
         }
 
-        /** What is read anew and skipped moves, too, and yet gets nowhere where each connection breaks before its end. */
+        /** Counts connections without progress. The stall timeout misses these, because rereading skipped content counts as activity. */
         private void goesOnAt(long position) {
             if (position != takenUpTo) {
                 takenUpTo = position;
@@ -200,7 +200,7 @@ final class SnapshotSender {
             });
         }
 
-        /** A broken connection is no reason to give up, unless there never was one. */
+        /** Whether to reconnect. Only connection failures are retried, and only if the receiver has accepted the transfer before. */
         private boolean mayGoOn(Throwable error) {
             return opened
                     && !contentFailed
@@ -209,7 +209,7 @@ final class SnapshotSender {
                             || error instanceof RejectedException);
         }
 
-        /** Never completes; fails once nothing has moved for the configured time. */
+        /** Fails once the transfer has made no progress for the stall timeout. Never completes. */
         Mono<Void> stall() {
             Duration limit = wiring.config().snapshotStallTimeout();
             return Flux.interval(

@@ -20,7 +20,7 @@ import reactor.core.publisher.Mono;
 /** A transport between {@code start} and {@code close}: its threads, its port and its links. Thread-safe. */
 final class StartedTransport {
 
-    /** Beyond the grace for queued messages: for the connections of others, and for the threads. */
+    /** The time allowed, after the grace period, for closing the inbound connections, and again for stopping the threads. */
     private static final Duration LAST_STEP = Duration.ofSeconds(2);
 
     private final Identity identity;
@@ -33,7 +33,7 @@ final class StartedTransport {
     private final Disposable.Swap watch = Disposables.swap();
     private final Mono<String> address;
 
-    /** Leaves no thread behind where it fails. */
+    /** Creates the transport. If that fails, its threads are stopped. */
     static StartedTransport create(
             RSocketTransportConfig config,
             Groups groups,
@@ -78,7 +78,7 @@ final class StartedTransport {
                 .cache();
     }
 
-    /** Nodes that share the transport are one member. Their boot ids, tags and generations are their own: the groups tell them. */
+    /** Whether a node may share this transport, which requires the same member identity. Boot ids, tags and generations may differ. */
     boolean isFor(Identity other, String listenAddress) {
         return identity.clusterId().equals(other.clusterId())
                 && identity.self().getId().equals(other.self().getId())
@@ -86,7 +86,7 @@ final class StartedTransport {
                 && this.listenAddress.equals(listenAddress);
     }
 
-    /** The address that was bound; binds at the first subscription. */
+    /** Binds the port at the first subscription, and emits the bound address. */
     Mono<String> address() {
         return address;
     }
@@ -108,7 +108,6 @@ final class StartedTransport {
         return listener;
     }
 
-    /** Whom the group talks to from now on. */
     void peers(String groupId, List<Member> peers) {
         change(all -> {
             all.name(groupId, peers);
@@ -116,7 +115,6 @@ final class StartedTransport {
         });
     }
 
-    /** The group has joined or left. */
     void groupChanged(String groupId) {
         change(all -> {
             all.groupChanged(groupId);
@@ -124,7 +122,6 @@ final class StartedTransport {
         });
     }
 
-    /** Has the control loop do something to the links. */
     void change(Consumer<PeerLinks> deed) {
         wiring.loops().execute(() -> deed.accept(links));
     }
@@ -144,7 +141,7 @@ final class StartedTransport {
         return links;
     }
 
-    /** Stops accepting, lets queued messages out, closes what is connected, ends the threads. */
+    /** Stops accepting connections, sends the queued messages, closes all connections, and stops the threads. */
     Mono<Void> close() {
         Loops loops = wiring.loops();
         Duration longest = wiring.config().closeGrace().plus(LAST_STEP);
@@ -156,7 +153,7 @@ final class StartedTransport {
                 .then(released)
                 .then(Mono.defer(() -> listener.closeConnections(LAST_STEP)))
                 .then(Mono.fromRunnable(wiring.intakes()::close));
-        // The threads end even where parting fails.
+        // Stop the threads even if closing the connections fails.
         return Flux.concatDelayError(parted, Mono.defer(() -> loops.close(LAST_STEP)))
                 .then();
     }

@@ -17,10 +17,10 @@ import reactor.core.Disposable;
 import reactor.core.publisher.Mono;
 
 /**
- * Mutual TLS between members. A certificate is renewed by replacing its files: see {@link Reloaded}.
+ * Mutual TLS between members. To renew a certificate, replace its files (see {@link Reloaded}).
  *
- * <p>Who a certificate belongs to is judged in the handshake of ours ({@link CertificateNames}), since only that tells which
- * member is claimed. Files are read on a scheduler that may block; everything else may be called from any thread.
+ * <p>The {@linkplain CertificateNames names in a certificate} are checked in the transport's own handshake, because only that handshake
+ * contains the claimed member id. Files are read on a scheduler that may block. Any thread may call the methods.
  */
 final class Tls {
 
@@ -30,14 +30,14 @@ final class Tls {
     private final List<String> serviceNames;
     private final Reloaded<TlsSource.Contexts> contexts;
 
-    /** {@code serviceNames}: of the service whose instances the members are; empty if the group has fixed members. */
+    /** {@code serviceNames} are the DNS names of the service that the members belong to. The list is empty with fixed members. */
     Tls(TlsSource source, RSocketTransportConfig config, List<String> serviceNames) {
         this.serviceNames = serviceNames;
         this.config = config;
         contexts = new Reloaded<>(source);
     }
 
-    /** Completes once the files were read; an error where they cannot be used. */
+    /** Completes once the files have been read, and fails if they are unusable. */
     Mono<Void> ready() {
         return contexts.first()
                 .then()
@@ -45,12 +45,11 @@ final class Tls {
                         StartRefusedException.Kind.CERTIFICATE, unusable.getMessage() + ": mend the files", unusable));
     }
 
-    /** Looks for replaced files until disposed of. */
     Disposable watch() {
         return contexts.watch();
     }
 
-    /** Guards a channel that was accepted. After {@link #ready}. */
+    /** Adds TLS to an inbound channel. Call it only after {@link #ready} has completed. */
     void guardAccepted(Channel channel) {
         SslContext context = contexts.now().server();
         if (config.plainTextPeers()) {
@@ -65,20 +64,17 @@ final class Tls {
         }
     }
 
-    /** Guards a channel that we dialled. After {@link #ready}. */
+    /** Adds TLS to an outbound channel. Call it only after {@link #ready} has completed. */
     void guardDialled(Channel channel, HostPort target) {
         SslHandler handler = contexts.now().client().newHandler(channel.alloc(), target.host(), target.port());
         SSLParameters parameters = handler.engine().getSSLParameters();
-        // The names of the certificate are checked in our own handshake: an id counts as well as a host.
+        // The transport's handshake checks the certificate's names instead, because it also accepts a member id.
         parameters.setEndpointIdentificationAlgorithm("");
         handler.engine().setSSLParameters(parameters);
         channel.pipeline().addFirst("raft-tls", limited(handler));
     }
 
-    /**
-     * Whether the other side of a connection shows that it is who it says: by a certificate that names the id, the service, or the host of one of
-     * the addresses.
-     */
+    /** Whether the peer's certificate names the member id, the service, or one of the hosts. Permitted plain-text peers always pass. */
     boolean proves(FrameConnection connection, String id, List<String> addresses) {
         if (config.plainTextPeers() && !connection.isSecured()) {
             return true;
@@ -98,7 +94,7 @@ final class Tls {
         return handler;
     }
 
-    /** Whom the certificate of the other side belongs to; null where there is none. */
+    /** Returns the names in the peer's certificate, or null if the peer presented none. */
     static @Nullable CertificateNames namesOf(FrameConnection connection) {
         X509Certificate shown = connection.peerCertificate();
         return shown == null ? null : CertificateNames.of(shown);

@@ -2,11 +2,11 @@ package io.reactorraft.rsocket;
 
 import io.reactorraft.rsocket.internal.tls.TlsReasons;
 
-/** Explains a failed TLS handshake to the operator of this side. */
+/** Explains a failed TLS handshake to the local operator. */
 public final class TlsFailure {
     private TlsFailure() {}
 
-    /** What the other side did wrong, as far as the error tells. */
+    /** Describes the problem with the remote side, as far as the error reveals it. */
     public static String reason(Throwable error) {
         return TlsReasons.reason(error);
     }

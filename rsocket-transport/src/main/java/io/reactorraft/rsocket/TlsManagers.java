@@ -5,13 +5,13 @@ import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.TrustManagerFactory;
 
 /**
- * A member's keys and the authorities that it trusts, for programs that have keys and certificates in memory.
- * {@link TlsFiles} says what the certificate must name.
+ * A member's keys and trusted certificate authorities, for applications that hold them in memory. See {@link TlsFiles} for the names that
+ * the certificate must contain.
  *
- * @param keys our private key and certificate
- * @param authorities who may vouch for peers
- * @param protocols the versions of TLS that may be spoken; empty: 1.3 and 1.2
- * @param ciphers the cipher suites that may be used; empty: those that Java prefers
+ * @param keys this member's private key and certificate
+ * @param authorities the certificate authorities that are trusted to sign the certificates of peers
+ * @param protocols the enabled TLS versions, or empty for 1.3 and 1.2
+ * @param ciphers the enabled cipher suites, or empty for the defaults
  */
 public record TlsManagers(
         KeyManagerFactory keys, TrustManagerFactory authorities, List<String> protocols, List<String> ciphers) {
@@ -21,7 +21,7 @@ public record TlsManagers(
         ciphers = List.copyOf(ciphers);
     }
 
-    /** With the usual protocols and cipher suites. */
+    /** Creates the settings with the default protocols and cipher suites. */
     public TlsManagers(KeyManagerFactory keys, TrustManagerFactory authorities) {
         this(keys, authorities, List.of(), List.of());
     }

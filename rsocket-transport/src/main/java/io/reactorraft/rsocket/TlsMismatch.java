@@ -17,25 +17,25 @@ import javax.net.ssl.TrustManager;
 import reactor.core.publisher.Mono;
 
 /**
- * Finds out whether only one of two members uses TLS. The other side then closes the connection without a word, as a proxy does that has
- * nobody behind it. So this calls once more in the other way, says nothing of this member, and reads the first bytes of the answer.
+ * Detects that only one of two members uses TLS. The peer then just closes the connection, which looks like a proxy without a backend. So
+ * this class connects again in the opposite mode, without identifying this member, and inspects the first bytes of the response.
  */
 final class TlsMismatch {
 
-    /** RSocket's CANCEL of stream 1. A member answers with an error, since a connection begins with SETUP. */
+    /** An RSocket CANCEL frame for stream 1. A plain-text member responds with an error, because the first frame must be SETUP. */
     private static final String PLAIN_FRAME = "000006" + "00000001" + "2400";
 
-    /** Any length, stream 0, ERROR. */
+    /** Matches an RSocket ERROR frame of any length on stream 0. */
     private static final String PLAIN_ANSWER = ".{6}000000002c.*";
 
-    /** An alert or a handshake record. */
+    /** Matches a TLS alert record or handshake record. */
     private static final String TLS_ANSWER = "1[56]03.*";
 
     private static final int TELLING_BYTES = 8;
 
     private TlsMismatch() {}
 
-    /** Emits the difference in words, or nothing if none shows. Never fails. */
+    /** Emits a description of the mismatch, or completes empty if none is detected. Never fails. */
     static Mono<String> at(String address, Wiring wiring) {
         boolean usesTls = wiring.tls() != null;
         Mono<byte[]> opening = usesTls
@@ -50,7 +50,7 @@ final class TlsMismatch {
                         wiring.config().connectTimeout(),
                         Mono.empty(),
                         wiring.loops().scheduler())
-                .onErrorComplete(); // the loops have ended
+                .onErrorComplete(); // the event loops have stopped
     }
 
     private static Mono<String> answerTo(byte[] opening, HostPort target, Wiring wiring) {

@@ -17,7 +17,7 @@ import javax.net.ssl.SSLException;
 /** A source of keys and certificates. Called on threads that may block. */
 interface TlsSource extends Reloaded.Source<TlsSource.Contexts> {
 
-    /** Unless a program wants others. */
+    /** The default TLS versions. */
     List<String> PROTOCOLS = List.of("TLSv1.3", "TLSv1.2");
 
     /** The TLS contexts for inbound and for outbound connections. */
@@ -48,7 +48,7 @@ interface TlsSource extends Reloaded.Source<TlsSource.Contexts> {
 
             @Override
             public Contexts makeAnew() throws IOException {
-                Credentials own = Credentials.read(files); // once, as the files may be replaced meanwhile
+                Credentials own = Credentials.read(files); // read only once, because the files may change
                 own.requireValid();
                 return make(own);
             }
@@ -60,7 +60,7 @@ interface TlsSource extends Reloaded.Source<TlsSource.Contexts> {
         };
     }
 
-    /** The supplier answers with the same object until there are new keys or certificates. */
+    /** The supplier must return the same object until the keys or certificates change. */
     static TlsSource of(Supplier<TlsManagers> managers) {
         return new TlsSource() {
             @Override
@@ -86,14 +86,14 @@ interface TlsSource extends Reloaded.Source<TlsSource.Contexts> {
         };
     }
 
-    /** Has both contexts trust and speak the same. */
+    /** Builds the server and client contexts with the same trusted CAs, protocols and ciphers. */
     default Contexts contexts(SslContextBuilder server, SslContextBuilder client, Consumer<SslContextBuilder> both)
             throws IOException {
         try {
             both.accept(server.clientAuth(ClientAuth.REQUIRE).sslProvider(SslProvider.JDK));
             both.accept(client.sslProvider(SslProvider.JDK));
             Contexts contexts = new Contexts(server.build(), client.build());
-            // Refuses protocols and ciphers that Java does not know.
+            // Creating an engine fails early if Java does not support a protocol or cipher.
             var unused = contexts.server.newEngine(ByteBufAllocator.DEFAULT);
             return contexts;
         } catch (SSLException | IllegalArgumentException unusable) {

@@ -15,7 +15,7 @@ record Wiring(
         QuietLog log,
         @Nullable Tls tls) {
 
-    /** Logs what others can cause without end: see {@link QuietLog#warn}. */
+    /** Logs a warning that remote callers could trigger without limit. See {@link QuietLog#warn}. */
     void warn(String kind, String message) {
         log.warn(kind, message);
     }

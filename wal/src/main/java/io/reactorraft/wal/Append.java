@@ -8,13 +8,14 @@ import io.reactorraft.wal.internal.groups.GroupLog;
 import java.io.IOException;
 import java.util.List;
 
-/** Entries and HardState of one group, durable together. */
+/** A write of one group's entries and HardState, which become durable together. */
 record Append(GroupLog group, HardState hardState, List<Entry> entries) implements Work.Write {
 
     @Override
     public void to(WalWriter writer) throws IOException {
         boolean changed = group.changes(hardState);
-        // Before the entries: a log that ends in between then has a term that is too high, never one that is too low.
+        // Write the HardState first. After a crash in between, the stored term is then never lower than an entry's
+        // term.
         if (changed) {
             writer.hardState(group, beforeEntries());
         }
@@ -26,7 +27,7 @@ record Append(GroupLog group, HardState hardState, List<Entry> entries) implemen
         }
     }
 
-    /** Its commit index does not speak of these entries yet: others may stand in their place, which were never committed. */
+    /** Caps the commit index below the new entries. Until they are written, uncommitted entries may still occupy their indexes. */
     private HardState beforeEntries() {
         return commitsEntries()
                 ? hardState.toBuilder().setCommit(entries.get(0).getIndex() - 1).build()

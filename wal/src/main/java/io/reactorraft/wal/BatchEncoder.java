@@ -8,15 +8,13 @@ import java.nio.ByteOrder;
 import java.util.Arrays;
 
 /**
- * Lays the records of one document out in an array that is used again and again: what is allocated does not grow with the
- * entries.
- *
- * <p>An array, as protobuf and the checksum are at their fastest there. Used on the log's thread alone.
+ * Encodes the records of one Chronicle document into a reused array, so that allocation does not grow with the number of entries. Protobuf
+ * and the checksum are fastest on arrays. Used only on the log's thread.
  */
 final class BatchEncoder {
     private static final int FIRST_CAPACITY = 256 << 10;
 
-    /** A document is closed when it has grown to this, unless one record alone is larger. */
+    /** The maximum size of a document, unless it consists of a single larger record. */
     private static final int DOCUMENT_BYTES = 1 << 20;
 
     private final int limit;
@@ -27,7 +25,7 @@ final class BatchEncoder {
     private int size;
     private int last = -1;
 
-    /** {@code limit}: the largest document, in bytes. */
+    /** {@code limit} is the hard limit on the size of a document, in bytes. */
     BatchEncoder(int limit, RecordChecksum checksum) {
         this.limit = limit;
         this.checksum = checksum;
@@ -42,7 +40,7 @@ final class BatchEncoder {
         return size;
     }
 
-    /** Whether a record of that payload still goes into this document; into an empty one always. */
+    /** Whether a record with this payload size fits into the current document. Always true for an empty document. */
     boolean fits(int payloadBytes) {
         return isEmpty() || RecordLayout.sizeOf(payloadBytes) + size <= Math.min(limit, DOCUMENT_BYTES);
     }
@@ -55,7 +53,7 @@ final class BatchEncoder {
         int end = start + RecordLayout.sizeOf(length);
         reserve(end);
         try {
-            encoder.writeFixed32NoTag(0); // the checksum, once it is known
+            encoder.writeFixed32NoTag(0); // placeholder for the checksum
             encoder.writeFixed32NoTag(length);
             encoder.writeFixed64NoTag(number);
             encoder.write(type.code());
@@ -73,7 +71,7 @@ final class BatchEncoder {
         last = start;
     }
 
-    /** The document, valid until {@link #clear}, which is to follow. */
+    /** Returns the finished document. The buffer is valid until {@link #clear}, which must be called next. */
     ByteBuffer bytes() {
         seal(RecordLayout.LAST_OF_DOCUMENT);
         return view.clear().limit(size);
@@ -85,7 +83,7 @@ final class BatchEncoder {
         encoder = CodedOutputStream.newInstance(document);
     }
 
-    /** Closes the last record: only now is it known whether another follows. */
+    /** Sets the flag and checksum of the previous record. This is delayed until it is known whether that record ends the document. */
     private void seal(byte flag) {
         if (last < 0) {
             return;

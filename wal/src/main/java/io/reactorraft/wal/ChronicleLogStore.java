@@ -27,19 +27,19 @@ import reactor.core.Disposable;
 import reactor.core.publisher.Mono;
 
 /**
- * The log on memory-mapped Chronicle queues: one log a directory, for all groups of a node.
+ * A Raft log on memory-mapped Chronicle queues. Each data directory has one log, which all groups of the node share.
  *
- * <p>A store is opened once: to open the directory again, after closing or a failure, make another.
+ * <p>A store can be opened only once. To reopen the directory after a close or a failure, create a new store.
  *
- * <p><b>Threads.</b> Two of its own, both daemons: {@code raft-wal-NODE} writes and syncs, and signals what became durable;
- * {@code raft-wal-read-NODE} reads what is no longer in memory, and signals that. Neither may be held up by a subscriber.
+ * <p><b>Threads.</b> The store has two daemon threads. {@code raft-wal-NODE} writes, fsyncs, and signals completed writes.
+ * {@code raft-wal-read-NODE} reads entries that are no longer cached, and emits them. Subscribers must not block either thread.
  *
- * <p><b>Errors.</b> As {@link LogStore} says; refusals of {@link #open} are {@link
- * io.reactorraft.spi.StartRefusedException}s. An entry beyond the limit of {@link WalConfig#segmentBytes} is impossible,
- * and the limit of writes is {@link WalConfig#maxQueuedWrites}.
+ * <p><b>Errors.</b> See {@link LogStore}. {@link #open} rejects an unusable directory with a
+ * {@link io.reactorraft.spi.StartRefusedException}. {@link WalConfig#segmentBytes} limits the size of an entry, and
+ * {@link WalConfig#maxQueuedWrites} limits the pending writes.
  *
- * <p><b>A full disk</b> is one that has no room for another segment. The last quarter of the one before it is kept for what
- * is no entry.
+ * <p><b>Full disk.</b> The disk counts as full if it has no space for another segment file. The last quarter of the current segment is then
+ * reserved for writes other than commands, such as votes and snapshot marks.
  */
 public final class ChronicleLogStore implements LogStore {
     private final WalConfig config;
@@ -52,20 +52,20 @@ public final class ChronicleLogStore implements LogStore {
     private volatile @Nullable OpenLog log;
     private boolean closed;
 
-    /** A store with {@link WalConfig#defaults}, as {@link java.util.ServiceLoader} makes it; inert until opened. */
+    /** Creates a store with {@link WalConfig#defaults}, which does nothing until it is opened. Used by {@link java.util.ServiceLoader}. */
     public ChronicleLogStore() {
         this(WalConfig.defaults());
     }
 
-    /** A store with sizes of one's own; inert until opened. */
+    /** Creates a store with custom settings, which does nothing until it is opened. */
     public ChronicleLogStore(WalConfig config) {
         this(config, Disk.REAL);
     }
 
     /**
-     * A store for several groups, with a budget of one's own for all of them; inert until opened.
+     * Creates a store for several groups with a custom shared budget. The store does nothing until it is opened.
      *
-     * @throws IllegalArgumentException if the budget has room for fewer than eight segments
+     * @throws IllegalArgumentException if the disk budget is smaller than eight segments
      */
     public ChronicleLogStore(WalConfig config, LogBudget budget) {
         this(config, budget, Disk.REAL, false, System::nanoTime);
@@ -126,7 +126,7 @@ public final class ChronicleLogStore implements LogStore {
         }
         SegmentSpace room = isTemporary ? SegmentSpace.temporary(config) : SegmentSpace.durable(config);
         current = new OpenLog(owner, directory, new LogOpening.Sizes(config, budget, room), disk, metrics);
-        log = current; // first, since the check reads this store
+        log = current; // set first, because the check reads this store
         current.begin(check);
         return current.opened(owner, directory);
     }
@@ -212,7 +212,7 @@ public final class ChronicleLogStore implements LogStore {
         return watch.holders(log().groups().numbered());
     }
 
-    /** A quarter of {@link WalConfig#segmentBytes}, less 84 bytes. */
+    /** Returns a quarter of {@link WalConfig#segmentBytes}, minus 84 bytes. */
     @Override
     public long maxEntryBytes() {
         return config.maxPayloadBytes();
@@ -276,7 +276,7 @@ public final class ChronicleLogStore implements LogStore {
         return change(groups -> new Deletion.Reuse(groups, groupId));
     }
 
-    /** A write that needs no place among the groups. */
+    /** Submits a write without creating its group, so that it also works for a deleted group or at the limit on groups. */
     private Mono<Void> change(Function<GroupLogs, Work.Write> write) {
         return Mono.defer(() -> log().thread().submit(new Work(waitingDeletions, write.apply(log().groups()))))
                 .cache();
@@ -293,13 +293,11 @@ public final class ChronicleLogStore implements LogStore {
         return current == null ? Mono.empty() : current.close();
     }
 
-    /** See {@link WalWriter#isSettled}. */
     boolean isSettled() {
         WalWriter writer = log().thread().writer();
         return writer != null && writer.isSettled();
     }
 
-    /** See {@link WalWriter#full}. */
     private @Nullable String full() {
         WalWriter writer = log().thread().writer();
         return writer == null ? null : writer.full();

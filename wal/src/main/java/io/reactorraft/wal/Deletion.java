@@ -7,7 +7,7 @@ import io.reactorraft.wal.internal.groups.GroupLogs;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/** Takes a group out of the log. It begins a batch, as it may remove segments. */
+/** Deletes a group from the log. It starts a new batch, because it may have to delete segments. */
 record Deletion(GroupLogs groups, String groupId) implements Work.Slow {
 
     @Override
@@ -25,19 +25,19 @@ record Deletion(GroupLogs groups, String groupId) implements Work.Slow {
             return;
         }
         if (group.number() == 0) {
-            groups.delete(group); // it has promised nothing, so only its place is freed
+            groups.delete(group); // the group has written nothing, so no record is needed
         } else {
             writer.delete(group);
         }
     }
 
-    /** A deletion is the way out of a full disk, so it may use the room that is kept for votes and marks. */
+    /** Deleting a group can free a full disk, so it may use the space that is reserved for votes and snapshot marks. */
     private static void checkRoom(WalWriter writer, String groupId) {
         int bytes = DeletedGroups.record(groupId).getSerializedSize();
         writer.checkRoom(RecordLayout.sizeOf(bytes), bytes, true);
     }
 
-    /** Lets a new group have the id of a deleted one. */
+    /** Allows a new group to use the id of a deleted group. */
     record Reuse(GroupLogs groups, String groupId) implements Work.Write {
 
         @Override
@@ -55,12 +55,12 @@ record Deletion(GroupLogs groups, String groupId) implements Work.Slow {
         }
     }
 
-    /** Gives a group without data a data id of its own. It begins a batch, as it may begin a segment. On the log's thread. */
+    /** Assigns a new data id to an empty group, so that it rejoins as a new member. It starts a new batch, as it may start a segment. */
     static final class Rejoin implements Work.Slow {
         private final GroupLogs groups;
         private final String groupId;
 
-        /** Null if the group has rejoined already. It keeps its data id then, which other members may know. */
+        /** Null if the group has already rejoined. The group then keeps its data id, because other members may know that id. */
         private @Nullable GroupStart start;
 
         Rejoin(GroupLogs groups, String groupId) {
@@ -91,7 +91,7 @@ record Deletion(GroupLogs groups, String groupId) implements Work.Slow {
             }
         }
 
-        /** A refusal after which the log continues. */
+        /** Rejects only this write. The log remains usable. */
         static final class HasDataException extends IllegalStateException {
             private static final long serialVersionUID = 1;
 

@@ -1,10 +1,9 @@
 package io.reactorraft.wal;
 
 /**
- * Term and index of an entry as it lies on disk, without its data: all that recovery wants of most of them.
+ * Reads only the term and index of a stored entry, which is all that recovery needs. Not thread-safe.
  *
- * <p>Protobuf writes fields in the order of their numbers, and the log writes its own entries: whatever has these two has
- * them at its beginning. Not thread-safe.
+ * <p>The log serialises its own entries, and Protobuf writes fields in the order of their numbers, so these two fields come first.
  */
 final class EntryHead {
     private static final int TERM = 1 << 3;
@@ -14,7 +13,7 @@ final class EntryHead {
     private long index;
     private long at;
 
-    /** Takes on what stands there; index 0, which no entry has, where it is not that of an entry. */
+    /** Parses the entry at the given offset. The index is 0, which no entry has, if the bytes are not an entry. */
     void read(FileWindow window, long from, int length) {
         long end = from + length;
         at = from;

@@ -34,47 +34,45 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads entries that are no longer in memory: a tailer of Chronicle's goes through the documents from the nearest waypoint on.
+ * Reads entries that are no longer cached. A Chronicle tailer scans the documents from the nearest position in the {@link EntryIndex}.
  *
- * <p>The tailer goes to the place that the appender has told. Chronicle's own index has no checksum. Nor has its head of a file. If
- * that is damaged, or somebody keeps a copy of a segment beside it, Chronicle fails, and the file is read without it.
+ * <p>The tailer is positioned by file offset, because Chronicle's own index and file header have no checksums. Chronicle fails if that
+ * header is damaged, or if someone has put a copy of a segment into the directory. The file is then read without Chronicle.
  *
- * <p>Entries that were written while the log had several groups are left to the {@link ScatteredReader}.
- *
- * <p>Used on the reading thread alone.
+ * <p>{@link ScatteredReader} reads the entries that were written while the log had several groups. Used only on the reading thread.
  */
 final class EntryReader implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(EntryReader.class);
     private static final int ATTEMPTS = 3;
-    private static final int MAX_COPIED = 16 << 20; // a header that says more is damaged, unless segments are huge
+    private static final int MAX_COPIED = 16 << 20; // a larger length means damage, unless segments are huge
     private final Map<Integer, Segment> segments;
     private final RecordReader reader = new RecordReader();
     private final ScatteredReader scattered;
     private final EntryHead head = new EntryHead();
     private ByteBuffer records = ByteBuffer.allocate(0);
     private @Nullable Segment segment;
-    private long offset; // of the next document
+    private long offset; // the file offset of the next document
     private @Nullable SingleChronicleQueue queue;
     private @Nullable ExcerptTailer tailer;
 
-    /** The segment, if Chronicle cannot read it. */
+    /** The segment's file, opened directly if Chronicle cannot read it. */
     private @Nullable FileChannel plain;
 
     private final Set<Integer> warnedCycles = new HashSet<>();
 
-    /** {@code segments}: by cycle. */
+    /** {@code segments} is keyed by segment number, which Chronicle calls the cycle. */
     EntryReader(Map<Integer, Segment> segments) {
         this.segments = segments;
         this.scattered = new ScatteredReader(segments);
     }
 
-    /** What the checksums of this log begin with; before the first read. */
+    /** Sets the log's checksum seed. Must be called before the first read. */
     void seed(long seed) {
         reader.seed(seed);
         scattered.seed(seed);
     }
 
-    /** As {@link io.reactorraft.spi.LogStore#read} says. */
+    /** See {@link io.reactorraft.spi.LogStore#read}. */
     List<Entry> read(GroupLog group, long from, long to, long maxBytes) throws IOException {
         EntryBudget budget = new EntryBudget(maxBytes);
         for (long next = from; next < to; next = from + budget.count()) {
@@ -85,13 +83,13 @@ final class EntryReader implements AutoCloseable {
                 walkAnyhow(group, from, stretch, budget);
             }
             if (from + budget.count() == next) {
-                break; // the next one does not fit
+                break; // the next entry would exceed maxBytes
             }
         }
         return budget.entries();
     }
 
-    /** Only the first attempt uses Chronicle. There is a third, as the second begins by closing Chronicle's file, which may fail. */
+    /** Tries Chronicle first, and then plain reads. The second attempt may fail while closing Chronicle's file, so there is a third. */
     private void walkAnyhow(GroupLog group, long first, GroupView.Stretch stretch, EntryBudget budget)
             throws IOException {
         Throwable firstFailure = null;
@@ -107,9 +105,9 @@ final class EntryReader implements AutoCloseable {
                     warn(firstFailure);
                 }
                 return;
-            } catch (NoSuchFileException gone) { // a compaction may remove it at any time
+            } catch (NoSuchFileException gone) { // compaction may delete a segment at any time
                 throw new IndexOutOfBoundsException("the log no longer has segment " + gone.getFile());
-            } catch (Exception | InternalError failed) { // Chronicle throws checked ones, too
+            } catch (Exception | InternalError failed) { // Chronicle also throws undeclared checked exceptions
                 if (attempt == ATTEMPTS) {
                     throw failed;
                 }
@@ -139,7 +137,7 @@ final class EntryReader implements AutoCloseable {
         }
     }
 
-    /** The entries from {@code from} on that the next document has. Some may have replaced others of the same document. */
+    /** Returns the next document's entries, starting at {@code from}. An entry may overwrite earlier entries of the same document. */
     private List<Entry> nextDocument(GroupLog group, long from, long end) throws IOException {
         Segment open = Objects.requireNonNull(segment);
         long begin = tailer == null ? 0 : copyDocument(tailer, open);
@@ -156,12 +154,12 @@ final class EntryReader implements AutoCloseable {
             if (index == from + found.size() && index < end) {
                 found.add(Entry.parseFrom(reader.payload()));
             }
-            offset = begin + reader.end(); // as at the start: no checksum covers the length in the header
-        } while (!reader.endsDocument() && offset < open.bytes()); // a torn document ends with its segment
+            offset = begin + reader.end(); // the length in the document header has no checksum, so it is not used
+        } while (!reader.endsDocument() && offset < open.bytes()); // a partly written document ends with its segment
         return found;
     }
 
-    /** Copies the next document, so that only this step touches mapped pages. Answers where the copy begins in the file. */
+    /** Copies the next document to the heap, so that only this step touches mapped pages. Returns the file offset of the copy. */
     private long copyDocument(ExcerptTailer documents, Segment open) throws IOException {
         Bytes<?> bytes =
                 Objects.requireNonNull(((ExcerptContext) documents).wire()).bytes();
@@ -181,7 +179,7 @@ final class EntryReader implements AutoCloseable {
         }
     }
 
-    /** The index of the entry of that group which the record is; else one that no entry has. */
+    /** Returns the index of the current record if it is an entry of the group, and otherwise {@code Long.MAX_VALUE}. */
     private long indexOf(GroupLog group) {
         if (reader.type() != RecordType.ENTRY || reader.group() != group.number()) {
             return Long.MAX_VALUE;
@@ -190,7 +188,6 @@ final class EntryReader implements AutoCloseable {
         return head.index();
     }
 
-    /** What it read last. */
     @Nullable
     Path file() {
         return segment == null ? null : segment.path();
@@ -214,7 +211,7 @@ final class EntryReader implements AutoCloseable {
     }
 
     private ExcerptTailer tailer(Path path, int cycle) throws IOException {
-        // Chronicle warns if a queue lacks the metadata that the log does not need.
+        // Suppress Chronicle's warning about missing queue metadata, which the log does not need.
         Jvm.setThreadLocalExceptionHandlers(null, ExceptionHandler.ignoresEverything(), null);
         queue = SegmentWriter.queue(Directories.parent(path), Files.size(path))
                 .readOnly(true)
@@ -226,12 +223,12 @@ final class EntryReader implements AutoCloseable {
         return documents;
     }
 
-    /** Closes the file it read last; it may read another. */
+    /** Closes the current file. The reader can still be used afterwards. */
     @Override
     public void close() {
         Closeable.closeQuietly(scattered);
         if (segment != null) {
-            Closeable.closeQuietly(queue, plain); // and the queue's tailer
+            Closeable.closeQuietly(queue, plain); // also closes the queue's tailer
             BackgroundResourceReleaser.releasePendingResources();
         }
         queue = null;

@@ -30,14 +30,14 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * Snapshots in files, {@code DATA_DIR/snapshots}, in the format that {@code server/docs/internals/log-format.md} describes.
+ * Stores snapshots as files in {@code DATA_DIR/snapshots}. The format is described in {@code server/docs/internals/log-format.md}.
  *
- * <p>Memory: a chunk and at most four buffers for each snapshot that is written, a chunk and its buffers twice for each that
- * is read, whatever their sizes.
+ * <p><b>Memory</b> does not depend on the size of a snapshot. Each write holds one chunk and at most four buffers. Each read holds one
+ * chunk, and up to two chunks' worth of buffers.
  *
- * <p><b>Threads.</b> One of its own, {@code raft-snapshots-NODE}: all that touches a file is done there, in small steps, so
- * that several snapshots go on side by side. The thread lives until the store is closed. The content of a snapshot is called on
- * other threads, so a state machine that blocks holds up no other group.
+ * <p><b>Threads.</b> All file access runs on the thread {@code raft-snapshots-NODE}, which lives until the store is closed. It works in
+ * small steps, so several snapshots make progress concurrently. The state machine's snapshot publisher is called on other threads, so a
+ * state machine that blocks does not delay other groups.
  */
 public final class FileSnapshotStore implements SnapshotStore {
     private static final Logger LOG = LoggerFactory.getLogger(FileSnapshotStore.class);
@@ -45,19 +45,13 @@ public final class FileSnapshotStore implements SnapshotStore {
     private final SnapshotConfig config;
     private final Disk disk;
 
-    /** By group, how many requests were taken and have not ended. */
+    /** The number of unfinished requests of each group. */
     private final Map<String, Integer> taken = new ConcurrentHashMap<>();
 
     private @Nullable Opened opened;
     private boolean closed;
 
-    /**
-     * The resources of a store that has been opened.
-     *
-     * @param streams does all work on files
-     * @param done once the directory is read
-     * @param end ends the thread, which closes all files after its last task
-     */
+    /** The resources of an open store. {@code done} completes once the directory has been read, and {@code end} stops the thread. */
     private record Opened(
             Path root,
             SnapshotShelf shelf,
@@ -66,12 +60,12 @@ public final class FileSnapshotStore implements SnapshotStore {
             Mono<Void> done,
             Mono<Void> end) {}
 
-    /** A store with {@link SnapshotConfig#defaults}, as {@link java.util.ServiceLoader} makes it; inert until opened. */
+    /** Creates a store with {@link SnapshotConfig#defaults}, which does nothing until opened. Used by {@link java.util.ServiceLoader}. */
     public FileSnapshotStore() {
         this(SnapshotConfig.defaults());
     }
 
-    /** A store with limits of one's own; inert until opened. */
+    /** Creates a store with custom limits, which does nothing until it is opened. */
     public FileSnapshotStore(SnapshotConfig config) {
         this(config, Disk.REAL);
     }
@@ -107,7 +101,7 @@ public final class FileSnapshotStore implements SnapshotStore {
         Mono<Void> end = streams.end()
                 .timeout(config.maxWait(), RaftSchedulers.timers())
                 .doOnTerminate(shelf::close)
-                .cache(); // goes on where nobody waits for it any more
+                .cache(); // continues even if the subscriber cancels
         opened = new Opened(directory, shelf, new FirstStateFiles(directory, owner, log, disk), streams, done, end);
         return done;
     }
@@ -223,7 +217,7 @@ public final class FileSnapshotStore implements SnapshotStore {
         return store.end;
     }
 
-    /** Does the work once the store is open. What waits takes memory, so too much of one group is refused. */
+    /** Runs the work once the store is open. Waiting requests use memory, so their number is limited for each group. */
     private <T> Flux<T> onceOpen(String groupId, Function<Opened, Publisher<T>> work) {
         return Flux.using(
                 () -> taken.merge(groupId, 1, Integer::sum),

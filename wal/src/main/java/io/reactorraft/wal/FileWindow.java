@@ -8,17 +8,15 @@ import java.nio.channels.FileChannel;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A stretch of a file in memory, moved along as it is walked. Plain reads, no mapping: a damaged or shrinking file is an
- * error here, not a crash.
- *
- * <p>Not thread-safe.
+ * A sliding window over a file. It uses plain reads instead of a memory mapping, so a damaged or truncated file causes an exception and not
+ * a crash. Not thread-safe.
  */
 final class FileWindow {
 
-    /** What is read at once, unless a record is larger: what stays in a core's cache until it has been looked at. */
+    /** The size of one read, unless a record is larger. It is small enough to stay in the CPU cache until it has been parsed. */
     static final int STEP = 128 << 10;
 
-    /** Room for records that are larger is kept up to this. */
+    /** A buffer that was enlarged for a big record is kept for reuse up to this size. */
     private static final int HELD = 4 << 20;
 
     private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(Disk.PAGE);
@@ -31,7 +29,7 @@ final class FileWindow {
     private long end;
     private RepairNote.@Nullable Mended mended;
 
-    /** Looks at another file, or again at this one, which may have grown. */
+    /** Switches to a file and reads its current size. It may be the same file again, which may have grown. */
     void attach(FileChannel other) throws IOException {
         channel = other;
         fileSize = other.size();
@@ -41,12 +39,12 @@ final class FileWindow {
         step = STEP;
     }
 
-    /** Reads little at first, and more with each move: the walk may end after one small record. */
+    /** Starts with small reads and doubles their size, because the caller may need only one small record. */
     void beginSmall() {
         step = Disk.PAGE / 2;
     }
 
-    /** Looks at so many bytes that are in memory. */
+    /** Reads from the given buffer instead of a file. */
     void show(ByteBuffer bytes, int length) {
         buffer = bytes;
         start = 0;
@@ -54,18 +52,18 @@ final class FileWindow {
         fileSize = end;
     }
 
-    /** Shows these bytes in place of those of the file. */
+    /** Overlays the file's content with repaired bytes, without changing the file. */
     void mend(RepairNote.Mended bytes) {
         mended = bytes;
-        end = start; // what was read is to be read again
+        end = start; // invalidates the window
     }
 
-    /** As it was when the file was attached. */
+    /** Returns the size that the file had when it was attached. */
     long fileSize() {
         return fileSize;
     }
 
-    /** Whether the file has {@code length} bytes at {@code offset}; they are then in the window. */
+    /** Loads {@code length} bytes at {@code offset} into the window. Returns false if the file is too short. */
     boolean has(long offset, int length) throws IOException {
         if (offset < start || offset + length > end) {
             move(offset, length);
@@ -85,7 +83,7 @@ final class FileWindow {
         return buffer.get((int) (offset - start));
     }
 
-    /** Whether there is a whole page, of nothing but zeros. */
+    /** Whether a complete page of zeros starts at the offset. */
     boolean isZeroPage(long offset) throws IOException {
         if (!has(offset, ZEROS.capacity())) {
             return false;
@@ -96,7 +94,7 @@ final class FileWindow {
         return zero;
     }
 
-    /** Those bytes, valid until the window moves. */
+    /** Returns a view of the bytes, which is valid until the window moves. */
     ByteBuffer slice(long offset, int length) {
         return buffer.slice((int) (offset - start), length).order(ByteOrder.LITTLE_ENDIAN);
     }
@@ -132,14 +130,14 @@ final class FileWindow {
         }
     }
 
-    /** So many bytes of a file; null where it ends before. */
+    /** Reads {@code length} bytes at {@code offset}, or returns null if the file is too short. */
     static @Nullable ByteBuffer read(FileChannel file, long offset, int length) throws IOException {
         ByteBuffer bytes = ByteBuffer.allocate(length).order(ByteOrder.LITTLE_ENDIAN);
         fill(bytes, file, offset);
         return bytes.hasRemaining() ? null : bytes.clear();
     }
 
-    /** Writes what remains of a buffer whose first byte belongs at {@code offset}. */
+    /** Writes the remaining bytes of the buffer. {@code offset} is the file position that corresponds to index 0 of the buffer. */
     static void write(ByteBuffer bytes, FileChannel file, long offset) throws IOException {
         while (bytes.hasRemaining()) {
             file.write(bytes, offset + bytes.position());
@@ -148,7 +146,7 @@ final class FileWindow {
 
     private static void fill(ByteBuffer empty, FileChannel file, long offset) throws IOException {
         while (empty.hasRemaining() && file.read(empty, offset + empty.position()) >= 0) {
-            // until the buffer is full or the file ends
+            // read until the buffer is full or the file ends
         }
     }
 

@@ -3,18 +3,18 @@ package io.reactorraft.wal;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The {@link InternalError} for a mapped page that cannot be read. The JVM does not throw it at the access, but when the thread next calls
- * into the JVM's runtime. That may be in a subscriber's code, or where nothing catches it.
+ * Triggers the pending {@link InternalError} for an unreadable mapped page. The JVM does not throw that error at the access, but at the
+ * thread's next call into the JVM runtime. That could be in a subscriber's code, or where nothing catches the error.
  */
 final class LateFault {
 
-    /** Volatile, so that no compiler leaves the call out. */
+    /** Volatile, so that the JIT compiler cannot eliminate the allocation. */
     @SuppressWarnings("UnusedVariable")
     private static volatile @Nullable Object made;
 
     private LateFault() {}
 
-    /** Throws the error now, if one waits for this thread. No compiler inlines an array of arrays whose outer length is 0. */
+    /** Throws this thread's pending error, if any. Allocating an empty two-dimensional array always calls into the JVM runtime. */
     static void raise() {
         made = new byte[0][0];
     }

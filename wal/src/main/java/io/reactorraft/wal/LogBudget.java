@@ -1,20 +1,20 @@
 package io.reactorraft.wal;
 
 /**
- * The disk space and cache memory that all groups of a log may use together. {@link WalConfig#cacheBytes} and
- * {@code RaftConfig.snapshotLogBytes} count for each group.
+ * The disk space and cache memory that all groups of a log may use together. In contrast, {@link WalConfig#cacheBytes} and
+ * {@code RaftConfig.snapshotLogBytes} apply to each group separately.
  *
- * @param diskBytes of the log's files. When they take three quarters of this, the groups with the oldest entries take snapshots. The
- *     budget grows to twice the size of all groups' latest snapshots, so that snapshots never cost more writing than the log. A log with
- *     one group has no budget. 16 segments, which is 1 GiB
- * @param cacheBytes of the newest entries in memory. Beyond it, the oldest entries of any group are read from the disk. 32 MiB, or four
- *     times {@link WalConfig#cacheBytes} if that is more
+ * @param diskBytes the budget for the log's files. At three quarters of it, the groups with the oldest entries take snapshots. The budget
+ *     grows to twice the total size of the groups' latest snapshots, so that snapshots never cause more writes than the log. It does not
+ *     apply to a log with one group. Defaults to 16 segments, which is 1 GiB
+ * @param cacheBytes the budget for cached entries. Above it, the oldest entries of any group are evicted, and must be read from disk.
+ *     Defaults to 32 MiB, or to four times {@link WalConfig#cacheBytes} if that is more
  */
 public record LogBudget(long diskBytes, long cacheBytes) {
     static final int DEFAULT_SEGMENTS = 16;
     static final long DEFAULT_CACHE_BYTES = 32L << 20;
 
-    /** A smaller budget would have every group take a snapshot for each segment. */
+    /** With a smaller budget, every group would take a snapshot for each segment. */
     private static final int FEWEST_SEGMENTS = 8;
 
     public LogBudget {
@@ -22,7 +22,7 @@ public record LogBudget(long diskBytes, long cacheBytes) {
         SnapshotConfig.require(cacheBytes >= 0, "cacheBytes must not be negative", cacheBytes);
     }
 
-    /** What suits a log of these sizes. */
+    /** Returns the default budget for a log with the given settings. */
     public static LogBudget of(WalConfig config) {
         long ofFourGroups = 4 * Math.min(config.cacheBytes(), Long.MAX_VALUE / 4);
         return new LogBudget(
@@ -37,7 +37,6 @@ public record LogBudget(long diskBytes, long cacheBytes) {
         return new LogBudget(diskBytes, cacheBytes);
     }
 
-    /** Refuses a budget that a log of these sizes cannot keep. */
     void check(WalConfig config) {
         SnapshotConfig.require(
                 diskBytes >= (long) FEWEST_SEGMENTS * config.segmentBytes(),

@@ -13,24 +13,24 @@ import java.util.Objects;
 import java.util.regex.Pattern;
 
 /**
- * The files of a log. Others may lie beside them, such as notes, copies and {@code lost+found}; they are left alone.
+ * The layout of a log's directory. Unrelated files, such as notes, copies and {@code lost+found}, are ignored.
  *
  * <pre>
- *   wal.lock            held while the log is open
- *   wal.mark            up to which record the log was durable
- *   wal/CYCLE/*.cq4     the segments of one opening, a Chronicle queue; CYCLE is that of the first
+ *   wal.lock            locked while the log is open
+ *   wal.mark            the number of the last record that is known to be durable
+ *   wal/CYCLE/*.cq4     one Chronicle queue for each time the log was opened; CYCLE is the number of its first segment
  * </pre>
  */
 record LogDirectory(Path root) {
     private static final String SEGMENTS = "wal";
 
-    /** The name of an opening's directory. The largest segment has a number of eight digits. */
+    /** Matches the name of a queue directory. Segment numbers have at most eight digits. */
     private static final Pattern QUEUE = Pattern.compile("[0-9]{8}");
 
-    /** A file that Chronicle makes in each directory. The log never reads it. */
+    /** A file that Chronicle creates in each queue directory. The log never reads it. */
     static final String CHRONICLES_OWN = "metadata.cq4t";
 
-    /** Where an opening whose first segment is {@code cycle} writes. */
+    /** Returns the directory of the queue whose first segment has the given number. */
     Path queue(int cycle) {
         return root.resolve(SEGMENTS).resolve(String.format(Locale.ROOT, "%08d", cycle));
     }
@@ -50,12 +50,9 @@ record LogDirectory(Path root) {
         return found;
     }
 
-    /**
-     * Removes files that became no segment from the directories of openings before {@code cycle}, and then the directories that hold
-     * nothing any more. What somebody else put there stays, with its directory.
-     */
+    /** Deletes leftover files in the queue directories before {@code cycle}, and then the empty directories. Unrelated files are kept. */
     void tidy(int cycle) throws IOException {
-        // A higher number is somebody's, such as a date.
+        // A directory with a higher number is not the log's. A user may have named it after a date.
         List<Path> earlier =
                 queues().stream().filter(queue -> firstCycle(queue) < cycle).toList();
         for (Path queue : earlier) {
@@ -67,7 +64,7 @@ record LogDirectory(Path root) {
     }
 
     private static void tidy(Path queue) throws IOException {
-        FileRights.restrict(Directories.parent(queue)); // an earlier version let others read them
+        FileRights.restrict(Directories.parent(queue)); // earlier releases let other users read them
         FileRights.restrict(queue);
         for (Path file : Directories.list(queue, LogDirectory::isLeftover)) {
             Files.delete(file);
@@ -77,12 +74,12 @@ record LogDirectory(Path root) {
         }
     }
 
-    /** The directories of all openings. People may keep others beside them. */
+    /** Returns all queue directories, and ignores other directories. */
     private List<Path> queues() throws IOException {
         return Directories.list(root.resolve(SEGMENTS), path -> firstCycle(path) >= 0 && Files.isDirectory(path));
     }
 
-    /** The first segment of an opening, which is the name of its directory; -1 where a name is not like that. */
+    /** Parses the number of the first segment from a queue directory's name. Returns -1 for any other name. */
     private static int firstCycle(Path queue) {
         String name = name(queue);
         return QUEUE.matcher(name).matches() ? Integer.parseInt(name) : -1;
@@ -99,7 +96,7 @@ record LogDirectory(Path root) {
         return Objects.toString(file.getFileName());
     }
 
-    /** Makes every directory on the way to a queue durable. */
+    /** Fsyncs the queue directory and its parents, up to the data directory. */
     void syncPathTo(Path queue) throws IOException {
         Directories.sync(queue);
         Directories.sync(root.resolve(SEGMENTS));

@@ -21,18 +21,16 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A report on the contents of a log on disk. The log is read while no node uses it, without any change, and without the
- * JVM flags that writing needs.
+ * A report on a log on disk. The inspection requires that no node is using the log. It changes nothing, and needs no JVM flags.
  *
- * <p>Its verdict is that of a start: it is damaged where, and only where, a node would refuse to start with it.
+ * <p>It runs the same recovery as a starting node, so it reports damage exactly if a node would refuse to start with this log.
  *
- * @param owner whose it is; null where no segment can tell
- * @param segments each by itself, oldest first
- * @param groups as they stand at the end of the log, or where the damage begins
- * @param tornTail where a write was cut off that was never acknowledged, by file and offset; the next start cuts it off.
- *     Null: nowhere
- * @param repair where the last batch is damaged, by file and offset; the next start mends it, and nothing is lost. Null: nowhere
- * @param damage why a node would refuse to start, in one line, by file and offset where there is one; null: it would start
+ * @param owner the cluster and node that the log belongs to, or null if no segment has a readable header
+ * @param segments a report on each segment file, oldest first
+ * @param groups the state of each group at the end of the log, or where the damage starts
+ * @param tornTail the file and offset of an incomplete, unacknowledged write that the next start discards, or null
+ * @param repair the file and offset of damage in the last batch that the next start repairs without data loss, or null
+ * @param damage a one-line reason why a node would refuse to start, with file and offset if known, or null if it would start
  */
 public record LogInspection(
         LogStore.@Nullable Owner owner,
@@ -42,7 +40,7 @@ public record LogInspection(
         @Nullable String repair,
         @Nullable String damage) {
 
-    /** A log in which nothing is to be mended. */
+    /** Creates a report on a log that needs no repair. */
     public LogInspection(
             LogStore.@Nullable Owner owner,
             List<SegmentReport> segments,
@@ -53,22 +51,22 @@ public record LogInspection(
     }
 
     /**
-     * One file.
+     * A report on one segment file.
      *
-     * @param usedBytes up to where records of it can be read
-     * @param firstRecord the number of the first one; 0 where there is none
-     * @param lastRecord the number of the last one; 0 where there is none
-     * @param records how many of each type
-     * @param end what ends the records; for people
+     * @param usedBytes the offset at which the readable records end
+     * @param firstRecord the number of the first record, or 0 if there is none
+     * @param lastRecord the number of the last record, or 0 if there is none
+     * @param records the number of records of each type
+     * @param end a human-readable reason why the records end
      */
     public record SegmentReport(
             Path file, long usedBytes, long firstRecord, long lastRecord, Map<String, Long> records, String end) {}
 
     /**
-     * One group.
+     * A report on one group.
      *
-     * @param firstIndex of the entries that the log holds; {@code lastIndex + 1} where it holds none
-     * @param snapshot the newest mark; its index is 0 where there is none
+     * @param firstIndex the index of the first entry in the log, or {@code lastIndex + 1} if there are no entries
+     * @param snapshot the latest snapshot that the log has recorded. Its index is 0 if there is none
      */
     public record GroupReport(
             String id,
@@ -79,10 +77,10 @@ public record LogInspection(
             SnapshotMetadata snapshot) {}
 
     /**
-     * Reads the log in a data directory. Blocks, for as long as reading all of it takes.
+     * Inspects the log in a data directory. Blocks until the whole log has been read.
      *
-     * @throws StartRefusedException where a live process uses it
-     * @throws IOException where there is no log, or it cannot be read
+     * @throws StartRefusedException if a running process is using the directory
+     * @throws IOException if there is no log, or it cannot be read
      */
     public static LogInspection of(Path directory) throws IOException {
         if (!Files.isDirectory(directory)) {

@@ -25,10 +25,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Opens a directory as a writable log. It locks the directory, recovers the log, begins a segment, and only then
- * deletes obsolete files.
+ * Opens a directory as a writable log. It locks the directory, recovers the log, starts a segment, and only then deletes obsolete files.
  *
- * <p>On the log's thread. Until everything was read and found good, nothing on disk is changed but the lock's file.
+ * <p>Runs on the log's thread. Only the lock file is changed until the whole log has been read and validated.
  */
 final class LogOpening {
     private static final Logger log = LoggerFactory.getLogger(LogOpening.class);
@@ -42,7 +41,7 @@ final class LogOpening {
         this.owner = owner;
     }
 
-    /** Makes the directory where there is none, and takes it. */
+    /** Creates the directory if necessary, and locks it. */
     DirectoryLock lock() {
         try {
             makeDirectory();
@@ -52,7 +51,7 @@ final class LogOpening {
         }
     }
 
-    /** Its name is durable, and so are those of the directories above it that were missing. */
+    /** Creates the directory and any missing parents, and makes their directory entries durable. */
     private void makeDirectory() throws IOException {
         Path directory = root.toAbsolutePath();
         Path there = directory;
@@ -69,11 +68,11 @@ final class LogOpening {
         try {
             Directories.sync(directory);
         } catch (AccessDeniedException notOurs) {
-            return; // whoever may write into it need not be allowed to read it, and only readers can sync
+            return; // an fsync needs read permission, which a writable directory may not grant
         }
     }
 
-    /** Reads the log back into the groups and begins a segment after it. {@code check} gets the data id first, and may throw. */
+    /** Recovers the groups from the log, and starts a new segment. In between, {@code check} receives the data id, and may throw. */
     WalWriter open(Wiring wiring, DirectoryLock held, Consumer<ByteString> check) {
         try {
             LogDirectory directory = new LogDirectory(root);
@@ -88,10 +87,7 @@ final class LogOpening {
         }
     }
 
-    /**
-     * The collaborators from which the writer is built. The {@code reader} is told which files exist, and prepares new
-     * files.
-     */
+    /** The collaborators from which the writer is built. The {@code reader} is notified of the current segments, and prepares new files. */
     record Wiring(Sizes sizes, GroupLogs groups, SyncTimer timer, Disk disk, LogReader reader) {
 
         WalConfig config() {
@@ -121,10 +117,10 @@ final class LogOpening {
         }
         forceTail(found.live());
         if (found.tear() == null) {
-            giveBack(found.segments()); // before more is asked for: it may be the last room there is
+            giveBack(found.segments()); // before allocating a new segment, which may need this space
         }
         int cycle = 1 + found.segments().stream().mapToInt(Segment::cycle).max().orElse(0);
-        directory.tidy(cycle + 1); // also what a failed opening left in the place of this one
+        directory.tidy(cycle + 1); // includes leftovers of a failed start with the same segment number
         Path queue = directory.queue(cycle);
         WalMark mark = WalMark.open(root, start.getDataId());
         RepairNote note = new RepairNote(start.getChecksumSeed());
@@ -178,9 +174,9 @@ final class LogOpening {
     }
 
     /**
-     * What a killed process wrote may be in the page cache alone; it counts from now on, so it must be durable. A sync
-     * alone does not make sure of that: after one that failed, the kernel takes the pages for clean and writes nothing. So
-     * what counts of the last segment is written anew, each byte in its place.
+     * Makes the recovered part of the last segment durable, because a killed process may have left it only in the page cache. An fsync
+     * alone is not enough: after a failed fsync, the kernel considers the pages clean and skips them. So the bytes are first rewritten in
+     * place.
      */
     private static void forceTail(List<Segment> live) throws IOException {
         if (live.isEmpty()) {
@@ -206,7 +202,7 @@ final class LogOpening {
         }
     }
 
-    /** What segments of earlier openings do not use is the disk's again: most of them, where little was written. */
+    /** Truncates the segments of earlier runs to their used size, which frees their preallocated space. */
     private static void giveBack(List<Segment> segments) throws IOException {
         for (Segment segment : segments) {
             long used = (segment.bytes() + Disk.PAGE - 1) & -Disk.PAGE;

@@ -17,8 +17,8 @@ import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 
 /**
- * The second thread of a log: it reads entries for followers that fell behind and prepares files, so that neither holds up
- * a commit. Files come before the reads that wait: a thousand groups may read at once, and writes wait for the next segment.
+ * The log's second thread. It reads entries for lagging followers and prepares segment files, so that neither delays a commit. File tasks
+ * have priority over queued reads, because a thousand groups may be reading while writes wait for the next segment.
  */
 final class LogReader implements Executor {
     private final String name;
@@ -29,7 +29,7 @@ final class LogReader implements Executor {
     private final Queue<Runnable> urgent = new ConcurrentLinkedQueue<>();
     private final StoreThread thread;
 
-    /** It closes {@code last} when it ends. */
+    /** The thread closes {@code last} when it stops. */
     LogReader(String name, int maxQueued, AutoCloseable last) {
         this.name = name;
         this.maxQueued = maxQueued;
@@ -40,12 +40,12 @@ final class LogReader implements Executor {
         });
     }
 
-    /** What the checksums of the log begin with; on the log's thread, before the first read. */
+    /** Sets the log's checksum seed. Called on the log's thread before the first read. */
     void begin(long seed) {
         execute(() -> entries.seed(seed));
     }
 
-    /** Which files there are from now on; on the log's thread. */
+    /** Updates the list of segments. Called on the log's thread. */
     void segments(List<Segment> current) {
         current.forEach(segment -> segments.put(segment.cycle(), segment));
         int first = current.get(0).cycle();
@@ -54,7 +54,7 @@ final class LogReader implements Executor {
         }
     }
 
-    /** Reads on this thread and signals there. */
+    /** Reads the entries on the reading thread, and emits them there. */
     Mono<List<Entry>> read(GroupLog group, long from, long to, long maxBytes) {
         return read(() -> entries.read(group, from, to, maxBytes));
     }
@@ -70,7 +70,7 @@ final class LogReader implements Executor {
             thread.execute(() -> {
                 try {
                     runUrgent();
-                } finally { // the node waits for an answer
+                } finally { // the node waits for the result, even if a file task has failed
                     waiting.decrementAndGet();
                     read(reading, found);
                 }
@@ -84,7 +84,7 @@ final class LogReader implements Executor {
     private void read(Callable<List<Entry>> reading, Sinks.One<List<Entry>> found) {
         try {
             found.tryEmitValue(reading.call());
-        } catch (Throwable failed) { // also a lack of memory: the node waits for an answer
+        } catch (Throwable failed) { // includes OutOfMemoryError, because the node waits for a result
             found.tryEmitError(SystemErrors.ofFile(failed, entries.file()));
             entries.close();
         }
@@ -108,7 +108,6 @@ final class LogReader implements Executor {
         }
     }
 
-    /** See {@link StoreThread#end}. */
     Mono<Void> end() {
         return thread.end();
     }

@@ -4,7 +4,7 @@ import io.reactorraft.proto.SnapshotMetadata;
 import io.reactorraft.wal.internal.groups.GroupLog;
 import java.io.IOException;
 
-/** The mark of a snapshot whose bytes are durable: from here on it stands in for the entries it covers (§7). */
+/** Records in the log that a snapshot is durable. From then on, the snapshot replaces the entries that it covers (Raft paper, §7). */
 record Mark(GroupLog group, SnapshotMetadata snapshot) implements Work.Write {
 
     @Override

@@ -18,10 +18,10 @@ import reactor.core.publisher.Sinks;
  * The resources of an open log: its two threads and its lock, with the order in which they are acquired and released.
  *
  * <pre>
- *   open:   lock ▶ read back ▶ the node's check ▶ begin a segment ▶ opened
- *   close:  log's thread drains, syncs, closes its files ▶ reading thread drains ▶ lock given up ▶ closed
- *   refusal: log's thread ends ▶ reading thread ends ▶ lock given up ▶ opened, with the error
- *   failure: the log's thread ends with its error; reading goes on until the store is closed
+ *   open:   lock ▶ recover ▶ the node's check ▶ start a segment ▶ opened
+ *   close:  log's thread drains, fsyncs, closes its files ▶ reading thread drains ▶ unlock ▶ closed
+ *   refusal: log's thread ends ▶ reading thread ends ▶ unlock ▶ opened, with the error
+ *   failure: the log's thread ends with its error; reading continues until the store is closed
  * </pre>
  */
 final class OpenLog {
@@ -49,12 +49,12 @@ final class OpenLog {
         this.released = reader.end();
     }
 
-    /** Begins to open the log. The check runs once the log is read back, and before any file changes. */
+    /** Starts opening the log. The check runs after recovery, and before any file is changed. */
     void begin(Function<LogStore.Owner, Mono<Void>> ofOwner) {
         check = ofOwner;
         thread.start()
                 .map(writer -> ownerOf(writer.dataId()))
-                .onErrorResume(this::failOnceReleased) // who tries again at once finds the directory free
+                .onErrorResume(this::failOnceReleased) // unlocks first, so that an immediate retry works
                 .subscribe(opened::tryEmitValue, opened::tryEmitError);
     }
 
@@ -62,7 +62,7 @@ final class OpenLog {
         return new LogStore.Owner(owner.clusterId(), owner.nodeId(), dataId);
     }
 
-    /** Tells how the opening went, if that is the log which is asked for. */
+    /** Emits the result of opening the log. Fails if the caller asks for a different owner or directory. */
     Mono<LogStore.Owner> opened(LogStore.Owner asked, Path askedDirectory) {
         return owner.equals(asked) && directory.equals(askedDirectory)
                 ? opened.asMono()
@@ -70,7 +70,7 @@ final class OpenLog {
                         + "; make another for " + askedDirectory));
     }
 
-    /** What was recovered and what came since; refused before it is there and once it is given up. */
+    /** Returns the state of all groups. Throws before the log has been recovered, and after it is closed. */
     GroupLogs groups() {
         if (thread.writer() == null && !isBeingChecked) {
             throw new IllegalStateException("the log in " + directory + " is not open yet: wait for open()");
@@ -89,7 +89,7 @@ final class OpenLog {
         return reader;
     }
 
-    /** Idempotent. It goes on if the subscriber leaves. */
+    /** Closes the log. Idempotent, and continues even if the subscriber cancels. */
     Mono<Void> close() {
         closing = true;
         closed.tryEmitEmpty();
@@ -107,7 +107,7 @@ final class OpenLog {
         return opening.open(wiring, held, this::awaitCheck);
     }
 
-    /** The log's thread has nothing else to do before the log is open. */
+    /** Blocking is safe here, because the log's thread has no other work until the log is open. */
     private void awaitCheck(ByteString dataId) {
         isBeingChecked = true;
         try {
@@ -117,7 +117,7 @@ final class OpenLog {
         }
     }
 
-    /** Deferred, or {@code then} would throw an error that Reactor takes for fatal, and nobody would be told. */
+    /** The error is deferred. Otherwise {@code then} would throw errors that Reactor considers fatal, instead of signalling them. */
     private <T> Mono<T> failOnceReleased(Throwable failure) {
         return released.onErrorComplete().then(Mono.defer(() -> Mono.error(failure)));
     }

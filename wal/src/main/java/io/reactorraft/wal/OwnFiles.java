@@ -7,20 +7,19 @@ import java.nio.file.OpenOption;
 import java.nio.file.Path;
 
 /**
- * Makes files and directories that only their owner may read: logs, snapshots and backups hold every value of the state machine.
- *
- * <p>A file system without such rights gets plain files.
+ * Creates files and directories that only their owner can read, because logs, snapshots and backups contain all application data. On a file
+ * system without POSIX permissions, the default permissions apply.
  */
 public final class OwnFiles {
 
     private OwnFiles() {}
 
-    /** Opens a file. Where the options create it, it gets the rights {@code 0600}. */
+    /** Opens a file. If the options create the file, it gets the permissions {@code 0600}. */
     public static FileChannel open(Path file, OpenOption... options) throws IOException {
         return FileRights.open(file, options);
     }
 
-    /** Makes a directory, and those above it that are missing, with the rights {@code 0700}. One that is there stays as it is. */
+    /** Creates a directory and any missing parents with the permissions {@code 0700}. Existing directories are not changed. */
     public static void createDirectories(Path directory) throws IOException {
         FileRights.createDirectories(directory);
     }

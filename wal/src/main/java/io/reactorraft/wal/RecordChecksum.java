@@ -5,13 +5,11 @@ import java.nio.ByteOrder;
 import java.util.zip.CRC32C;
 
 /**
- * The checksum of a record: CRC-32C, begun with a seed that only the log knows.
+ * The checksum of a record: CRC-32C with a random seed that clients do not know. Not thread-safe.
  *
- * <p>Recovery looks for records after a torn tail, as one that is whole may prove that the tail had been durable. Without a
- * seed a command could hold bytes that look like such a record, and make a node refuse to start. The first record of a
- * segment tells the seed, so it alone goes without; it is never looked for anywhere but at its place.
- *
- * <p>Not thread-safe.
+ * <p>Recovery searches for valid records after an incomplete write, because such a record can prove that durable data was lost. Without the
+ * seed, a command could contain bytes that look like such a record, and prevent the node from starting. The first record of a segment
+ * stores the seed, so only its checksum is unseeded. The search ignores records of that type.
  */
 final class RecordChecksum {
     private final CRC32C crc = new CRC32C();
@@ -21,12 +19,10 @@ final class RecordChecksum {
         seed(seed);
     }
 
-    /** From here on of another log. */
     void seed(long other) {
         ByteBuffer.wrap(seed).order(ByteOrder.LITTLE_ENDIAN).putLong(other);
     }
 
-    /** Begins the checksum of a record of that type. */
     RecordChecksum begin(byte type) {
         return begin(type != RecordType.SEGMENT_START.code());
     }
@@ -37,7 +33,7 @@ final class RecordChecksum {
         return this;
     }
 
-    /** Clears the buffer's position and limit. */
+    /** Adds the bytes to the checksum, and resets the buffer's position and limit. */
     RecordChecksum update(ByteBuffer bytes, int from, int length) {
         crc.update(bytes.limit(from + length).position(from));
         bytes.clear();

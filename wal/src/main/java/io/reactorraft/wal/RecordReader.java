@@ -7,11 +7,10 @@ import java.nio.channels.FileChannel;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Walks the records of one segment, reading the file itself: recovery trusts checksums of ours, never the state that
- * Chronicle keeps beside them.
+ * Scans the records of one segment without Chronicle, because recovery trusts only the log's own checksums. Not thread-safe.
  *
- * <p>A segment is a sequence of Chronicle documents, each a header of 32 bits and its body: bit 31 not ready, bit 30
- * metadata of Chronicle's own, below them the length. A zero header is where writing ended. Not thread-safe.
+ * <p>A segment is a sequence of Chronicle documents, each with a 32-bit header and a body. Bit 31 of the header means "not ready", bit 30
+ * marks Chronicle's metadata, and the other bits hold the length. A zero header marks the end of the written data.
  */
 final class RecordReader {
     private static final int NOT_READY = 0x8000_0000;
@@ -19,7 +18,7 @@ final class RecordReader {
     private static final int LENGTH_MASK = 0x3FFF_FFFF;
     private static final int END_OF_FILE = NOT_READY | METADATA;
 
-    /** So often a search for a proof looks at each byte, on average, before it gives up. */
+    /** {@link #findProof} gives up after it has checksummed this many times the size of the file. */
     private static final int CHECKED_TIMES = 16;
 
     private final RecordChecksum checksum = new RecordChecksum(0);
@@ -38,30 +37,28 @@ final class RecordReader {
     private String stop = "";
     private boolean endsClean;
 
-    /** What the checksums of all records but the first one of a segment begin with. */
     void seed(long seed) {
         checksum.seed(seed);
     }
 
-    /** Begins at the first document of a file. */
     void start(FileChannel channel) throws IOException {
         start(channel, 0);
     }
 
-    /** Begins at the document of a file that stands there. */
+    /** Starts at the document at the given file offset. */
     void start(FileChannel channel, long document) throws IOException {
         window.attach(channel);
         goTo(document);
     }
 
-    /** Begins at the record of a file that stands there. The last record of its document says where the next one stands. */
+    /** Starts at a record inside a document. The document's end is then found by the flag on its last record. */
     void startAtRecord(FileChannel channel, long record) throws IOException {
         start(channel, record);
         window.beginSmall();
         documentEnd = Long.MAX_VALUE;
     }
 
-    /** Begins at the first record of a document of that length in memory. */
+    /** Starts at the first record of a document body in memory. */
     void start(ByteBuffer document, int bytes) {
         window.show(document, bytes);
         goTo(0);
@@ -76,11 +73,11 @@ final class RecordReader {
     }
 
     /**
-     * Mends the place at which the walk ended, if a {@link RepairNote} can, and goes back after the last document that was read whole.
+     * Tries to repair the data at which the scan stopped, in memory, using a {@link RepairNote}. On success, the scan resumes after the
+     * last complete document.
      *
-     * @param seed of the log
-     * @param lastRecord the last record that was read
-     * @return what was mended; null: nothing
+     * @param lastRecord the number of the last record that was read
+     * @return the repaired bytes, or null if nothing was repaired
      */
     RepairNote.@Nullable Mended mend(FileChannel channel, long seed, long lastRecord) throws IOException {
         RepairNote.Mended mended = new RepairNote(seed).mend(channel, wholeUpTo, lastRecord);
@@ -91,9 +88,9 @@ final class RecordReader {
         return mended;
     }
 
-    /** Moves on to the next record; false where none is, and {@link #stop} then says why. */
+    /** Advances to the next record. Returns false if there is no valid record, and {@link #stop} then gives the reason. */
     boolean next() throws IOException {
-        wholeUpTo = closed; // the record before this one was not refused
+        wholeUpTo = closed; // the caller has accepted the previous record
         while (nextOffset >= documentEnd) {
             if (!nextDocument()) {
                 return false;
@@ -112,37 +109,36 @@ final class RecordReader {
         return true;
     }
 
-    /** What ended the walk, for people. */
+    /** Returns a human-readable reason why the scan stopped. */
     String stop() {
         return stop;
     }
 
-    /** Whether the walk ended where writing ended, and not at something broken. */
+    /** Whether the scan stopped at the end of the written data, and not at invalid data. */
     boolean endsClean() {
         return endsClean;
     }
 
-    /** Ends the walk at this record, which is whole and yet not what belongs here. */
+    /** Records why the caller stops at the current record, which has a valid checksum but does not belong here. */
     void refuse(String why) {
         stop = why;
     }
 
-    /** Of this record; after the walk has ended, of the place where it did. */
+    /** Returns the offset of the current record, or the offset at which the scan stopped. */
     long offset() {
         return offset;
     }
 
-    /** Where in the file the document with this record stands. */
+    /** Returns the file offset of the document that contains the current record. */
     long documentStart() {
         return documentStart;
     }
 
-    /** Whether this record is the last one of its document. */
     boolean endsDocument() {
         return (flags & RecordLayout.LAST_OF_DOCUMENT) != 0;
     }
 
-    /** One past the last byte of this record. */
+    /** Returns the offset just after the current record. */
     long end() {
         return nextOffset;
     }
@@ -155,46 +151,46 @@ final class RecordReader {
         return type;
     }
 
-    /** Of a mark: whether the log is empty after it. */
+    /** For a snapshot mark: whether the group's log restarts, empty, after the snapshot. */
     boolean logBegins() {
         return (flags & RecordLayout.LOG_BEGINS) != 0;
     }
 
-    /** Of the record's head; 0: none. */
+    /** Returns the group number in the record's header, or 0 if the record belongs to no group. */
     int group() {
         return group;
     }
 
-    /** Valid until the walk goes on. */
+    /** Returns the payload, which is valid until the reader advances. */
     ByteBuffer payload() {
         return window.slice(offset + RecordLayout.PAYLOAD, length);
     }
 
-    /** Reads term and index of the entry that this record is, and nothing else of it. */
+    /** Reads only the term and index of the current record, which must be an entry. */
     void entry(EntryHead into) {
         into.read(window, offset + RecordLayout.PAYLOAD, length);
     }
 
     /**
-     * Looks for a record after {@code from} which proves that record {@code lost} had been durable, whatever stands
-     * between. The first record of a segment is none, as its checksum has no seed.
+     * Searches the bytes after {@code from} for a valid record that proves that record {@code lost} was once durable. The first record of a
+     * segment is never accepted as proof, because its checksum has no seed.
      *
-     * <p>What stands there may be of a client's making, and look like large records without end, each of which costs a
-     * checksum. So the search ends when {@value #CHECKED_TIMES} times the file were checked: {@code wal.mark} still knows.
+     * <p>A client's data could imitate many large records, each of which costs a checksum. So the search stops after checksumming
+     * {@value #CHECKED_TIMES} times the file size. Recovery then relies on {@code wal.mark}.
      *
-     * @return where it begins; -1: there is none
+     * @return the offset of that record, or -1 if none was found
      */
     long findProof(long from, long lost) throws IOException {
         long highest = lost + window.fileSize() / RecordLayout.PAYLOAD;
         long toCheck = CHECKED_TIMES * window.fileSize();
         for (long at = (from + 3) & ~3L; window.has(at, RecordLayout.PAYLOAD); at += 4) {
             if (at % Disk.PAGE == 0 && window.isZeroPage(at)) {
-                at += Disk.PAGE - RecordLayout.NUMBER - Long.BYTES; // the next number is partly on the next page
+                at += Disk.PAGE - RecordLayout.NUMBER - Long.BYTES; // the next number overlaps the following page
                 continue;
             }
             long candidate = window.getLong(at + RecordLayout.NUMBER);
             if (candidate <= lost || candidate > highest) {
-                continue; // nearly always: zeros, or what stood there before
+                continue; // the usual case: zeros or stale data
             }
             int unsynced = RecordLayout.unsynced(window.get(at + RecordLayout.FLAGS));
             RecordType found = RecordType.of(window.get(at + RecordLayout.TYPE));
@@ -219,7 +215,7 @@ final class RecordReader {
     private boolean nextDocument() throws IOException {
         long at = (nextOffset + 3) & ~3L;
         if (!window.has(at, SegmentWriter.HEADER)) {
-            endsClean = at == window.fileSize(); // what was not used was given back
+            endsClean = at == window.fileSize(); // the unused space was truncated
             return stop(at, "the file ends");
         }
         int header = window.getInt(at);
@@ -239,7 +235,7 @@ final class RecordReader {
         return true;
     }
 
-    /** Takes on the head of the record at {@code at}. What is wrong with the record; null: nothing. */
+    /** Loads the header of the record at {@code at}, and validates the record. Returns the problem, or null if the record is valid. */
     private @Nullable String fault(long at, long limit) throws IOException {
         if (at + RecordLayout.PAYLOAD > limit || !window.has(at, RecordLayout.PAYLOAD)) {
             return "a record is cut short";
@@ -272,12 +268,12 @@ final class RecordReader {
         return null;
     }
 
-    /** Piece by piece: a length that is damaged must not fill the memory. */
+    /** Verifies the checksum in pieces, so that a corrupt length cannot exhaust the memory. */
     private boolean matches(int expected, long at, byte code, int size) throws IOException {
         checksum.begin(code);
         for (int done = 0; done < size; done += FileWindow.STEP) {
             int piece = Math.min(size - done, FileWindow.STEP);
-            int unchecked = done == 0 ? RecordLayout.LENGTH : 0; // the checksum itself
+            int unchecked = done == 0 ? RecordLayout.LENGTH : 0; // skips the checksum field
             if (!window.has(at + done, piece)) {
                 return false;
             }

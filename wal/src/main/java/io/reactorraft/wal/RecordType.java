@@ -2,23 +2,23 @@ package io.reactorraft.wal;
 
 import org.jspecify.annotations.Nullable;
 
-/** The type of a record. The codes are on disk: a code once used is never used again. */
+/** The type of a record. The codes are stored on disk, so a code must never be reused. */
 enum RecordType {
     /** A {@code SegmentStart}: the first record of a segment. */
     SEGMENT_START(1),
-    /** A {@code GroupStart}: a group as it stands here. */
+    /** A {@code GroupStart}: the state of a group at this point in the log. */
     GROUP_START(2),
     ENTRY(3),
-    /** A {@code Truncation}: entries after one are gone. */
+    /** A {@code Truncation}: the entries after an index are removed. */
     TRUNCATE(4),
     HARD_STATE(5),
     /** A {@code SnapshotMetadata}. */
     SNAPSHOT_MARK(6),
-    /** A {@code GroupStart} with the id alone: the group is gone, and its number is free. */
+    /** A {@code GroupStart} with only the id: the group is deleted, and its number is free. */
     GROUP_DELETED(7),
-    /** A {@code GroupStart} with the id alone: a new group may have the id of a deleted one. */
+    /** A {@code GroupStart} with only the id: a new group may use the id of this deleted group. */
     ID_REUSED(8),
-    /** A {@code GroupStart} of an empty group with a data id of its own. It may have the id of a deleted group. */
+    /** A {@code GroupStart} of an empty group with a new data id. The group id may be that of a deleted group. */
     GROUP_REJOINED(9);
 
     private static final RecordType[] ALL = values();
@@ -33,7 +33,7 @@ enum RecordType {
         return code;
     }
 
-    /** The type of a code; null where no version so far has used it. */
+    /** Returns the type with this code, or null if the code is unknown. */
     static @Nullable RecordType of(byte code) {
         for (RecordType type : ALL) {
             if (type.code == code) {

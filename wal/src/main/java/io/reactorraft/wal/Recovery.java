@@ -28,10 +28,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads a log back: every record of every segment, in order, or a refusal that names the place.
+ * Replays all records of all segments in order, without changing any file. It rejects a damaged log, naming the file and offset.
  *
- * <p>The one thing that may be missing is a tail that nobody was ever told of: the last segment may end anywhere, as long
- * as {@link WalMark} does not say that more was durable, and no later record says so. Nothing on disk is changed here.
+ * <p>Only unacknowledged data at the end may be missing, which is called a torn tail. So the last segment may end anywhere, unless the
+ * {@link WalMark} or a later record proves that more data was durable.
  */
 final class Recovery {
     private static final Logger log = LoggerFactory.getLogger(Recovery.class);
@@ -47,7 +47,7 @@ final class Recovery {
     private final List<Segment> obsolete = new ArrayList<>();
     private @Nullable SegmentHead owner;
 
-    /** Files without a head, each with the refusal that says where it breaks off. */
+    /** The files without a complete header, each with the error to report if that file turns out to be needed. */
     private final Map<Segment, StartRefusedException> halfMade = new LinkedHashMap<>();
 
     private @Nullable String tear;
@@ -57,7 +57,7 @@ final class Recovery {
     private long lastValidRecord;
     private long nextWord = System.nanoTime() + NANOS_BETWEEN_WORDS;
 
-    /** @param expected whose log it must be; null: whoever's */
+    /** {@code expected} is the required owner of the log, or null to accept any owner. */
     Recovery(LogDirectory directory, LogStore.@Nullable Owner expected, GroupLogs groups) {
         this.directory = directory;
         this.expected = expected;
@@ -65,15 +65,15 @@ final class Recovery {
     }
 
     /**
-     * The result of the recovery. The recovered groups are in the {@link GroupLogs} that the caller has passed.
+     * The result of the recovery. The recovered groups are in the {@link GroupLogs} that the caller passed.
      *
-     * @param owner the oldest head; null in a new log
-     * @param tear where a tail that was never acknowledged was torn; null: nowhere
-     * @param repair what is to be written into the last segment to mend it; null: nothing
-     * @param lastRecord the number of the last valid record that stays
+     * @param owner the header of the oldest segment, or null for a new log
+     * @param tear the location of an incomplete, unacknowledged write at the end, or null
+     * @param repair the bytes that must be written to repair the last segment, or null
+     * @param lastRecord the number of the last valid record that is kept
      * @param live the segments that hold records, oldest first
-     * @param obsolete to be removed once the next segment is durable
-     * @param format the version that the log has reached; it never goes back
+     * @param obsolete the segments to delete once the next segment is durable
+     * @param format the log's format version, which never decreases
      */
     record Result(
             @Nullable SegmentHead owner,
@@ -84,7 +84,6 @@ final class Recovery {
             List<Segment> obsolete,
             int format) {
 
-        /** All segments that were found. */
         List<Segment> segments() {
             return Stream.concat(live.stream(), obsolete.stream()).toList();
         }
@@ -115,7 +114,7 @@ final class Recovery {
         return new Result(owner, tear, repair, lastRecord, live, obsolete, format);
     }
 
-    /** A large log takes its time; nobody should have to guess whether it is stuck. */
+    /** Logs progress periodically, so that the recovery of a large log does not look like a hang. */
     private void sayHowFar(int segments, int of) {
         if (System.nanoTime() >= nextWord) {
             nextWord = System.nanoTime() + NANOS_BETWEEN_WORDS;
@@ -124,8 +123,8 @@ final class Recovery {
     }
 
     /**
-     * The heads of all segments. One without a head is a file that a crash left half made; several crashes, or starts that
-     * failed, leave several. That nothing of the log was in them shows when those around them chain.
+     * Reads the headers of all segments. Each crash or failed start can leave a file without a complete header. Such a file held no data if
+     * the record numbers of the segments around it are contiguous.
      */
     private List<SegmentHead> heads(List<Segment> segments) throws IOException {
         List<SegmentHead> heads = new ArrayList<>();
@@ -188,11 +187,11 @@ final class Recovery {
         }
     }
 
-    /** Replays a segment as far as it counts: up to the record {@code limit}, as the head of the next segment says. */
+    /** Replays a segment up to record {@code limit}, which the header of the next segment names as its predecessor. */
     private void replay(SegmentHead head, long limit) throws IOException {
         Segment segment = head.segment();
         if (limit == head.previous()) {
-            obsolete.add(segment); // an opening that wrote nothing; the next segment took its place
+            obsolete.add(segment); // that run wrote nothing, and the next segment replaced this one
             return;
         }
         boolean first = live.isEmpty();
@@ -236,12 +235,12 @@ final class Recovery {
         (idle ? obsolete : live).add(segment);
     }
 
-    /** Replays what the reader finds. Answers where the last record ends; {@code end}, if there is none. */
+    /** Replays records until the reader stops. Returns the end offset of the last record, or {@code end} if there was none. */
     private long replayUpTo(long limit, SegmentHead head, long end) throws IOException {
         long lastEnd = end;
         while (lastRecord < limit && reader.next()) {
             if (repair != null && reader.number() <= lastRecord) {
-                continue; // it was read before its document was mended
+                continue; // already replayed before its document was repaired
             }
             if (reader.number() != lastRecord + 1) {
                 reader.refuse("record " + reader.number() + " stands where " + (lastRecord + 1) + " belongs");
@@ -254,9 +253,9 @@ final class Recovery {
     }
 
     /**
-     * The last segment ends here. That is a torn tail, unless what follows proves that it had been durable.
+     * Checks the end of the last segment. Invalid data there is an incomplete write, unless a later record proves that it was durable.
      *
-     * @param lastEnd where the last valid record ends: a damaged length may have led the walk past records that are whole
+     * @param lastEnd the end of the last valid record. The search starts there, because a corrupt length may have skipped valid records
      */
     private void checkTail(Segment segment, long lastEnd) throws IOException {
         checkNothingProvesMore(segment, lastEnd);
@@ -265,7 +264,7 @@ final class Recovery {
         }
     }
 
-    /** Refuses where a record after {@code from} proves that the next one had been durable, which the reader did not find. */
+    /** Throws if a record after {@code from} proves that the next record, which is missing, was once durable. */
     private void checkNothingProvesMore(Segment segment, long from) throws IOException {
         long proof = reader.findProof(from, lastRecord + 1);
         if (proof >= 0) {
@@ -274,7 +273,7 @@ final class Recovery {
         }
     }
 
-    /** Records are missing after this segment: if a file without a head follows it, that is where they were. */
+    /** Called if records are missing after this segment. If a later file has no valid header, reports that file as the damaged one. */
     private void blameTheHeadless(Segment segment) {
         halfMade.forEach((headless, refusal) -> {
             if (headless.cycle() > segment.cycle()) {
@@ -283,7 +282,7 @@ final class Recovery {
         });
     }
 
-    /** A file without a head counts for nothing, unless something in it proves that its head had been durable. */
+    /** Marks files without a header as obsolete. Throws if a record in such a file proves that its header was once durable. */
     private void checkHalfMade() throws IOException {
         for (Segment segment : halfMade.keySet()) {
             try (FileChannel channel = open(segment)) {
@@ -328,7 +327,7 @@ final class Recovery {
                 case SEGMENT_START -> {
                     connects(segment, lastRecord == head.previous(), "the start of a segment in its midst");
                     format = Math.max(format, head.start().getFormatVersion());
-                    groups.deleted().clear(); // the head repeats those that are still remembered
+                    groups.deleted().clear(); // the header lists the deleted ids that are still remembered
                 }
                 case GROUP_START -> groupStart(head, GroupStart.parseFrom(reader.payload()));
                 case ENTRY -> entry(segment);
@@ -399,7 +398,7 @@ final class Recovery {
         return FileChannel.open(segment.path(), StandardOpenOption.READ);
     }
 
-    /** The system does not say which file it could not read, nor where, unless it could not even open it. */
+    /** Adds the file and offset to a read error. The JDK names the file only if opening it fails. */
     private IOException unreadable(Segment segment, IOException e) {
         return e instanceof FileSystemException
                 ? e

@@ -11,26 +11,26 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Parity data with which one damaged page at the end of a segment can be repaired. It is written after the last
- * document, in pages of its own, and made durable by the same sync. The next document overwrites it.
+ * Parity data that can repair one damaged page at the end of a segment. The note is written on separate pages after the last document, and
+ * the same fsync makes both durable. The next document overwrites the note. Not thread-safe.
  *
- * <p>A flipped bit in the last batch looks like a write that a power cut tore: nothing follows that proves the batch durable, and
- * {@code wal.mark} may lag. With the note nobody has to know which it was. An acknowledged batch is read back whole. One that was
- * never acknowledged may be read back too, as any that reached the disk.
+ * <p>A flipped bit in the last batch looks like a write that a power failure interrupted, because no later record proves that the batch was
+ * durable, and {@code wal.mark} may lag. With the note, recovery need not distinguish the two cases. An acknowledged batch is recovered
+ * completely. An unacknowledged batch may be recovered too, like any other batch that reached the disk.
  *
- * <p>The note covers the pages on which the last document stands, from the beginning of the first one: small batches share a page,
- * which each of them writes again.
+ * <p>The note covers the pages of the last document, from the start of its first page. That includes earlier small batches on the same
+ * page, because each write rewrites the whole page.
  *
- * <p>The parity of a single page is a copy. The constant keeps it from looking like records. Format 1 ends a segment at the first
- * header of zeros, so a version that knows no notes passes over them. The seed keeps a command from holding bytes that look like a
- * note, as with {@link RecordChecksum}. Not thread-safe.
+ * <p>The parity of a single page would be a copy of that page, so it is XORed with a constant to keep it from looking like records.
+ * Releases without notes ignore them, because a segment ends at the first zero header. As in {@link RecordChecksum}, the seed prevents a
+ * command from imitating a note.
  */
 final class RepairNote {
 
-    /** Longer documents have none: a batch is closed at 1 MiB, so these hold one large record. */
+    /** Larger documents get no note. Batches are split at 1 MiB, so such a document consists of one large record. */
     private static final int MAX_COVERED = (2 << 20) + Disk.PAGE;
 
-    /** What a note takes at most. */
+    /** The maximum size of a note. */
     static final int MAX_BYTES = 2 * Disk.PAGE;
 
     private static final long MAGIC = 0x7269_6170_6572_5252L;
@@ -42,7 +42,7 @@ final class RepairNote {
 
     private final RecordChecksum crc;
 
-    /** Arrays, as the compiler then works on many words at once. */
+    /** Plain arrays let the JIT compiler vectorise the XOR loop. */
     private final long[] parity = new long[PAGE / Long.BYTES];
 
     private final long[] words = new long[PAGE / Long.BYTES];
@@ -51,24 +51,20 @@ final class RepairNote {
         this.crc = new RecordChecksum(seed);
     }
 
-    /**
-     * A page, or what is used of the last one, as it was written.
-     *
-     * @param offset in the file
-     */
+    /** The original content of a damaged page, or of its used part, and its offset in the file. */
     record Mended(long offset, ByteBuffer bytes) {}
 
-    /** Where the note after {@code end} lies: on the page after that with the last byte and the zeros after it. */
+    /** Returns the offset of the note for a document that ends at {@code end}: the first page boundary after eight more bytes of zeros. */
     static long offsetAfter(long end) {
         return (end + 2 * SegmentWriter.HEADER + PAGE - 1) & -PAGE;
     }
 
     /**
-     * Adds the note to a buffer with the pages that it covers. Zeros fill the last one.
+     * Appends the note to a buffer that holds the covered pages, the last of which must be padded with zeros.
      *
-     * @param covered up to the end of the document
-     * @param start where the first page is going to stand in the file
-     * @return up to where the buffer is to be written, in whole pages
+     * @param covered the number of bytes from the start of the buffer to the end of the document
+     * @param start the file offset of the first page
+     * @return the position up to which the buffer must be written, a multiple of the page size
      */
     int add(ByteBuffer buffer, int covered, long start, long lastRecord) {
         int at = (int) offsetAfter(covered);
@@ -94,11 +90,11 @@ final class RepairNote {
     }
 
     /**
-     * Mends the end of a segment.
+     * Searches the end of a segment for a note, and reconstructs the damaged page from it.
      *
-     * @param end of the last document that was read whole
-     * @param lastRecord the last record that was read
-     * @return null where there is no note of a later record, or where not exactly one page is damaged
+     * @param end the end offset of the last complete document
+     * @param lastRecord the number of the last record that was read
+     * @return the repaired page, or null unless a note covers a later record and exactly one page is damaged
      */
     @Nullable
     Mended mend(FileChannel file, long end, long lastRecord) throws IOException {
@@ -155,7 +151,7 @@ final class RepairNote {
         return (bytes + PAGE - 1) / PAGE;
     }
 
-    /** Of the first pages of a buffer; valid until the next call. */
+    /** Computes the parity of the buffer's first pages. The next call overwrites the result. */
     private long[] parity(ByteBuffer bytes, int pages) {
         LongBuffer all = words(bytes, 0);
         Arrays.fill(parity, MASK);
@@ -174,7 +170,6 @@ final class RepairNote {
                 .asLongBuffer();
     }
 
-    /** Of what is covered on that page. */
     private int checksum(ByteBuffer bytes, int page, int covered) {
         return crc.begin(false)
                 .update(bytes, page * PAGE, Math.min(covered - page * PAGE, PAGE))

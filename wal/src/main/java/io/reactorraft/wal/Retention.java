@@ -7,29 +7,30 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Decides which segments a log keeps, and which groups have to let go of them. A segment can go only when no group needs it, so the
- * slowest group decides how long the log is. Two rules make that group take a snapshot:
+ * Decides which segments the log keeps, and which groups must compact. A segment can be deleted only when no group needs it, so the slowest
+ * group determines the size of the log. Two rules make that group take a snapshot:
  *
  * <ul>
- *   <li>It is told what it holds beyond the needs of the busiest group, or of most groups. That keeps the log short beside quiet groups.
- *   <li>When the log takes three quarters of its {@link LogBudget}, all groups have to let go of everything but the newest quarter. That
- *       bounds the log however the load is spread.
+ * <li>Each group learns how many bytes it retains beyond what the busiest group, or most groups, need. So a mostly idle group does not keep
+ *     the log large.
+ * <li>When the log reaches three quarters of its {@link LogBudget}, all groups must compact everything except the newest quarter. This
+ *     limits the log regardless of how the load is distributed.
  * </ul>
  *
- * <p>Segments are given oldest first, and the last one is being written. Used on the log's thread alone.
+ * <p>Lists of segments are ordered oldest first, and the last segment is being written. Used only on the log's thread.
  */
 final class Retention {
 
-    /** A waypoint of the index counts as so many bytes of the budget, so that the budget bounds the index in memory, too. */
+    /** Each position in the in-memory index counts as this many bytes, so that the disk budget also limits the index. */
     static final int WAYPOINT_BYTES = 1 << 10;
 
-    /** Two longs, in arrays that are at least half full. */
+    /** The heap size of one index position: two longs, in arrays that are at least half full. */
     private static final int WAYPOINT_HEAP_BYTES = 32;
 
     private final GroupLogs groups;
     private final long budgetBytes;
 
-    /** The groups were asked to let go of the segments before this one. */
+    /** The groups have been asked to compact the segments before this segment number. */
     private int cut;
 
     Retention(GroupLogs groups, long budgetBytes) {
@@ -37,14 +38,14 @@ final class Retention {
         this.budgetBytes = budgetBytes;
     }
 
-    /** How many of the oldest segments no group needs. All that was written must be shown. */
+    /** Returns how many of the oldest segments no group needs. All writes must already be visible in the groups' views. */
     int removable(List<Segment> segments) {
         int needed =
                 groups.numbered().stream().mapToInt(GroupLog::neededCycle).min().orElse(Integer.MAX_VALUE);
         return Math.min(place(segments, needed), segments.size() - 1);
     }
 
-    /** Tells each group what it holds. */
+    /** Recomputes how much of the log each group retains, and how far it must compact. */
     void review(List<Segment> segments) {
         List<GroupLog> all = groups.numbered();
         long snapshots = all.stream().mapToLong(GroupLog::snapshotBytes).sum();
@@ -69,7 +70,7 @@ final class Retention {
             long held = kept - keptAnyway;
             group.holding(new Holding(
                     kept,
-                    held > price ? held : 0, // else the snapshots would cost more than they free
+                    held > price ? held : 0, // zero if the snapshots would write more than they free
                     group.lastNeededBefore(cut),
                     group.lastNeededBefore(current),
                     kept > budget,
@@ -77,12 +78,12 @@ final class Retention {
         }
     }
 
-    /** A log that is held for a member may outgrow its budget, but its index may take only a quarter of the heap. */
+    /** A log that is retained for a lagging member may exceed its budget, but its index may then use only a quarter of the heap. */
     static boolean fillsMemory(long waypoints, long budgetBytes, long heapBytes) {
         return waypoints > budgetBytes / WAYPOINT_BYTES && waypoints * WAYPOINT_HEAP_BYTES > heapBytes / 4;
     }
 
-    /** Counts from the last cut on. If one group cannot let go, the others are then asked no more often than usual. */
+    /** Advances the compaction target. Only data after the previous target counts, so a stuck group forces no extra snapshots on others. */
     private void moveCut(List<Segment> segments, long budget) {
         if (weight(segments, cut) < budget / 4 * 3) {
             return;
@@ -94,7 +95,7 @@ final class Retention {
         cut = Math.max(cut, segments.get(first).cycle());
     }
 
-    /** What the segments from this one on take of the budget. */
+    /** Returns how much of the budget the given segment and all later ones use. */
     private long weight(List<Segment> segments, int cycle) {
         long bytes = kept(segments, cycle) + segments.get(segments.size() - 1).bytes();
         return Math.max(bytes, waypoints(cycle) * WAYPOINT_BYTES);
@@ -117,7 +118,7 @@ final class Retention {
         return Math.max(ofMost, ofBusiest);
     }
 
-    /** Bytes of the full segments from this one on. */
+    /** Returns the total size of the full segments, starting at the given one. */
     private static long kept(List<Segment> segments, int cycle) {
         long bytes = 0;
         for (int i = segments.size() - 2; i >= 0 && segments.get(i).cycle() >= cycle; i--) {
@@ -126,7 +127,7 @@ final class Retention {
         return bytes;
     }
 
-    /** How many segments lie before this one. */
+    /** Returns the number of segments before the given one. */
     private static int place(List<Segment> segments, int cycle) {
         int before = 0;
         while (before < segments.size() && segments.get(before).cycle() < cycle) {

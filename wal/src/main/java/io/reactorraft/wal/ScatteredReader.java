@@ -14,10 +14,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads entries that lie between the records of other groups. It goes straight to the record of a waypoint. A tailer gives whole documents,
- * so each of a hundred groups would read the whole log to find its own entries.
- *
- * <p>Used on the reading thread alone.
+ * Reads entries that are interleaved with other groups' records, by seeking directly to an indexed record. A Chronicle tailer returns whole
+ * documents, so each of a hundred groups would read the whole log to find its entries. Used only on the reading thread.
  */
 final class ScatteredReader implements AutoCloseable {
     private final Map<Integer, Segment> segments;
@@ -26,7 +24,7 @@ final class ScatteredReader implements AutoCloseable {
     private @Nullable Segment segment;
     private @Nullable FileChannel file;
 
-    /** {@code segments}: by cycle. */
+    /** {@code segments} is keyed by segment number, which Chronicle calls the cycle. */
     ScatteredReader(Map<Integer, Segment> segments) {
         this.segments = segments;
     }
@@ -35,7 +33,7 @@ final class ScatteredReader implements AutoCloseable {
         reader.seed(seed);
     }
 
-    /** Adds the entries of a stretch to those from {@code first} on, until one does not fit. */
+    /** Adds the entries of the range to {@code budget} until one does not fit. {@code first} is the first index of the whole read. */
     void walk(GroupLog group, long first, GroupView.Stretch stretch, EntryBudget budget) throws IOException {
         reader.startAtRecord(open(EntryIndex.cycle(stretch.position())), EntryIndex.offset(stretch.position()));
         for (long next = first + budget.count(); next < stretch.end(); next = first + budget.count()) {
@@ -64,12 +62,12 @@ final class ScatteredReader implements AutoCloseable {
             }
             file = FileChannel.open(segment.path(), StandardOpenOption.READ);
             return file;
-        } catch (NoSuchFileException gone) { // a compaction may remove it at any time
+        } catch (NoSuchFileException gone) { // compaction may delete a segment at any time
             throw new IndexOutOfBoundsException("the log no longer has segment " + gone.getFile());
         }
     }
 
-    /** Closes the file it read last; it may read another. */
+    /** Closes the current file. The reader can still be used afterwards. */
     @Override
     public void close() throws IOException {
         FileChannel open = file;

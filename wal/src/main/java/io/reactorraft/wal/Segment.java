@@ -3,11 +3,10 @@ package io.reactorraft.wal;
 import java.nio.file.Path;
 
 /**
- * A file of the log.
+ * One file of the log.
  *
- * @param cycle its place in the order of all segments, also across gaps
- * @param path where it lies
- * @param bytes up to where it takes the disk; 0 while that is not known
+ * @param cycle the segment's number. Numbers increase, but may have gaps
+ * @param bytes the disk space that the segment uses, or 0 if that is not known yet
  */
 record Segment(int cycle, Path path, long bytes) {
 
@@ -15,7 +14,6 @@ record Segment(int cycle, Path path, long bytes) {
         this(cycle, path, 0);
     }
 
-    /** The same file, which ends there. */
     Segment endingAt(long end) {
         return new Segment(cycle, path, end);
     }

@@ -15,17 +15,17 @@ record SegmentHead(Segment segment, SegmentStart start) {
         return start.getPreviousRecord();
     }
 
-    /** The number of the last record of this head. */
+    /** The number of the last record of this header. */
     long lastRecord() {
         return previous() + 1 + start.getGroups();
     }
 
-    /** What the checksums of its other records begin with. */
+    /** The checksum seed for all records after the first one. */
     long seed() {
         return start.getChecksumSeed();
     }
 
-    /** Whether it may name deleted groups, and leave numbers out. */
+    /** Whether this format version allows deleted groups and gaps in the group numbers. */
     boolean knowsDeletions() {
         return start.getFormatVersion() >= RecordLayout.FORMAT_WITH_DELETIONS;
     }
@@ -34,7 +34,7 @@ record SegmentHead(Segment segment, SegmentStart start) {
         return start.getDataId();
     }
 
-    /** The head of the segment that the reader stands before; null where it is not whole. Seeds the reader. */
+    /** Reads the header from the start of a segment, and sets the reader's checksum seed. Returns null if the header is incomplete. */
     static @Nullable SegmentHead read(Segment segment, RecordReader reader) throws IOException {
         if (!reader.next()) {
             return null;
@@ -58,7 +58,7 @@ record SegmentHead(Segment segment, SegmentStart start) {
                     reader.refuse("the head ends where that of an earlier segment in this file goes on");
                     return null;
                 }
-                GroupStart unused = GroupStart.parseFrom(reader.payload()); // a whole head can be decoded
+                GroupStart unused = GroupStart.parseFrom(reader.payload()); // only checks that it can be decoded
             }
             return new SegmentHead(segment, start);
         } catch (InvalidProtocolBufferException e) {

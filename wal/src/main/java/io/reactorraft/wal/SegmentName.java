@@ -9,25 +9,25 @@ import java.time.format.DateTimeFormatter;
 /**
  * Builds and parses the file names of segments.
  *
- * <p>Chronicle names files by the hour they begin in. Our segments follow a counter, not a clock: segment {@code n} is the
- * hour {@code n} since 1970, so that a clock that steps back never touches the log.
+ * <p>Chronicle names each file after the hour in which it starts. The log uses a counter instead of the clock, so clock changes cannot
+ * affect it. Segment {@code n} gets the name of hour {@code n} since 1970.
  */
 final class SegmentName {
 
-    /** What Chronicle calls an hourly file. */
+    /** The suffix of Chronicle's queue files. */
     static final String SUFFIX = ".cq4";
 
-    /** A file with this suffix becomes the segment when Chronicle first needs it. */
+    /** The suffix of a preallocated file, which Chronicle renames when it first needs the segment. */
     static final String PREPARED = ".precreated";
 
-    /** A segment that holds nothing any more, and is about to be deleted. */
+    /** The suffix of a segment that is no longer needed, and is about to be deleted. */
     static final String OLD = ".old";
 
     static final long CYCLE_MILLIS = 3_600_000;
 
     private static final DateTimeFormatter NAME = DateTimeFormatter.ofPattern("uuuuMMdd-HH'F'");
 
-    /** What can be named with a year of four digits. */
+    /** Keeps the year in a file name within four digits. */
     private static final int LARGEST_CYCLE = 8_000 * 365 * 24;
 
     private SegmentName() {}
@@ -39,22 +39,20 @@ final class SegmentName {
         return NAME.format(LocalDateTime.ofEpochSecond(cycle * CYCLE_MILLIS / 1_000, 0, ZoneOffset.UTC)) + SUFFIX;
     }
 
-    /** The file beside a segment that has its name, but another suffix. */
+    /** Returns the segment's path with a different suffix. */
     static Path with(String suffix, Path segment) {
         return segment.resolveSibling(String.valueOf(segment.getFileName()).replace(SUFFIX, suffix));
     }
 
-    /** The file that is to become {@code segment}. */
     static Path prepared(Path segment) {
         return with(PREPARED, segment);
     }
 
-    /** The cycle of a file name; -1 where it is not a segment's. */
+    /** Parses the segment number from a file name. Returns -1 for any other name. */
     static int cycle(String fileName) {
         return cycle(fileName, SUFFIX);
     }
 
-    /** The cycle of a segment whose file has another suffix; -1 where the name is not like that. */
     static int cycle(String fileName, String suffix) {
         if (!fileName.endsWith(suffix)) {
             return -1;

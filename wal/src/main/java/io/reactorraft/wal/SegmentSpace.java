@@ -3,8 +3,8 @@ package io.reactorraft.wal;
 /**
  * The disk space that the segments of a log need.
  *
- * @param bytes of each segment. If Chronicle's block is larger, the rest of the file is a hole
- * @param leftFreeBytes what a further segment must leave of the disk
+ * @param bytes the size of each segment. If Chronicle's block size is larger, the rest of the file is sparse
+ * @param leftFreeBytes the disk space that must remain free after another segment is allocated
  */
 record SegmentSpace(int bytes, int leftFreeBytes) {
 
@@ -12,12 +12,12 @@ record SegmentSpace(int bytes, int leftFreeBytes) {
         return new SegmentSpace(config.segmentBytes(), 0);
     }
 
-    /** Half a block holds the largest record. What is left free takes the snapshot after which segments can go. */
+    /** Half a block is enough for the largest record. The free space is for the snapshot that allows old segments to be deleted. */
     static SegmentSpace temporary(WalConfig config) {
         return new SegmentSpace(config.segmentBytes() / 2, config.segmentBytes() / 4);
     }
 
-    /** What of each segment is kept for HardState, marks and configurations while the disk is full. */
+    /** The part of a segment that is reserved for HardState, snapshot marks and membership changes while the disk is full. */
     int spareBytes() {
         return bytes / 4;
     }

@@ -19,12 +19,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Files for the segments to come, made ahead in the background. Old ones are deleted there, too.
+ * Preallocates the next segment files, and deletes old ones, in the background.
  *
- * <p>If none can be made, for lack of room or of file handles, the disk counts as full. That is tried again every {@value
- * #RETRY_MILLIS} ms, and after a deletion. What fails here is no harm to what was written, so it ends nothing.
+ * <p>If a file cannot be created, for lack of space or file descriptors, the disk counts as full. The attempt is repeated every
+ * {@value #RETRY_MILLIS} ms and after each deletion. Such a failure does not affect written data, so the log stays open.
  *
- * <p><b>Threads.</b> All but {@link #diskFullReason} on the log's thread; files are made on the background's.
+ * <p><b>Threads.</b> The log's thread calls this class. Any thread may call {@link #diskFullReason} and {@link #lastPrepared}.
  */
 final class SegmentSupply {
     static final long RETRY_MILLIS = 1_000;
@@ -38,16 +38,16 @@ final class SegmentSupply {
     private final SpareHandles handles;
     private volatile @Nullable String diskFullReason;
     private @Nullable CompletableFuture<Boolean> attempt;
-    private @Nullable Object retry; // stands for the failure that is to be tried again
+    private @Nullable Object retry; // identifies the failure whose retry is scheduled
     private int lastPrepared;
     private boolean closed;
 
     /**
-     * Without any file yet.
+     * Creates the supply, without preparing a file yet.
      *
-     * @param segments where a segment is to lie
-     * @param current the segment after which files are wanted
-     * @param handles those that going on to a prepared segment will need
+     * @param segments maps a segment number to its path
+     * @param current the number of the segment that is being written
+     * @param handles the file descriptors that are reserved for switching to a prepared segment
      */
     SegmentSupply(
             IntFunction<Path> segments,
@@ -64,26 +64,25 @@ final class SegmentSupply {
         this.handles = handles;
     }
 
-    /** Why no file could be made when it was last tried; null: none was wanted, or it could. */
+    /** Returns why the last attempt to create a file failed, or null if it did not fail. */
     @Nullable
     String diskFullReason() {
         return diskFullReason;
     }
 
-    /** The last segment whose file is there. */
     synchronized int lastPrepared() {
         return lastPrepared;
     }
 
-    /** How many files take room, or are about to, after that segment. */
+    /** Returns the number of files after the given segment that exist or are being created. */
     synchronized int filesAfter(int cycle) {
         return lastPrepared - cycle + (attempt == null || diskFullReason != null ? 0 : 1);
     }
 
     /**
-     * Has the file after that segment made, unless it is there, or on its way, or could not be made and will be tried again.
+     * Starts creating the next file, unless it exists, is being created, or is waiting for a retry.
      *
-     * @param last the last {@link #lastPrepared} segment as the caller knows it; one more may have become ready since
+     * @param last the value of {@link #lastPrepared} that the caller saw, which may be outdated by now
      */
     synchronized void prepareAfter(int last) {
         if (attempt == null && lastPrepared == last) {
@@ -91,7 +90,7 @@ final class SegmentSupply {
         }
     }
 
-    /** Has the file after that segment made, and waits for it; false where that cannot be done now. */
+    /** Requests the file after the given segment, and waits for it. Returns false if it cannot be created now. */
     boolean await(int last) {
         CompletableFuture<Boolean> current;
         synchronized (this) {
@@ -104,7 +103,7 @@ final class SegmentSupply {
         return current.join();
     }
 
-    /** Deletes a file in the background, as that takes longer than many syncs. The next file is made after it. */
+    /** Deletes a file in the background, because that takes longer than many fsyncs. A failed preallocation is then retried. */
     void delete(Path old) {
         background.execute(() -> {
             try {
@@ -116,7 +115,7 @@ final class SegmentSupply {
         });
     }
 
-    /** Ends what is under way, and removes the files after {@code last} that became no segment. */
+    /** Waits for a running preallocation, and deletes the unused files after segment {@code last}. */
     void close(int last) throws IOException {
         CompletableFuture<Boolean> current;
         synchronized (this) {
@@ -137,17 +136,17 @@ final class SegmentSupply {
         try {
             if (!closed) {
                 attempt = CompletableFuture.supplyAsync(() -> make(segment), background)
-                        .exceptionally(thrown -> false); // whatever was thrown: somebody may wait
+                        .exceptionally(thrown -> false); // a waiting writer must get a result
             }
         } catch (RejectedExecutionException ending) {
-            return; // nobody waits for long
+            return; // the log is closing, and the attempt counts as failed
         }
     }
 
     private boolean make(Path segment) {
         try {
             handles.fill();
-            handles.release(); // making the file takes some too
+            handles.release(); // creating the file needs descriptors too
             if (room.leftFreeBytes() > 0) {
                 checkRoom(segment);
             }
@@ -155,7 +154,7 @@ final class SegmentSupply {
             handles.fill();
             made();
             return true;
-        } catch (IOException | RuntimeException | Error failed) { // a class may need a file handle, too
+        } catch (IOException | RuntimeException | Error failed) { // class loading can also run out of descriptors
             String why = why(segment, failed);
             if (diskFullReason == null) {
                 log.error(
@@ -164,7 +163,7 @@ final class SegmentSupply {
                         segment,
                         room.bytes(),
                         why,
-                        failed instanceof Error ? failed : null); // whose trace says more than its text
+                        failed instanceof Error ? failed : null); // an Error needs its stack trace
             }
             diskFullReason = why;
             retryLater();
@@ -178,7 +177,7 @@ final class SegmentSupply {
         if (disk.usableBytes(folder) >= needed) {
             return;
         }
-        BackgroundResourceReleaser.releasePendingResources(); // a deleted segment takes room until it is unmapped
+        BackgroundResourceReleaser.releasePendingResources(); // a deleted segment uses space until it is unmapped
         if (disk.usableBytes(folder) < needed) {
             throw new IOException(
                     "No space left on device: " + needed + " bytes are needed for a segment and a snapshot");

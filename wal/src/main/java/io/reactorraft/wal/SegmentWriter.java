@@ -28,22 +28,22 @@ import net.openhft.chronicle.wire.DocumentContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The Chronicle queue that this opening of the log writes.
+ * Writes the log's segment files through a memory-mapped Chronicle queue. The log starts a new queue each time it is opened.
  *
- * <p>Chronicle's appender opens each document in its mapped file, and closes it: that sets the header and moves the end of the queue.
- * The bytes between go into the same pages of the kernel's cache by {@code write}, as a store into a page that was synced costs a
- * page fault. Then the pages that were written are synced. Chronicle's own sync passes over errors and directories.
+ * <p>Chronicle's appender opens each document, which is a batch of records. Closing the document sets its header and advances the end of
+ * the queue. The body goes into the same page-cache pages through {@code write}, because a store into a mapped page causes a page fault
+ * after every fsync. This class fsyncs the written pages itself, because Chronicle's sync ignores errors and directories.
  *
- * <p>Used on the log's thread alone; everything here may block.
+ * <p>Used only on the log's thread, unless stated otherwise. Every method may block.
  */
 final class SegmentWriter implements AutoCloseable {
 
-    /** What a segment keeps free after its last document. */
+    /** The number of bytes that stay free after the last document of a segment. */
     private static final int RESERVE = 16 << 10;
 
     /**
-     * Documents per slot, and slots, of the index that Chronicle keeps at the head of a segment. No segment has more documents: Chronicle
-     * would write another index after them, over the repair note of the last one.
+     * The documents per slot, and the number of slots, of Chronicle's index at the start of a segment. Together they cover every document
+     * of a segment. Otherwise Chronicle would append another index, and overwrite the last {@link RepairNote}.
      */
     private static final int INDEX_SPACING = 128 << 10;
 
@@ -51,7 +51,7 @@ final class SegmentWriter implements AutoCloseable {
 
     private static final long TIMEOUT_MILLIS = 500;
 
-    /** What begins a document, at a multiple of its size. */
+    /** The size of a document's header, which is also its alignment. */
     static final int HEADER = 4;
 
     private final Path directory;
@@ -61,7 +61,7 @@ final class SegmentWriter implements AutoCloseable {
     private final SpareHandles handles;
     private final LongSupplier freeSpace;
 
-    /** What was missing when a batch found no room on a disk where segments promise none; 0: nothing. */
+    /** The free space that a rejected batch needed on a copy-on-write file system, where preallocation reserves nothing. Otherwise 0. */
     private volatile long requiredFreeBytes;
 
     private final SingleChronicleQueue queue;
@@ -73,7 +73,7 @@ final class SegmentWriter implements AutoCloseable {
     private ByteBuffer pages = ByteBuffer.allocateDirect(0);
     private volatile int cycle;
 
-    /** The segment's file, which Chronicle has open, and a mapping of it to be synced in part; null: it has no document yet. */
+    /** The current segment's file, which Chronicle owns, and a mapping for fsyncing page ranges. Null until the first document. */
     private @Nullable FileChannel file;
 
     private @Nullable MappedByteBuffer mapped;
@@ -83,7 +83,7 @@ final class SegmentWriter implements AutoCloseable {
     private long unsyncedFrom = Long.MAX_VALUE;
     private long unsyncedTo;
 
-    /** Opens a queue in a directory of its own; {@code firstCycle} is the segment it begins with. */
+    /** Creates a queue in its own directory. Chronicle calls a segment's number its cycle, and {@code firstCycle} is the first one. */
     SegmentWriter(Path directory, int firstCycle, RepairNote repairNote, LogOpening.Wiring wiring) throws IOException {
         this.directory = directory;
         this.repairNote = repairNote;
@@ -104,7 +104,7 @@ final class SegmentWriter implements AutoCloseable {
         FileRights.restrict(directory.resolve(LogDirectory.CHRONICLES_OWN));
     }
 
-    /** The queue in a directory, with segments of at most that size. */
+    /** Returns the queue settings that the writer and the readers share. */
     static SingleChronicleQueueBuilder queue(Path directory, long segmentBytes) {
         return SingleChronicleQueueBuilder.single(directory.toFile())
                 .blockSize(segmentBytes)
@@ -121,17 +121,17 @@ final class SegmentWriter implements AutoCloseable {
         return directory.resolve(SegmentName.of(segmentCycle));
     }
 
-    /** Whether a document of that size still goes into this segment. */
+    /** Whether a document of this size fits into the current segment. */
     boolean fits(int bytes) {
         return end + bytes + RESERVE <= size.bytes();
     }
 
-    /** What segments take that are not full: this one and those prepared. */
+    /** Returns the disk space of the current segment and of the preallocated ones. */
     long allocatedBytes() {
         return (1L + supply.filesAfter(cycle)) * size.bytes();
     }
 
-    /** Why entries are, or soon will be, refused; null: they are not. From any thread. */
+    /** Returns why entries are, or soon will be, rejected, or null if there is space. Any thread may call it. */
     @Nullable
     String diskFullReason() {
         long needed = requiredFreeBytes;
@@ -144,12 +144,12 @@ final class SegmentWriter implements AutoCloseable {
                 : supply.diskFullReason();
     }
 
-    /** The files that were made for a refused append may fill the disk themselves. Smaller appends fit into them. */
+    /** Whether small appends still fit. Segments preallocated for a rejected large append can fill the disk, but are still empty. */
     boolean acceptsSmallerAppends() {
         return requiredFreeBytes == 0 && supply.lastPrepared() > cycle;
     }
 
-    /** Has the next segment prepared in the background, in time. */
+    /** Starts preallocating the next segment once a quarter of the current one is used. */
     void prepareNext() {
         if (end > size.bytes() / 4) {
             supply.prepareAfter(cycle);
@@ -157,13 +157,13 @@ final class SegmentWriter implements AutoCloseable {
     }
 
     /**
-     * Whether records of so many bytes find room on the disk; prepares segments where they would not. To be asked before
-     * they are written, as nothing can be taken back.
+     * Preallocates segments until records of the given total size fit, and returns false if the disk has no space for them. Call it before
+     * writing, because a write cannot be undone.
      *
-     * @param usable what a new segment holds of them at least
+     * @param usable the minimum number of these bytes that a new segment can hold
      */
     boolean ensureSpace(long bytes, int usable) {
-        long needed = bytes + size.spareBytes(); // the file system writes more than the log does
+        long needed = bytes + size.spareBytes(); // allows for the file system's own overhead
         if (freeSpace.getAsLong() < needed) {
             requiredFreeBytes = needed;
             return false;
@@ -180,11 +180,11 @@ final class SegmentWriter implements AutoCloseable {
     }
 
     /**
-     * Writes one document, which must {@linkplain #fits fit}. It is not durable before {@link #sync}.
+     * Writes one document, which must {@linkplain #fits fit}. It is not durable until {@link #sync} has returned.
      *
-     * @param document as {@link BatchEncoder#bytes} lays it out
-     * @param lastRecord the number of its last record
-     * @return where in the file the document stands
+     * @param document the records, as encoded by {@link BatchEncoder#bytes}
+     * @param lastRecord the number of the document's last record
+     * @return the file offset of the document
      */
     long write(ByteBuffer document, long lastRecord) throws IOException {
         int length = document.remaining();
@@ -204,7 +204,7 @@ final class SegmentWriter implements AutoCloseable {
             isComplete = true;
         } finally {
             if (!isComplete) {
-                context.rollbackOnClose(); // closing commits, also what an error cut short
+                context.rollbackOnClose(); // otherwise close() would commit the incomplete document
             }
             context.close();
         }
@@ -214,8 +214,8 @@ final class SegmentWriter implements AutoCloseable {
     }
 
     /**
-     * Writes the bytes, and those on another page {@code next} by themselves. The next document's header is going to be stored there
-     * through the mapping. The kernel then takes all that it cached in one piece for changed, and the next sync would write it again.
+     * Writes the bytes, with a separate call for the page at {@code next}. Chronicle later stores the next header in that page through the
+     * mapping. The kernel then marks everything that it cached as one unit as dirty, and the next fsync would write it all again.
      */
     private static void write(ByteBuffer bytes, FileChannel file, long offset, long next) throws IOException {
         int end = bytes.limit();
@@ -227,7 +227,7 @@ final class SegmentWriter implements AutoCloseable {
         FileWindow.write(bytes.limit(end), file, first);
     }
 
-    /** Whether the header stands where it belongs: the JVM may tell much later that it could not read or write a mapped page. */
+    /** Reads the header back, because the JVM may report a failed access to a mapped page only much later. */
     private void verifyHeader(long offset, int length) throws IOException {
         boolean follows = end == 0 || offset == end;
         header.clear();
@@ -237,8 +237,8 @@ final class SegmentWriter implements AutoCloseable {
     }
 
     /**
-     * Touches the page on which the next document begins. Each sync makes it read-only, and the page fault that makes it writable again
-     * takes longer than all else that Chronicle does. So it is to come while nobody waits.
+     * Touches the page on which the next document starts. Each fsync write-protects that page, and the resulting page fault takes longer
+     * than all of Chronicle's other work. Triggering the fault between batches keeps it out of the next write's latency.
      */
     void touchNext() {
         if (queueBytes != null) {
@@ -255,8 +255,8 @@ final class SegmentWriter implements AutoCloseable {
     }
 
     /**
-     * The pages from the document's first byte on: the document, zeros after it up to the end of a page, and its {@link RepairNote}.
-     * The note covers what stands on the first page before, and the header as Chronicle is about to set it.
+     * Assembles the document, zero padding up to a page boundary, and the {@link RepairNote}. The note also covers the earlier bytes of the
+     * first page, and the header that Chronicle is about to write. The returned buffer is positioned after those.
      */
     private ByteBuffer buildPages(ByteBuffer document, MappedBytes bytes, long offset, long lastRecord) {
         int length = document.remaining();
@@ -274,7 +274,7 @@ final class SegmentWriter implements AutoCloseable {
         return pages.limit(upTo).position(before);
     }
 
-    /** Makes what was written durable. Never to be tried again after an error. */
+    /** Makes all writes durable. Never retry it after an error, because the kernel may have dropped the unwritten pages. */
     void sync() throws IOException {
         if (unsyncedTo == 0) {
             return;
@@ -289,7 +289,7 @@ final class SegmentWriter implements AutoCloseable {
         unsyncedTo = 0;
     }
 
-    /** The pages that were written, as Chronicle notes the end of the queue in the first page, too. At first, the whole file. */
+    /** Fsyncs the whole file the first time. Later it fsyncs only the written pages, skipping Chronicle's bookkeeping in the first page. */
     private void force() throws IOException {
         MappedByteBuffer part = Objects.requireNonNull(mapped);
         try {
@@ -303,12 +303,12 @@ final class SegmentWriter implements AutoCloseable {
         }
     }
 
-    /** Whether the next segment is there, or can be made now. */
+    /** Waits until the next segment is preallocated. Returns false if it cannot be created now. */
     boolean mayRoll() {
         return supply.await(cycle);
     }
 
-    /** Goes on to the next segment. What was written so far must be synced. */
+    /** Switches to the next segment. All previous writes must be fsynced. */
     void roll() throws IOException {
         if (unsyncedTo > 0) {
             throw new IllegalStateException("segment " + cycle + " is left before it is durable");
@@ -316,15 +316,15 @@ final class SegmentWriter implements AutoCloseable {
         if (!supply.await(cycle)) {
             throw new IOException("the segment after " + path(cycle) + " cannot be made: " + supply.diskFullReason());
         }
-        handles.releaseForWriter(); // the next document opens files, and its sync takes the handles again
+        handles.releaseForWriter(); // the next write opens files, and its fsync reserves the descriptors again
         unmap();
-        int next = cycle + 1; // only this thread writes it
+        int next = cycle + 1; // no race, because only this thread writes the field
         cycle = next;
         end = 0;
         wasSynced = false;
     }
 
-    /** Takes a segment that nobody needs any more out of the log, for good. */
+    /** Durably removes a segment from the log by renaming it. The file is then deleted in the background. */
     void delete(Path segment) throws IOException {
         handles.releaseForWriter();
         Path old = Files.move(segment, SegmentName.with(SegmentName.OLD, segment), StandardCopyOption.ATOMIC_MOVE);

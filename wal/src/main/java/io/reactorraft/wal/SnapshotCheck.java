@@ -8,18 +8,18 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One snapshot file, read from its head to its end. Changes nothing, needs no lock: for tools.
+ * The result of verifying one snapshot file completely. The check is meant for tools. It changes nothing, and needs no lock.
  *
- * @param file that was read
- * @param metadata as the file has it, with size and checksum where it is whole; null: not even its head can be read
- * @param fault file, offset and what is wrong there, in one line; null: it is whole
+ * @param file the file that was read
+ * @param metadata the file's metadata, including size and checksum if the file is intact, or null if its header is unreadable
+ * @param fault a one-line description of the damage, with file and offset, or null if the file is intact
  */
 public record SnapshotCheck(
         Path file,
         @Nullable SnapshotMetadata metadata,
         @Nullable String fault) {
 
-    /** All snapshot files of a data directory, oldest first; files that are still being written are none. */
+    /** Verifies all snapshot files of a data directory, oldest first. Files that are still being written are skipped. */
     public static List<SnapshotCheck> all(Path dataDirectory) throws IOException {
         return CheckedFile.all(dataDirectory, SnapshotConfig.defaults().chunkBytes()).stream()
                 .map(each -> new SnapshotCheck(each.file(), each.metadata(), each.fault()))

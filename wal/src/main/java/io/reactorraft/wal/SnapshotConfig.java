@@ -3,15 +3,15 @@ package io.reactorraft.wal;
 import java.time.Duration;
 
 /**
- * The limits of a snapshot store. Each is kept, and named in the error where it is reached.
+ * The limits of a snapshot store.
  *
- * @param chunkBytes what is read and written at a time. 1 MiB
- * @param maxStreams snapshots that may be written and read at a time. 16, of which reads or writes alone take three quarters. Others wait
- *     for their turn. One that stands still for a second does not count until it goes on
- * @param maxQueued reads, writes and questions of one group that may wait for their turn. 1,024
- * @param maxWait how long a snapshot's content may stand still. 30 s
- * @param reserveBytes what a snapshot leaves free of the disk for the log, or a tenth of the disk where that is less; unless the
- *     log has no room already. 128 MiB, two segments
+ * @param chunkBytes the size of each read and write. Defaults to 1 MiB
+ * @param maxStreams the number of snapshots that can be read or written concurrently, while others wait. Reads and writes may each use
+ *     three quarters of the slots. A stream that stalls for a second releases its slot until it continues. Defaults to 16
+ * @param maxQueued the number of reads, writes and other requests of one group that may wait. Defaults to 1,024
+ * @param maxWait how long the content of a snapshot may stall before the write fails. Defaults to 30 s
+ * @param reserveBytes the disk space that snapshots leave free for the log, but at most a tenth of the disk. Nothing is reserved if the log
+ *     is already out of space. Defaults to 128 MiB, which is two segments
  */
 public record SnapshotConfig(int chunkBytes, int maxStreams, int maxQueued, Duration maxWait, long reserveBytes) {
     private static final int SMALLEST_CHUNK = 4 << 10;
@@ -30,7 +30,7 @@ public record SnapshotConfig(int chunkBytes, int maxStreams, int maxQueued, Dura
         require(reserveBytes >= 0, "reserveBytes must not be negative", reserveBytes);
     }
 
-    /** What suits a server. */
+    /** Returns the default settings, which suit a server. */
     public static SnapshotConfig defaults() {
         return DEFAULTS;
     }
@@ -55,7 +55,6 @@ public record SnapshotConfig(int chunkBytes, int maxStreams, int maxQueued, Dura
         return new SnapshotConfig(chunkBytes, maxStreams, maxQueued, maxWait, reserveBytes);
     }
 
-    /** Refuses a setting, with its value, where it breaks the rule. */
     static void require(boolean valid, String rule, Object value) {
         if (!valid) {
             throw new IllegalArgumentException(rule + ", got " + value);

@@ -7,7 +7,7 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reports how long syncs and reading back take, and how much disk the log takes; under no group, as all groups share them. */
+/** Records the log's metrics. Fsync time, recovery time and disk usage have no group tag, because all groups share the log. */
 final class SyncTimer {
     private static final Logger log = LoggerFactory.getLogger(SyncTimer.class);
     private static final String ALL_GROUPS = "";
@@ -16,7 +16,7 @@ final class SyncTimer {
     private final long slowNanos;
     private long bytes;
 
-    /** {@code slowSync}: from when on a sync is warned about. */
+    /** An fsync that takes longer than {@code slowSync} is logged as a warning. */
     SyncTimer(RaftMetrics metrics, Duration slowSync) {
         this.metrics = metrics;
         this.slowNanos = slowSync.toNanos();
@@ -37,7 +37,7 @@ final class SyncTimer {
         metrics.record(Metric.LOG_READ_BACK_DURATION, ALL_GROUPS, null, nanos);
     }
 
-    /** What the log takes on disk now; reported where it changed. */
+    /** Records the log's disk usage if it has changed. */
     void size(long now) {
         if (now != bytes) {
             bytes = now;
@@ -45,7 +45,6 @@ final class SyncTimer {
         }
     }
 
-    /** What the newest entries of a group take in memory. */
     void cached(String group, long inMemory) {
         metrics.record(Metric.LOG_CACHE_BYTES, group, null, inMemory);
     }

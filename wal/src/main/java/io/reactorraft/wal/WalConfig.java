@@ -4,19 +4,18 @@ import io.reactorraft.wal.internal.groups.GroupLogs;
 import java.time.Duration;
 
 /**
- * The sizes of a log. Each is a bound that is kept, and named in the error where it is reached.
+ * The settings of a log. An error that is caused by one of these limits names that limit.
  *
- * @param segmentBytes a segment is one mapped block of this size; a record takes a quarter of it at most. 64 MiB
- * @param cacheBytes how much of the newest entries each group keeps in memory at most. 8 MiB. {@link LogBudget} bounds all groups
- *     together
- * @param maxQueuedWrites appends, marks and compactions of one group that may wait for the log's thread. 1,024: a node has
- *     far fewer outstanding, so that none meets this limit because of others that share the log
- * @param maxQueuedReads reads that may wait for the reading thread. 65,536, as many as all members of 1,024 groups may have
- *     at a time
- * @param slowSync a sync that takes longer is warned about: elections are not far. 1 s
- * @param syncEntries whether entries are durable before they are acknowledged. On. Off, the system writes them when it likes: a
- *     process that is killed loses nothing, a machine that loses power what was acknowledged last, and with it perhaps the
- *     group's agreement. Terms, votes, marks of snapshots and each full segment are synced even so
+ * @param segmentBytes the size of each memory-mapped segment file. A record can use at most a quarter of it. Defaults to 64 MiB
+ * @param cacheBytes the maximum size of each group's cache of recent entries. {@link LogBudget} limits the total. Defaults to 8 MiB
+ * @param maxQueuedWrites the number of appends, snapshot marks and compactions of one group that may wait for the log's thread. Defaults to
+ *     1,024. A node has far fewer outstanding, and other groups on the same log do not count towards its limit
+ * @param maxQueuedReads the number of reads that may wait for the reading thread. Defaults to 65,536, which is enough for all members of
+ *     1,024 groups
+ * @param slowSync an fsync that takes longer is logged as a warning, because slow fsyncs can cause elections. Defaults to 1 s
+ * @param syncEntries whether entries are fsynced before they are acknowledged. Defaults to true. If false, a killed process still loses
+ *     nothing, but a power failure can lose acknowledged entries and make the members diverge. Terms, votes, snapshot marks and full
+ *     segments are always fsynced
  */
 public record WalConfig(
         int segmentBytes,
@@ -30,10 +29,10 @@ public record WalConfig(
     private static final int LARGEST_SEGMENT = 1 << 30;
     private static final int TEMPORARY_BLOCK = 8 << 20;
 
-    /** No segment is longer, with what Chronicle adds to it. */
+    /** The maximum size of a segment file, including what Chronicle adds. */
     static final long MAX_FILE_BYTES = LARGEST_SEGMENT + LARGEST_SEGMENT / 4 + (1 << 20);
 
-    /** What a document needs beside its records: Chronicle's own header and room to align it. */
+    /** The space that a document needs for Chronicle's header and for alignment. */
     private static final int DOCUMENT_OVERHEAD = 64;
 
     private static final WalConfig DEFAULTS =
@@ -52,7 +51,7 @@ public record WalConfig(
         SnapshotConfig.require(!slowSync.isNegative(), "slowSync must not be negative", slowSync.toMillis());
     }
 
-    /** What suits a server. */
+    /** Returns the default settings, which suit a server. */
     public static WalConfig defaults() {
         return DEFAULTS;
     }
@@ -82,21 +81,21 @@ public record WalConfig(
     }
 
     /**
-     * How much disk the log takes at most, once what is let go of is removed.
+     * Returns the maximum disk usage of the log after compacted segments have been deleted.
      *
-     * <p>Beside what is needed: what shares the oldest segment with it, the segment that is written, the one prepared after
-     * it, and in each an eighth for its head and a largest record that did not fit at its end.
+     * <p>The result includes the compacted part of the oldest segment, the current segment, and the preallocated one. In each segment, it
+     * allows an eighth for the header, and unused space at the end for the largest record.
      *
-     * @param neededBytes of entries that are still needed, by all groups, with {@value RecordLayout#OVERHEAD} bytes for each:
-     *     since the older of the two snapshots kept, and those kept for followers
-     * @param largestEntryBytes of any entry
+     * @param neededBytes the size of the entries that all groups still need, plus {@value RecordLayout#OVERHEAD} bytes for each entry.
+     *     These are the entries after the older of the two retained snapshots, and the entries retained for followers
+     * @param largestEntryBytes the size of the largest entry
      */
     public long maxDiskBytes(long neededBytes, int largestEntryBytes) {
         long filled = segmentBytes / 8 * 7L - RecordLayout.sizeOf(largestEntryBytes);
         return (neededBytes / filled + 4) * segmentBytes;
     }
 
-    /** Without syncs of entries, and with the smallest block that holds such an entry. */
+    /** Returns the settings for a temporary log: no fsync of entries, and small segments that can still hold the largest entry. */
     WalConfig temporary(long largestEntryBytes) {
         WalConfig small = withSyncEntries(false).withSegmentBytes(Math.min(segmentBytes, TEMPORARY_BLOCK));
         while (small.maxPayloadBytes() < largestEntryBytes && small.segmentBytes < segmentBytes) {
@@ -105,7 +104,7 @@ public record WalConfig(
         return small;
     }
 
-    /** The largest document, and so the largest record: what Chronicle maps beyond a block is a quarter of it. */
+    /** The maximum size of a document, and so of a record. Chronicle's mappings overlap by only a quarter of a block. */
     int maxDocumentBytes() {
         return segmentBytes / 4 - DOCUMENT_OVERHEAD;
     }
@@ -115,12 +114,12 @@ public record WalConfig(
         return maxDocumentBytes() - RecordLayout.PAYLOAD;
     }
 
-    /** What the heads of a segment may take together, so that a new segment always has room for entries. */
+    /** The maximum total size of the group states in a segment header, which ensures that a new segment has space for entries. */
     int maxHeadBytes() {
         return segmentBytes / 2;
     }
 
-    /** What the ids of deleted groups may take beside the heads. */
+    /** The additional space in a segment header for the ids of deleted groups. */
     int maxDeletedBytes() {
         return segmentBytes / 16;
     }

@@ -16,10 +16,10 @@ import net.openhft.chronicle.core.io.IOTools;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The file {@code wal.mark}, which names the last record that is known to be durable.
+ * The file {@code wal.mark}, which stores the number of the last record that is known to be durable.
  *
- * <p>It is noted after each sync of the log, and synced itself once the log falls quiet. So it may lag, never lead. Records missing
- * below it were durable once: the log is damaged, not torn. Two slots are written in turn, so that one is always whole.
+ * <p>It is updated after each fsync of the log, and is itself fsynced when the log becomes idle. So it may lag behind the log, but is never
+ * ahead. If a record up to that number is missing, the log is damaged. Two slots are written alternately, so one is always valid.
  */
 final class WalMark implements AutoCloseable {
     static final String FILE = "wal.mark";
@@ -39,14 +39,14 @@ final class WalMark implements AutoCloseable {
         dataId.copyTo(slot);
     }
 
-    /** Opens the mark for writing, making it where there is none. */
+    /** Opens the file for writing, and creates it if necessary. */
     static WalMark open(Path directory, ByteString dataId) throws IOException {
         Path file = directory.resolve(FILE);
         try (FileChannel channel =
                 FileRights.open(file, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
-            FileRights.restrict(file); // an earlier version may have made it
+            FileRights.restrict(file); // an earlier release may have created it with wider permissions
             long size = channel.size();
-            if (size < FILE_BYTES) { // room for both slots, before the disk is full
+            if (size < FILE_BYTES) { // allocate both slots now, because the disk may be full later
                 channel.write(ByteBuffer.allocate((int) (FILE_BYTES - size)), size);
             }
             return new WalMark(
@@ -54,7 +54,7 @@ final class WalMark implements AutoCloseable {
         }
     }
 
-    /** The highest record noted for the data id, or for any where that is null; 0 where none is. */
+    /** Returns the highest stored record number for the data id, or 0 if there is none. A null id matches any data id. */
     static long read(Path directory, @Nullable ByteString dataId) throws IOException {
         Path file = directory.resolve(FILE);
         if (!file.toFile().exists()) {
@@ -77,7 +77,7 @@ final class WalMark implements AutoCloseable {
         return whole && ours ? slot.getLong(8) : 0;
     }
 
-    /** Everything up to the record is durable. In memory that is the file's: a killed process leaves it to the system. */
+    /** Stores that all records up to this number are durable. The write goes to the page cache, so it survives a killed process. */
     void note(long record) {
         slot.putLong(8, record);
         crc.reset();
@@ -88,12 +88,12 @@ final class WalMark implements AutoCloseable {
         synced = false;
     }
 
-    /** Whether nothing was noted since the last {@link #sync}. From any thread. */
+    /** Whether the file is unchanged since the last {@link #sync}. Any thread may call it. */
     boolean isSynced() {
         return synced;
     }
 
-    /** Makes the mark itself durable: where the log begins or ends its work or falls quiet, not with every batch. */
+    /** Fsyncs the file. That happens when the log opens, closes or becomes idle, and not for every batch. */
     void sync() throws IOException {
         try {
             mapped.force();

@@ -18,26 +18,26 @@ import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 
 /**
- * The log's own thread. It takes all waiting work, writes it, fsyncs once, and notifies the callers. Work that arrives
- * during the fsync forms the next batch (group commit). A loop's thread wakes it once for the appends of a whole {@linkplain Rounds round},
- * and it notifies the callers in rounds, too.
+ * The log's thread. It takes all waiting work, writes it, fsyncs once, and notifies the callers. Work that arrives during the fsync forms
+ * the next batch (group commit). A Raft loop wakes this thread once for all appends of one {@linkplain Rounds round} of tasks, and the
+ * notifications are combined in the same way.
  *
- * <p>The first failure of a write or a sync is the last: what reached the disk is unknown from there on, so all that waits
- * and all that comes fails with the same error, and no sync is tried again.
+ * <p>A failed write or fsync is fatal, because the state of the disk is then unknown. All waiting and future work fails with the same
+ * error, and the fsync is never retried.
  */
 final class WalThread {
     private static final Logger log = LoggerFactory.getLogger(WalThread.class);
 
-    /** What waits is taken in batches: those at the front of one need not wait for ever more that follow. */
+    /** Limits a batch, so that a steady stream of new writes cannot delay the first ones indefinitely. */
     private static final int MAX_BATCH = 1_024;
 
-    /** After so long without work the log has fallen quiet. */
+    /** The log counts as idle after this long without work. */
     private static final long QUIET_NANOS = 10_000_000;
 
     private final String name;
     private final int maxQueued;
     private final Callable<WalWriter> opening;
-    private final ConcurrentLinkedQueue<Work> queue = new ConcurrentLinkedQueue<>(); // no lock: loops add to it
+    private final ConcurrentLinkedQueue<Work> queue = new ConcurrentLinkedQueue<>(); // lock-free for the Raft loops
     private final Thread thread;
     private final Work close = new Work(new AtomicInteger(), nothing -> {});
     private final List<Work> batch = new ArrayList<>();
@@ -48,12 +48,12 @@ final class WalThread {
     private volatile @Nullable WalWriter writer;
     private boolean drained;
 
-    /** Why nothing is taken any more; set once, before {@link #ended}. */
+    /** The error with which new work is rejected. It is set before {@link #ended}. */
     private volatile @Nullable Throwable end;
 
     private volatile boolean ended;
 
-    /** The thread is about to park, or has: whoever adds work wakes it. */
+    /** True while the thread is parked or about to park. A thread that adds work must then wake it. */
     private volatile boolean parks;
 
     WalThread(String name, int maxQueued, Callable<WalWriter> opening) {
@@ -64,19 +64,19 @@ final class WalThread {
         thread.setDaemon(true);
     }
 
-    /** Opens the log on the thread, and tells how that went. */
+    /** Starts the thread, which opens the log and emits the result. */
     Mono<WalWriter> start() {
         thread.start();
         return opened.asMono();
     }
 
-    /** Null while the log is not open yet. */
+    /** Returns null until the log is open. */
     @Nullable
     WalWriter writer() {
         return writer;
     }
 
-    /** Takes work, to be done after all that was taken before; from any thread. */
+    /** Queues work, which runs in submission order. Any thread may call it. */
     Mono<Void> submit(Work work) {
         Throwable over = end;
         if (over != null) {
@@ -91,7 +91,7 @@ final class WalThread {
         return work.done();
     }
 
-    /** Ends the thread once all that was taken is done. Fails only with an error that no write was told. Idempotent. */
+    /** Stops the thread after all queued work. Fails only if the final fsync or close fails. Idempotent. */
     Mono<Void> close() {
         enqueue(close);
         return finished.asMono();
@@ -103,7 +103,7 @@ final class WalThread {
             Rounds.wake(wakeUp);
         }
         if (ended) {
-            failQueued(); // no other thread reads the queue any more
+            failQueued(); // the log's thread no longer reads the queue
         }
     }
 
@@ -118,7 +118,7 @@ final class WalThread {
             writer = open;
             opened.tryEmitValue(open);
             while (!turn(open)) {
-                // until closed
+                // process batches until the log is closed
             }
             drained = true;
             open.close();
@@ -126,11 +126,11 @@ final class WalThread {
             failure = broken;
         }
         while (!end(failure)) {
-            // The JVM may tell of a lost page twice, and anywhere.
+            // Retry, because the JVM may report a failed page access twice, and at any point.
         }
     }
 
-    /** The last words. False if the JVM interrupted them, as it tells late that it could not read or write a mapped page. */
+    /** Fails the remaining work and signals the end. Returns false if a delayed JVM error for a mapped page interrupted that. */
     private boolean end(@Nullable Throwable failure) {
         try {
             WalWriter used = writer;
@@ -139,7 +139,7 @@ final class WalThread {
                 used.abandon(told);
             }
             end = told == null ? new IllegalStateException(name + " is closed") : told;
-            batch.forEach(work -> work.end(end)); // without effect on those that were told already
+            batch.forEach(work -> work.end(end)); // callers that already have a result are not signalled again
             batch.clear();
             ended = true;
             failQueued();
@@ -163,7 +163,7 @@ final class WalThread {
         }
     }
 
-    /** One batch; true where it was the last. */
+    /** Processes one batch. Returns true if the log should now close. */
     private boolean turn(WalWriter writer) throws IOException {
         Work work = take(writer);
         for (int taken = 1; work != null && work != close; taken++) {
@@ -177,7 +177,7 @@ final class WalThread {
     }
 
     private void write(WalWriter writer, Work work) throws IOException {
-        batch.add(work); // before, so that it is told of a failure
+        batch.add(work); // added first, so that its caller is notified of a failure
         try {
             work.write().check(writer);
         } catch (IllegalArgumentException | DiskFullException | Deletion.Rejoin.HasDataException refused) {
@@ -188,16 +188,16 @@ final class WalThread {
         work.write().to(writer);
     }
 
-    /** Makes what was written durable and shows it, then keeps the promises, in order. */
+    /** Makes the batch durable and visible, and then notifies its callers in order. */
     private void finish(WalWriter writer) throws IOException {
-        if (!batch.isEmpty()) { // after refusals alone, the disk may have no room for a page that is touched
+        if (!batch.isEmpty()) { // if all writes were rejected, the disk may be too full even to touch a page
             writer.commit();
             keepPromises();
             batch.clear();
             writer.touchNext();
         }
         if (Thread.interrupted()) {
-            log.warn("{} was interrupted by a subscriber, and goes on", name); // an interrupt would close its files
+            log.warn("{} was interrupted by a subscriber, and goes on", name); // a set flag would close the log's files
         }
     }
 
@@ -208,9 +208,9 @@ final class WalThread {
         }
     }
 
-    /** Waits for work. What may wait until the log falls quiet is done here. */
+    /** Waits for work, and fsyncs {@code wal.mark} once the log is idle. */
     private Work take(WalWriter writer) throws IOException {
-        parks = true; // before the last poll, so that a thread which adds work later sees the flag
+        parks = true; // set before polling, so that a thread that adds work later sees the flag
         Work next = queue.poll();
         long quietFrom = System.nanoTime() + QUIET_NANOS;
         while (next == null) {
@@ -223,7 +223,7 @@ final class WalThread {
                 writer.settle();
             }
             if (Thread.interrupted()) {
-                // nobody of ours interrupts this thread, and nobody else's may end the log
+                // only foreign code interrupts this thread, and that must not stop the log
                 log.warn("{} was interrupted, and goes on", name);
             }
             next = queue.poll();

@@ -23,13 +23,13 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns what is to be written into numbered records, documents and segments, and knows how far they are durable.
+ * Turns writes into numbered records, documents and segments, and tracks which records are durable.
  *
- * <p>Invariant: {@code durable <= last}, and both only grow. Used on the log's thread alone.
+ * <p>Invariant: {@code durable <= last}, and neither ever decreases. Used only on the log's thread.
  */
 final class WalWriter implements AutoCloseable {
 
-    /** What records take beside themselves: the heads of documents, and the indexes that Chronicle adds. */
+    /** An allowance for document headers and for the indexes that Chronicle adds. */
     private static final int SLACK = 16 << 10;
 
     private final WalConfig config;
@@ -45,17 +45,17 @@ final class WalWriter implements AutoCloseable {
     private final Retention retention;
     private final CacheBudget caches;
 
-    /** What the views are to show once it is committed, in order. */
+    /** The updates to the groups' views that the next {@link #commit} applies, in order. */
     private final List<Runnable> unshown = new ArrayList<>();
 
     private long last;
     private long durable;
     private boolean mustSync;
 
-    /** Where the document that is being encoded lies, once the appender has told it. */
+    /** The position of the document that is being encoded. It is set when the document is written. */
     private AtomicLong position = new AtomicLong();
 
-    /** The version in the heads of segments. It rises when a feature is first used, so that a rollback works until then. */
+    /** The format version for segment headers. It increases only when a feature is first used, so that a rollback works until then. */
     private int format;
 
     private int headBytes;
@@ -81,7 +81,7 @@ final class WalWriter implements AutoCloseable {
         this.durable = found.lastRecord();
     }
 
-    /** Begins this opening's first segment, and makes it and everything before it durable. */
+    /** Starts the first segment after the log is opened, and makes its header durable. */
     void begin() throws IOException {
         reader.begin(owner.getChecksumSeed());
         head();
@@ -89,12 +89,12 @@ final class WalWriter implements AutoCloseable {
         mark.sync();
     }
 
-    /** The 16 random bytes that were made with the directory. */
+    /** Returns the id of the data directory: 16 random bytes that were generated when the log was created. */
     ByteString dataId() {
         return owner.getDataId();
     }
 
-    /** Refuses a group, before anything of it is written, that would leave no room in a segment for entries. */
+    /** Rejects a new group or snapshot mark, before it is written, if it would make the segment header too large. */
     void check(GroupLog group, SnapshotMetadata snapshot) {
         GroupStart start = group.start(snapshot);
         checkSize(start, group);
@@ -113,7 +113,7 @@ final class WalWriter implements AutoCloseable {
         }
     }
 
-    /** Refuses an entry, or the start of a group with its mark, that no segment could hold. */
+    /** Rejects an entry, or a group state with its snapshot mark, that exceeds the maximum record size. */
     void checkSize(MessageLite payload, GroupLog group) {
         if (payload.getSerializedSize() > config.maxPayloadBytes()) {
             String what = payload instanceof Entry entry ? "entry " + entry.getIndex() : "the snapshot mark";
@@ -124,11 +124,11 @@ final class WalWriter implements AutoCloseable {
     }
 
     /**
-     * Refuses, before anything of it is written, what the disk has no room for.
+     * Rejects a write, before any of it is written, if the disk has no space for it.
      *
-     * @param bytes of all its records
-     * @param largest payload of any of them
-     * @param mayUseSpare whether it may use what is kept for the time when the disk is full
+     * @param bytes the total size of its records
+     * @param largest the size of its largest payload
+     * @param mayUseSpare whether it may use the space that is reserved for when the disk is full
      */
     void checkRoom(long bytes, int largest, boolean mayUseSpare) {
         long needed = bytes + encoder.size() + SLACK + (mayUseSpare ? 0 : room.spareBytes());
@@ -144,14 +144,14 @@ final class WalWriter implements AutoCloseable {
                 + "); it goes on by itself once it can");
     }
 
-    /** Why entries are, or soon will be, refused; null: they are not. From any thread. */
+    /** Returns why entries are, or soon will be, rejected, or null if there is space. Any thread may call it. */
     @Nullable
     String full() {
         String why = writer.diskFullReason();
         return why == null || writer.acceptsSmallerAppends() ? null : why;
     }
 
-    /** The view shows it after the next {@link #commit}. The same holds for marks and entries. */
+    /** Writes a HardState. Like snapshot marks and entries, it becomes visible in the group's view at the next {@link #commit}. */
     void hardState(GroupLog group, HardState hardState) throws IOException {
         introduce(group);
         add(RecordType.HARD_STATE, group.number(), hardState);
@@ -171,7 +171,7 @@ final class WalWriter implements AutoCloseable {
         unshown.add(() -> group.view().mark(snapshot, logBegins));
     }
 
-    /** Entries replace those from their first index on. */
+    /** Writes entries, after truncating any existing entries from their first index onwards. */
     void entries(GroupLog group, List<Entry> entries) throws IOException {
         introduce(group);
         long before = entries.get(0).getIndex() - 1;
@@ -190,7 +190,7 @@ final class WalWriter implements AutoCloseable {
         unshown.add(() -> measureCache(group));
     }
 
-    /** Writes as many of the entries as go into one document, and says how many. */
+    /** Encodes as many entries as fit into one document, and returns their number. */
     private int fillDocument(GroupLog group, List<Entry> entries) throws IOException {
         makeRoom(entries.get(0).getSerializedSize());
         int begin = encoder.size();
@@ -212,23 +212,23 @@ final class WalWriter implements AutoCloseable {
         return count;
     }
 
-    /** Takes a group out of the log, durably, and removes the segments that stayed for it. */
+    /** Durably deletes a group, and then deletes the segments that only this group needed. */
     void delete(GroupLog group) throws IOException {
         if (format < RecordLayout.FORMAT_WITH_DELETIONS) {
             format = RecordLayout.FORMAT_WITH_DELETIONS;
             if (writer.mayRoll()) {
-                roll(); // an older release then says that the format is newer, and not that the log is damaged
+                roll(); // so that an older release reports a newer format, and not a damaged log
             }
         }
         add(RecordType.GROUP_DELETED, group.number(), DeletedGroups.record(group.groupId()));
         commitDurably();
-        mark.sync(); // or an older release might take the record for a torn tail
+        mark.sync(); // otherwise an older release might discard the record as an incomplete write
         groups.delete(group);
         measureCache(group);
         removeUnneeded();
     }
 
-    /** Refuses a rejoin for which there is no room. The first one needs a new segment. */
+    /** Rejects a rejoin if there is no space. The first rejoin needs a new segment, because it raises the format version. */
     void checkRejoin(GroupStart start) {
         checkHead(start);
         checkRoom(sizeOf(start), start.getSerializedSize(), false);
@@ -237,11 +237,11 @@ final class WalWriter implements AutoCloseable {
         }
     }
 
-    /** Gives a group its data id and lifts its ban, in one record. Nobody sees either before that record is durable. */
+    /** Assigns a new data id to a group and clears its deletion, in one record. Neither is visible until that record is durable. */
     void rejoin(GroupStart start) throws IOException {
         if (format < RecordLayout.FORMAT_WITH_REJOINS) {
             format = RecordLayout.FORMAT_WITH_REJOINS;
-            roll(); // the head that older releases refuse is durable before the record
+            roll(); // the header with the new format version must be durable before the record
         }
         GroupStart numbered = start.toBuilder().setNumber(groups.freeNumber()).build();
         add(RecordType.GROUP_REJOINED, numbered.getNumber(), numbered);
@@ -249,24 +249,23 @@ final class WalWriter implements AutoCloseable {
         groups.rejoin(numbered).startBytes(sizeOf(numbered));
     }
 
-    /** Forgets that a group of this id was deleted. */
     void reuse(String groupId) throws IOException {
         add(RecordType.ID_REUSED, 0, DeletedGroups.record(groupId));
         mustSync = true;
         groups.deleted().remove(groupId);
     }
 
-    /** Hands what was written to the segment, makes it durable if any of it must be, and shows it. */
+    /** Writes the encoded records to the segment, fsyncs if any of them requires it, and updates the groups' views. */
     void commit() throws IOException {
         flush();
         if (mustSync && durable < last) {
             sync();
         }
         mustSync = false;
-        writingNanos = 0; // or writes that nobody waits for would count for the next sync
+        writingNanos = 0; // so that writes without an fsync do not inflate the next fsync's duration
         unshown.forEach(Runnable::run);
         unshown.clear();
-        if (hasRolled) { // the last entries of the full segment were not shown when it ended
+        if (hasRolled) { // at the time of the roll, the full segment's last entries were not visible yet
             hasRolled = false;
             retention.review(segments);
         }
@@ -279,27 +278,26 @@ final class WalWriter implements AutoCloseable {
         commit();
     }
 
-    /** Prepares the next write, while nobody waits for it. */
+    /** See {@link SegmentWriter#touchNext}. */
     void touchNext() {
         writer.touchNext();
     }
 
-    /** The segment that is written. */
     Path file() {
         return writer.path(writer.cycle());
     }
 
-    /** Whether a power cut now would leave a {@code wal.mark} that names the last durable record. From any thread. */
+    /** Whether {@code wal.mark} has been fsynced since the last durable record. Any thread may call it. */
     boolean isSettled() {
         return mark.isSynced();
     }
 
-    /** Makes {@code wal.mark} durable. For a log that has fallen quiet, as this takes as long as the sync of a batch. */
+    /** Fsyncs {@code wal.mark}. Call it when the log is idle, because it takes as long as the fsync of a batch. */
     void settle() throws IOException {
         mark.sync();
     }
 
-    /** A group lets go of a prefix of its log. Segments that every group has let go of are removed, oldest first. */
+    /** Releases a prefix of the group's log, and deletes the segments that no group needs any more, oldest first. */
     void compact(GroupLog releasing, long upTo) throws IOException {
         releasing.release(upTo);
         removeUnneeded();
@@ -311,7 +309,7 @@ final class WalWriter implements AutoCloseable {
             retention.review(segments);
             return;
         }
-        commitDurably(); // the head that stands in for what goes
+        commitDurably(); // the header that replaces the deleted segments must be durable first
         for (int i = 0; i < removable; i++) {
             writer.delete(segments.get(0).path());
             segments.remove(0);
@@ -323,7 +321,7 @@ final class WalWriter implements AutoCloseable {
         segmentsChanged();
     }
 
-    /** Everything that is written is made durable; nothing can be written any more. */
+    /** Makes all writes durable, and closes the files. */
     @Override
     public void close() throws IOException {
         try (mark;
@@ -333,7 +331,7 @@ final class WalWriter implements AutoCloseable {
         }
     }
 
-    /** Gives up files without another word to the disk, after a failure, which stays the one that is told. */
+    /** Closes the files after a failure, without an fsync. Further errors are added to that failure as suppressed. */
     void abandon(Throwable failure) {
         try (mark;
                 writer) {
@@ -365,7 +363,7 @@ final class WalWriter implements AutoCloseable {
         return encoder.fits(payloadBytes) && writer.fits(encoder.size() + RecordLayout.sizeOf(payloadBytes));
     }
 
-    /** Begins another document or another segment where the next record does not fit. */
+    /** Starts a new document or segment if the next record does not fit. */
     private void makeRoom(int payloadBytes) throws IOException {
         if (!encoder.fits(payloadBytes)) {
             flush();
@@ -408,7 +406,7 @@ final class WalWriter implements AutoCloseable {
         writer.roll();
         hasRolled = true;
         head();
-        sync(); // the records after it then prove that it was durable, as it has no repair note
+        sync(); // the header has no repair note, so later records must be able to prove that it was durable
     }
 
     private void segmentsChanged() {
@@ -421,7 +419,6 @@ final class WalWriter implements AutoCloseable {
         measure();
     }
 
-    /** Reports what the newest entries of a group take in memory now. */
     private void measureCache(GroupLog group) {
         timer.cached(group.groupId(), group.view().cachedBytes());
     }
@@ -430,7 +427,7 @@ final class WalWriter implements AutoCloseable {
         timer.size(sealedBytes + writer.allocatedBytes());
     }
 
-    /** The first records of a segment, from which alone a log can go on. */
+    /** Writes the segment header. It repeats the state of all groups, so that earlier segments can be deleted. */
     private void head() throws IOException {
         List<GroupStart> starts = new ArrayList<>();
         for (GroupLog group : groups.numbered()) {

@@ -11,7 +11,7 @@ import reactor.core.publisher.Sinks;
 /**
  * A task for the log's thread, with the signal of its completion.
  *
- * <p>Writes are gathered: all of a batch are written, one sync makes them durable, then each promise is kept, in order.
+ * <p>All tasks of a batch are written, one fsync makes them durable, and then they complete in order.
  */
 final class Work {
     private static final Logger log = LoggerFactory.getLogger(Work.class);
@@ -23,27 +23,27 @@ final class Work {
     @FunctionalInterface
     interface Write {
 
-        /** Refuses what cannot be written. The log goes on then, whereas any error of {@link #to} ends it. */
+        /** Throws to reject this write, which leaves the log usable. In contrast, any error in {@link #to} stops the log. */
         default void check(WalWriter writer) {}
 
         void to(WalWriter writer) throws IOException;
     }
 
-    /** Slow work. It begins a new batch, so that the work before it does not have to wait. */
+    /** Slow work. It starts a new batch, so that the work before it does not have to wait. */
     interface Slow extends Write {}
 
-    /** {@code waiting} counts what is taken and not done. */
+    /** {@code waiting} counts the tasks that have been submitted and have not completed. */
     Work(AtomicInteger waiting, Write write) {
         this.waiting = waiting;
         this.write = write;
     }
 
-    /** Counts itself, and says how many there are now. */
+    /** Counts this task as waiting, and returns the new count. */
     int take() {
         return waiting.incrementAndGet();
     }
 
-    /** Signals once the work is done, on the log's thread; many may subscribe, at any time. */
+    /** Signals on the log's thread when the task is done. Any number of subscribers may subscribe, at any time. */
     Mono<Void> done() {
         return promise.asMono();
     }
@@ -52,7 +52,7 @@ final class Work {
         return write;
     }
 
-    /** Keeps the promise, or breaks it with an error. An error of the one who is told is not ours to stop for. */
+    /** Signals completion or the error. An exception from a subscriber is logged, and does not stop the log. */
     void end(@Nullable Throwable error) {
         waiting.decrementAndGet();
         try {

@@ -14,26 +14,24 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Encodes and decodes one payload of the message channel: messages one after another, each after its length as a
- * varint.
+ * Encodes and decodes one payload of a message channel: a sequence of messages, each prefixed with its length as a varint.
  *
- * <p>Under load dozens of messages wait whenever the socket takes more, and what a payload costs does not depend on how
- * much is in it.
+ * <p>Batching pays off because each payload has a fixed overhead, and under load dozens of messages wait for each write.
  */
 public final class Batch {
 
-    /** A batch takes no further message past this size, so that it travels as one frame; a larger message goes alone. */
+    /** The size limit that lets a batch fit into one frame. A larger message is sent in a batch of its own. */
     static final int FULL_BYTES = 60 << 10;
 
     private Batch() {}
 
-    /** What a message takes in a batch. The size is remembered by the message, so that asking again is free. */
+    /** Returns the size of a message within a batch. Protobuf caches the size, so repeated calls are cheap. */
     public static int sizeOf(Message message) {
         int size = message.getSerializedSize();
         return CodedOutputStream.computeUInt32SizeNoTag(size) + size;
     }
 
-    /** Writes the messages, of {@code bytes} in all, into one buffer that the caller owns. */
+    /** Encodes the messages, whose total size is {@code bytes}, into one buffer that the caller must release. */
     public static ByteBuf encode(List<Message> messages, int bytes, ByteBufAllocator allocator) {
         ByteBuf buffer = allocator.ioBuffer(bytes);
         try {
@@ -51,11 +49,7 @@ public final class Batch {
         return buffer.writerIndex(bytes);
     }
 
-    /**
-     * Reads a batch. The messages share the array behind {@code payload}, which nobody may change afterwards.
-     *
-     * @param payload backed by an array
-     */
+    /** Decodes a batch from an array-backed buffer. The messages share that array, so it must not be modified afterwards. */
     public static List<Message> decode(ByteBuffer payload) throws InvalidProtocolBufferException {
         CodedInputStream in = UnsafeByteOperations.unsafeWrap(payload).newCodedInput();
         in.enableAliasing(true);

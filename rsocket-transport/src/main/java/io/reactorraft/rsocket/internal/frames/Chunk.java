@@ -10,45 +10,38 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * One payload of a snapshot transfer. It holds its number, a checksum, and buffers. Each buffer follows its length in
- * four bytes, so that the receiver gets the buffers as they were emitted. Small buffers travel together; a large one
- * travels in pieces, one a chunk, so that what is under way is bounded whatever the size of a buffer.
+ * One payload of a snapshot transfer. It contains a sequence number, a checksum, and buffers. Each buffer has a four-byte length prefix, so
+ * the receiver gets the original buffer boundaries. Small buffers share a chunk. A large buffer is split across chunks, which limits the
+ * data in flight regardless of the buffer size.
  *
- * @param number from 0, without a gap; that of the last one, which is empty, is how many there were
- * @param last whether nothing comes after it
+ * @param number the sequence number, starting at 0. The last chunk is empty, so its number is the count of data chunks
+ * @param last whether this chunk ends the snapshot
  */
 public record Chunk(long number, boolean last, List<Piece> pieces) {
 
-    /** A chunk takes nothing further from this size on, and no piece is larger. */
+    /** A chunk is full once it reaches this size. This is also the maximum size of a piece. */
     public static final int FULL_BYTES = 64 << 10;
 
-    /** A chunk takes no further buffer from this number on. */
+    /** A chunk is also full once it has this many buffers. */
     static final int FULL_BUFFERS = 1_024;
 
-    /** Bytes before the pieces: checksum, number, whether it is the last. */
+    /** The size of the header: the checksum, the sequence number, and the flag for the last chunk. */
     static final int HEAD_BYTES = Integer.BYTES + Long.BYTES + 1;
 
-    /** No chunk is larger: a full piece after nearly as many bytes, and the lengths of all buffers. */
+    /** The maximum size of a chunk: an almost full chunk, one more full piece, and all length prefixes. */
     static final int MAX_BYTES = HEAD_BYTES + 2 * FULL_BYTES + FULL_BUFFERS * Integer.BYTES;
 
     private static final int MORE = 1 << 31;
 
-    /**
-     * A buffer, or a part of one.
-     *
-     * @param more whether the buffer goes on in the next chunk
-     */
+    /** A buffer, or a part of one. {@code more} is true if the buffer continues in the next chunk. */
     public record Piece(ByteBuffer bytes, boolean more) {}
 
-    /**
-     * The buffers in chunks, in their order, from a number on; the same content gives the same chunks. The chunks share
-     * the bytes of the buffers.
-     */
+    /** Splits content into chunks without copying, and skips those before {@code from}. Equal content always gives equal chunks. */
     public static Flux<Chunk> chunks(Flux<ByteBuffer> content, long from, int maxBufferBytes) {
         return Flux.defer(() -> {
             Filling filling = new Filling();
             long[] count = {0};
-            // Hidden, or the source would be fused, and on cancelling be read to its end to discard what is left.
+            // hide() prevents operator fusion, with which a cancel would read the source to its end to discard it.
             return content.hide()
                     .concatMapIterable(buffer -> pieces(buffer, maxBufferBytes), 1)
                     .bufferUntil(filling::isFullWith)
@@ -75,9 +68,7 @@ public record Chunk(long number, boolean last, List<Piece> pieces) {
         return pieces;
     }
 
-    /**
-     * Encoded chunks as payloads, no faster than the socket takes them. Credits alone would let a whole window wait in the connection.
-     */
+    /** Emits the chunks no faster than the socket accepts them. With credits alone, a whole window could queue up in the connection. */
     public static Flux<Payload> paced(Flux<byte[]> chunks, FrameConnection connection) {
         Mono<Void> written = Mono.create(sink -> connection.execute(() -> connection.afterBacklog(sink::success)));
         return chunks.delayUntil(
@@ -85,7 +76,7 @@ public record Chunk(long number, boolean last, List<Piece> pieces) {
                 .map(DefaultPayload::create);
     }
 
-    /** On the heap, so that nothing has to be released. */
+    /** Encodes the chunk into a heap array, so that no buffer has to be released. */
     public byte[] encode() {
         int bytes = HEAD_BYTES;
         for (Piece piece : pieces) {
@@ -105,7 +96,7 @@ public record Chunk(long number, boolean last, List<Piece> pieces) {
         return encoded[HEAD_BYTES - 1] != 0;
     }
 
-    /** Reads a chunk, whose pieces share the bytes of the payload. */
+    /** Decodes a chunk. Its pieces share the bytes of the payload. */
     public static Chunk decode(ByteBuffer payload) {
         if (payload.remaining() < HEAD_BYTES) {
             throw damaged("of " + payload.remaining() + " bytes");

@@ -12,30 +12,30 @@ import reactor.core.publisher.FluxSink;
 import reactor.util.context.Context;
 
 /**
- * Decides how many chunks the senders of snapshots may send ahead, within one budget for the transport. A credit is held from the
- * request for a chunk until the group has taken that chunk, and counts as the largest chunk.
+ * Flow control for incoming snapshots, within one memory budget for the transport. Each requested chunk holds one credit until the group
+ * has consumed it, and is counted at the maximum chunk size.
  *
- * <p>A transfer asks for as many chunks ahead as its group has taken in about a second. So its window doubles with each round trip on a
- * long and fast link. Behind a slow link or disk it stays small: a queue would only delay the appends beside it, and the sender would
- * wait for the end of that queue without a sign of progress.
+ * <p>A transfer's window is about the number of chunks that its group consumed in the last second. On a fast link with high latency, the
+ * window therefore doubles with each round trip. With a slow link or disk it stays small, because a long queue would only delay appends,
+ * and the sender would see no progress while that queue drains.
  *
- * <p>Thread-safe. The chunks signal on the event loop of their connection, or on the thread that asks for more.
+ * <p>Thread-safe. Chunks are emitted on the connection's event loop, or on the thread that requests more.
  */
 public final class Credits {
 
-    /** What all transfers may ask for ahead, in equal shares. A transfer that finds nothing left still gets one chunk at a time. */
+    /** The prefetch budget, shared equally among all transfers. If it is exhausted, a transfer still gets one chunk at a time. */
     static final int MAX_AHEAD_BYTES = 32 << 20;
 
-    /** The window with which a transfer begins. */
+    /** The initial window of a transfer, in chunks. */
     public static final int FIRST_WINDOW = 16;
 
-    /** The largest window. A sender that reads its content once must keep so many chunks: see {@link RecentChunks}. */
+    /** The maximum window. A sender that cannot reread its content must buffer this many chunks (see {@link RecentChunks}). */
     static final int MAX_WINDOW = 128;
 
     private static final int ALL = MAX_AHEAD_BYTES / Chunk.MAX_BYTES;
     private static final long PERIOD_NANOS = Duration.ofSeconds(1).toNanos();
 
-    /** Credits are renewed in parts of the window, so that a fast transfer needs few frames, and a slow one still shows progress. */
+    /** Credits are renewed in fractions of the window, so that a fast transfer needs few frames and a slow one still shows progress. */
     private static final int RENEWALS_PER_WINDOW = 16;
 
     private final LongSupplier nanoTime;
@@ -46,7 +46,7 @@ public final class Credits {
         this.nanoTime = nanoTime;
     }
 
-    /** Asks for the chunks ahead of the subscriber. The chunks that have arrived come before an error. */
+    /** Prefetches chunks for the subscriber. Chunks that have already arrived are delivered before an error. */
     public Flux<Payload> ahead(Flux<Payload> chunks) {
         return Flux.using(
                 this::open,
@@ -66,7 +66,7 @@ public final class Credits {
         window.isClosed = true;
     }
 
-    /** Takes back the credits of chunks that were taken, and answers how many more chunks to ask for. */
+    /** Releases the credits of consumed chunks, and returns how many more chunks to request. */
     private synchronized int renew(Window window, int taken) {
         if (window.isClosed) {
             return 0;
@@ -78,7 +78,7 @@ public final class Credits {
         window.takenInSilence += taken;
         if (more < Math.max(1, size / RENEWALS_PER_WINDOW)) {
             boolean showsProgress = window.takenInSilence >= MAX_WINDOW / RENEWALS_PER_WINDOW && held < ALL;
-            more = window.credits == 0 || showsProgress ? 1 : 0; // also while the window shrinks
+            more = window.credits == 0 || showsProgress ? 1 : 0; // even while the window shrinks
         }
         window.takenInSilence = more > 0 ? 0 : window.takenInSilence;
         window.credits += more;
@@ -86,11 +86,11 @@ public final class Credits {
         return more;
     }
 
-    /** The credits of one transfer. No operator of Reactor has a prefetch that changes, hence a subscriber. */
+    /** The credits of one transfer. This is a custom subscriber because no Reactor operator has a variable prefetch. */
     private final class Window extends BaseSubscriber<Payload> {
         private volatile @Nullable FluxSink<Payload> arrived;
 
-        // Guarded by the lock of all credits.
+        // Guarded by the lock of the enclosing Credits.
         private int credits;
         private boolean isClosed;
         private long periodBeganNanos = nanoTime.getAsLong();

@@ -9,7 +9,7 @@ import org.reactivestreams.Publisher;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
-/** Fails requests with the reason why their connection broke. Behind {@link QuietlyClosing}, RSocket only knows that it was closed. */
+/** Fails requests with the actual cause of a broken connection, which {@link QuietlyClosing} hides from RSocket. */
 public final class ExplainedSocket extends RSocketProxy {
     private final FrameConnection connection;
 

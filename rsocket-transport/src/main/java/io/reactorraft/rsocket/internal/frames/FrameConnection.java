@@ -35,30 +35,30 @@ import reactor.core.publisher.Sinks;
 import reactor.netty.Connection;
 
 /**
- * One TCP connection that carries RSocket frames, each after its length in three bytes.
+ * A TCP connection that carries RSocket frames, each with a three-byte length prefix.
  *
- * <p>Frames may be sent from any thread. They wait in two queues until the connection's event loop writes them: frames of stream 0
- * (keepalive, errors) and of {@link Lane#CONTROL} go first. Many small frames are written as one buffer. Waiting bytes are counted:
- * {@link #congested} asks producers to hold back, and a peer that reads nothing while {@link #MAX_BACKLOG_BYTES} gather is cut off.
+ * <p>Any thread may send frames. They wait in a {@link FrameQueue} until the event loop writes them. Frames of stream 0 (keepalives and
+ * errors) and of {@link Lane#CONTROL} are written first. {@link #congested} applies backpressure to producers. The connection fails if more
+ * than {@link #MAX_BACKLOG_BYTES} are queued because the peer is not reading.
  */
 public final class FrameConnection implements DuplexConnection {
 
-    /** The longest frame, the same on both sides; longer payloads travel in fragments. */
+    /** The maximum frame size on both sides. Larger payloads are fragmented. */
     public static final int MAX_FRAME_BYTES = 1 << 20;
 
-    /** Frames up to this size are copied together into one buffer; larger ones are written as they are. */
+    /** Frames up to this size are copied into a shared buffer. Larger frames are written without copying. */
     static final int SMALL_FRAME_BYTES = 2 << 10;
 
-    /** Producers that can wait hold back from here on, each lane by itself, and go on when half of it is written. */
+    /** A lane pauses when it has this many bytes queued, and resumes when fewer than half as many remain. */
     public static final long CONGESTED_BYTES = 512 << 10;
 
-    /** What may wait at the very most, whatever the producers do. */
+    /** The hard limit on queued bytes, which also applies to producers that ignore backpressure. */
     public static final long MAX_BACKLOG_BYTES = 128L << 20;
 
     static final int LENGTH_BYTES = 3;
     private static final Duration HARD_CLOSE_AFTER = Duration.ofSeconds(1);
 
-    /** RSocket never releases the SETUP frame of a dial that is cancelled meanwhile. These buffers need no release. */
+    /** Allocates the SETUP frame, which RSocket never releases if the dial is cancelled. These buffers need no release. */
     private static final ByteBufAllocator GARBAGE_COLLECTED = new UnpooledByteBufAllocator(false, true);
 
     private final Connection connection;
@@ -73,7 +73,7 @@ public final class FrameConnection implements DuplexConnection {
     private volatile boolean terminated;
     private volatile @Nullable Throwable failure;
 
-    // All below belongs to the event loop.
+    // Only the event loop uses the fields below.
     private final Map<Lane, Runnable> relieved = new EnumMap<>(Lane.class);
     private final Set<Lane> waiting = EnumSet.noneOf(Lane.class);
     private @Nullable Lane sending;
@@ -91,12 +91,12 @@ public final class FrameConnection implements DuplexConnection {
         channel.closeFuture().addListener(future -> terminate());
     }
 
-    /** Cuts what arrives into frames. A transport that starts makes one too, so that a class which is missing shows then. */
+    /** Creates the decoder that splits input into frames. The transport also calls this at startup, to detect missing classes early. */
     public static LengthFieldBasedFrameDecoder frameDecoder() {
         return new LengthFieldBasedFrameDecoder(MAX_FRAME_BYTES + LENGTH_BYTES, 0, LENGTH_BYTES, 0, LENGTH_BYTES, true);
     }
 
-    /** Whether the lane should hold back. Event loop only; where it is told so, {@link #onRelief} is called later. */
+    /** Whether the lane should pause. If so, its {@link #onRelief} callback runs later. Call it only on the event loop. */
     boolean congested(Lane lane) {
         if (queue.waitingBytes(lane) < CONGESTED_BYTES) {
             return false;
@@ -105,19 +105,19 @@ public final class FrameConnection implements DuplexConnection {
         return true;
     }
 
-    /** What to call, on the event loop, when a lane that was told to hold back may go on. */
+    /** Registers the callback that runs on the event loop when a paused lane may resume. */
     void onRelief(Lane lane, Runnable relieved) {
         execute(() -> this.relieved.put(lane, relieved));
     }
 
-    /** Runs the task once the socket has taken the frames that wait now. Event loop only, and one task at a time. */
+    /** Runs the task once the currently queued frames are written. Call it only on the event loop, with one task at a time. */
     void afterBacklog(Runnable task) {
         afterBacklog = task;
         queue.mark();
         drainSoon();
     }
 
-    /** Runs what sends, in the lane: frames it causes before it returns go with that lane. Event loop only. */
+    /** Runs {@code sender}, and assigns the frames that it sends before returning to the lane. Call it only on the event loop. */
     public void send(Lane lane, Runnable sender) {
         Lane outer = sending;
         sending = lane;
@@ -128,17 +128,16 @@ public final class FrameConnection implements DuplexConnection {
         }
     }
 
-    /** Bytes that wait for the socket. */
     public long backlogBytes() {
         return queue.backlogBytes();
     }
 
-    /** Whether it is encrypted. Once something came over it. */
+    /** Whether the connection uses TLS. The result is reliable only after data has been received. */
     public boolean isSecured() {
         return channel.pipeline().get(SslHandler.class) != null;
     }
 
-    /** The certificate of the other side; null where there is none. Once something came over it. */
+    /** Returns the peer's certificate, or null if there is none. The result is reliable only after data has been received. */
     public @Nullable X509Certificate peerCertificate() {
         SslHandler tls = channel.pipeline().get(SslHandler.class);
         try {
@@ -150,7 +149,7 @@ public final class FrameConnection implements DuplexConnection {
         }
     }
 
-    /** Runs the task on the connection's event loop, or nowhere once the loop has ended. */
+    /** Runs the task on the connection's event loop. The task is dropped if the loop has stopped. */
     public void execute(Runnable task) {
         try {
             channel.eventLoop().execute(task);
@@ -159,18 +158,18 @@ public final class FrameConnection implements DuplexConnection {
         }
     }
 
-    /** Runs the task on the event loop after a while, unless the connection is gone by then. */
+    /** Runs the task on the event loop after a delay, unless the connection has closed by then. */
     public void schedule(Runnable task, Duration after) {
         untilClosed(loop -> loop.schedule(task, after.toMillis(), TimeUnit.MILLISECONDS));
     }
 
-    /** Runs the task on the event loop, now and in intervals, for as long as the connection stands. */
+    /** Runs the task on the event loop immediately and then periodically, until the connection closes. */
     public void repeat(Runnable task, Duration interval) {
         Runnable guarded = () -> {
             try {
                 task.run();
             } catch (Throwable broken) {
-                fail(broken); // it would not be run again, and nobody would know
+                fail(broken); // otherwise the periodic task would stop silently
             }
         };
         untilClosed(loop -> loop.scheduleWithFixedDelay(guarded, 0, interval.toMillis(), TimeUnit.MILLISECONDS));
@@ -215,7 +214,7 @@ public final class FrameConnection implements DuplexConnection {
                 .filter(this::isAllowed)
                 .doOnError(this::fail)
                 .doOnComplete(this::dispose)
-                // What went wrong is told by onClose. RSocket may have stopped listening, and would log it as lost.
+                // onClose() reports the error. RSocket may have unsubscribed, and the error would be logged as dropped.
                 .onErrorComplete();
     }
 
@@ -248,7 +247,7 @@ public final class FrameConnection implements DuplexConnection {
         return closed.asMono();
     }
 
-    /** Why the connection has failed; null if it stands, or was closed in order. */
+    /** Returns why the connection failed, or null if it is open or was closed gracefully. */
     @Nullable
     Throwable failure() {
         return failure;
@@ -259,7 +258,7 @@ public final class FrameConnection implements DuplexConnection {
         return closing.get() || terminated;
     }
 
-    /** Closes once what waits is written, or a second from now, whichever is first. */
+    /** Closes the connection once the queued frames are written, but after one second at the latest. */
     @Override
     public void dispose() {
         if (closing.compareAndSet(false, true)) {
@@ -269,8 +268,8 @@ public final class FrameConnection implements DuplexConnection {
     }
 
     /**
-     * Closes at once, for a reason that {@link #onClose} tells. Never within the call: RSocket does not expect a
-     * connection to end while it hands over what came over it.
+     * Closes the connection without writing the queued frames, and reports the reason through {@link #onClose}. The close runs as a
+     * separate task, because RSocket does not expect a connection to close while it is delivering a frame.
      */
     public void fail(Throwable reason) {
         if (failure == null) {
@@ -283,7 +282,7 @@ public final class FrameConnection implements DuplexConnection {
     private void drainSoon() {
         if (pendingDrains.getAndIncrement() == 0) {
             try {
-                // Even on the event loop itself: what this turn of the loop has yet to send joins the same write.
+                // Defer even on the event loop, so that the other frames of this iteration share the same write.
                 channel.eventLoop().execute(this::drain);
             } catch (RejectedExecutionException ended) {
                 terminated = true;
@@ -297,7 +296,7 @@ public final class FrameConnection implements DuplexConnection {
         do {
             try {
                 drainOnce();
-            } catch (Throwable broken) { // out of direct memory, for instance: what is stuck must not look alive
+            } catch (Throwable broken) { // e.g. out of direct memory. A stuck connection must not look healthy
                 terminated = true;
                 fail(broken);
                 queue.releaseAll();
@@ -324,11 +323,11 @@ public final class FrameConnection implements DuplexConnection {
         Runnable task = afterBacklog;
         if (task != null && !terminated && queue.isWrittenUpToMark()) {
             afterBacklog = null;
-            execute(task); // after the lanes, so that appends get their turn
+            execute(task); // runs after the lanes, so that appends are not starved
         }
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // its end is the close future, to which we listen
+    @SuppressWarnings("FutureReturnValueIgnored") // the listener on the close future handles the result
     private void closeNow() {
         channel.close();
     }
@@ -349,7 +348,7 @@ public final class FrameConnection implements DuplexConnection {
         return "connection with " + channel.remoteAddress();
     }
 
-    /** Wakes the writer when the socket takes more, and closes on what went wrong. */
+    /** Resumes writing when the channel becomes writable, and closes the connection after an error. */
     private final class ChannelEvents extends ChannelInboundHandlerAdapter {
 
         @Override
@@ -361,8 +360,8 @@ public final class FrameConnection implements DuplexConnection {
         }
 
         /**
-         * Releases the frames that nobody has asked for. Reactor Netty keeps them while it has a subscriber, and after a first frame that it
-         * refuses, RSocket neither asks for more nor cancels.
+         * Releases received frames that were never requested. Reactor Netty keeps them as long as it has a subscriber, and RSocket neither
+         * requests more nor cancels after it has rejected the first frame.
          */
         @Override
         public void channelInactive(ChannelHandlerContext context) {
@@ -370,7 +369,7 @@ public final class FrameConnection implements DuplexConnection {
             connection.dispose();
         }
 
-        /** That TLS failed is told before the channel is closed for it; the exception itself comes too late. */
+        /** Captures a TLS failure from this event, which arrives before the channel closes. The exception itself arrives too late. */
         @Override
         public void userEventTriggered(ChannelHandlerContext context, Object event) {
             if (event instanceof SslHandshakeCompletionEvent handshake && !handshake.isSuccess()) {

@@ -10,19 +10,19 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Lets through only the frames that the other side of a Raft connection has reason to send, before RSocket sees them.
+ * Validates each inbound frame before RSocket sees it, and rejects frames that a Raft peer would never send.
  *
- * <p>The side that dials opens every stream. So who accepts never takes a frame of an even stream, and who dialled never
- * takes a request. What is still to be put together from fragments is counted, since RSocket holds it without limit.
+ * <p>Only the dialling side opens streams. So streams with even ids, other than 0, are rejected, and so are requests to the dialling side.
+ * Incomplete fragmented requests are limited here, because RSocket would buffer them without limit.
  *
- * <p>One for each connection; called on its event loop.
+ * <p>Each connection has its own instance, which runs on its event loop.
  */
 public final class FrameGuard {
 
-    /** Requests of which some fragments are still missing. */
+    /** The maximum number of requests with missing fragments. */
     static final int MAX_UNFINISHED_REQUESTS = 256;
 
-    /** Bytes of requests of which some fragments are still missing. */
+    /** The maximum total size of requests with missing fragments. */
     static final long MAX_UNFINISHED_BYTES = 128L << 20;
 
     private static final int HEADER_BYTES = 6;
@@ -45,7 +45,7 @@ public final class FrameGuard {
     private static final Set<FrameType> CARRY_METADATA =
             EnumSet.of(FrameType.REQUEST_RESPONSE, FrameType.REQUEST_CHANNEL, FrameType.NEXT, FrameType.NEXT_COMPLETE);
 
-    /** RSocket keeps the fragments of a request until one of these comes, even if the stream has ended. */
+    /** RSocket keeps the fragments of a request until one of these frames arrives, even if the stream has ended. */
     private static final Set<FrameType> END_FRAGMENTS =
             EnumSet.of(FrameType.NEXT, FrameType.NEXT_COMPLETE, FrameType.CANCEL);
 
@@ -69,7 +69,7 @@ public final class FrameGuard {
         return !fromDialler;
     }
 
-    /** Looks at the frame without consuming it. */
+    /** Validates the frame without consuming it. */
     void check(ByteBuf frame) {
         if (frame.readableBytes() < HEADER_BYTES) {
             throw hostile("a frame of " + frame.readableBytes() + " bytes");
@@ -91,7 +91,7 @@ public final class FrameGuard {
         count(streamId, type, frame);
     }
 
-    /** RSocket acts on these before anybody is asked whether the connection is wanted at all. */
+    /** Validates the keepalive settings, which take effect before the handshake has accepted the connection. */
     private static void checkKeepAlive(ByteBuf setup) {
         int interval = SetupFrameCodec.keepAliveInterval(setup);
         int timeout = SetupFrameCodec.keepAliveMaxLifetime(setup);
@@ -110,7 +110,7 @@ public final class FrameGuard {
         }
     }
 
-    /** RSocket trusts the lengths that a frame names. */
+    /** Validates the lengths declared in a frame, because RSocket does not check them. */
     private static void checkLength(FrameType type, ByteBuf frame) {
         int length = frame.readableBytes();
         int head = headBytes(type);
@@ -124,7 +124,7 @@ public final class FrameGuard {
         }
     }
 
-    /** What comes before metadata and data. */
+    /** Returns the number of bytes before the metadata and data. */
     private static int headBytes(FrameType type) {
         return switch (type) {
             case REQUEST_CHANNEL, REQUEST_N, ERROR -> HEADER_BYTES + INITIAL_REQUEST_BYTES;

@@ -65,13 +65,12 @@ final class FrameQueue {
         return backlogBytes.get();
     }
 
-    /** What a frame of the lane has to wait for. */
     long waitingBytes(Lane lane) {
         long urgent = urgentBytes.get();
         return lane == Lane.CONTROL ? urgent : backlogBytes.get() - urgent;
     }
 
-    /** Writes while the socket takes more; answers whether anything was written. */
+    /** Writes frames while the channel is writable. Returns whether anything was written. */
     boolean write() {
         boolean wrote = false;
         ByteBuf together = null;
@@ -95,7 +94,7 @@ final class FrameQueue {
                 }
                 if (frame != null) {
                     ByteBuf large = frame;
-                    frame = null; // whoever writes it releases it, too
+                    frame = null; // the channel releases it from here on
                     put(large);
                 }
                 wrote = true;
@@ -106,7 +105,7 @@ final class FrameQueue {
             }
         } finally {
             if (together != null) {
-                together.release(); // only half written, as something went wrong
+                together.release(); // left over after an exception
             }
             if (frame != null) {
                 frame.release();
@@ -115,7 +114,7 @@ final class FrameQueue {
         return wrote;
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // a failed write closes the channel, and that we notice
+    @SuppressWarnings("FutureReturnValueIgnored") // a failed write closes the channel, which the connection observes
     private void put(ByteBuf buffer) {
         channel.write(buffer);
     }

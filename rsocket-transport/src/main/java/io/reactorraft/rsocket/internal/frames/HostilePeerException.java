@@ -5,10 +5,9 @@ import io.reactorraft.rsocket.internal.tls.TlsReasons;
 import javax.net.ssl.SSLException;
 
 /**
- * Signals that a connection has delivered data that no member would send. The connection is closed; other peers notice
- * nothing.
+ * Signals that a connection delivered data that no member would send. The connection is closed, and other peers are not affected.
  *
- * <p>Carries no stack trace: it tells of the other side, and anybody who can connect may cause any number of them.
+ * <p>The exception has no stack trace, because the fault is remote and any caller can trigger it repeatedly.
  */
 public final class HostilePeerException extends RuntimeException {
     private static final long serialVersionUID = 1;
@@ -24,7 +23,7 @@ public final class HostilePeerException extends RuntimeException {
         return kind;
     }
 
-    /** Names an undecodable stream for what it is, and passes on every other error. */
+    /** Converts TLS and decoder errors into this exception, and returns other errors unchanged. */
     static Throwable orAsItIs(Throwable error) {
         if (error.getCause() instanceof SSLException || error instanceof SSLException) {
             return new HostilePeerException(Kind.TLS, "failed at TLS: " + TlsReasons.reason(error));
@@ -35,21 +34,21 @@ public final class HostilePeerException extends RuntimeException {
                 : error;
     }
 
-    /** Each kind is counted and logged by itself. */
+    /** The kinds of violation, which are counted and logged separately. */
     public enum Kind {
-        /** Not TLS, or no certificate that an authority of ours vouches for. */
+        /** The peer does not use TLS, or has no certificate from a trusted CA. */
         TLS,
-        /** More connections than are allowed. */
+        /** The connection limit is exceeded. */
         TOO_MANY_CONNECTIONS,
-        /** No introduction, or none in time. */
+        /** The SETUP frame is invalid or late, or the certificate does not match the claimed identity. */
         SETUP,
-        /** A frame that is too long, unknown, or not of a kind that a member sends. */
+        /** A frame is too long, or has a type that members do not send. */
         FRAME,
-        /** A payload that cannot be decoded. */
+        /** A payload cannot be decoded. */
         PAYLOAD,
-        /** A message in another member's name, before the handshake, or of a kind that never travels. */
+        /** A message has the wrong sender or recipient, arrives before the handshake, or has a node-internal type. */
         MESSAGE,
-        /** It reads nothing of what is sent to it. */
+        /** The peer does not read what is sent to it. */
         NOT_READING
     }
 }

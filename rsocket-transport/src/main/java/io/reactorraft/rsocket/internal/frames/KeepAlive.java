@@ -9,17 +9,15 @@ import io.rsocket.frame.SetupFrameCodec;
 import java.time.Duration;
 
 /**
- * Ends a connection whose other side has been silent for too long. RSocket judges that by the wall clock, so a clock that is set a
- * minute ahead would end every connection at once; this class measures with a clock that nobody can set.
+ * Closes a connection whose peer has been silent for too long. RSocket's own check uses the wall clock, so setting the clock a minute ahead
+ * would close every connection. This class uses the monotonic clock.
  *
- * <p>Interval and timeout travel in the SETUP frame and hold for both sides. RSocket itself is told to wait for weeks. It still
- * answers the other side's KEEPALIVE frames.
- *
- * <p>Belongs to the event loop of its connection.
+ * <p>The interval and timeout are sent in the SETUP frame, and apply to both sides. RSocket itself gets a timeout of several weeks, but
+ * still responds to the peer's KEEPALIVE frames. This class runs on the connection's event loop.
  */
 public final class KeepAlive {
 
-    /** As long as RSocket can wait: 24 days. */
+    /** The longest timeout that RSocket supports, about 24 days. */
     public static final Duration NEVER = Duration.ofMillis(Integer.MAX_VALUE);
 
     private static final int INTERVAL_OFFSET = FrameHeaderCodec.size() + Integer.BYTES;
@@ -32,19 +30,19 @@ public final class KeepAlive {
     private boolean begun;
     private long heardNanos;
 
-    /** On the side that was dialled: the SETUP frame says what holds. */
+    /** Creates the keepalive of an inbound connection, which takes its settings from the SETUP frame. */
     public KeepAlive(FrameConnection connection) {
         this(connection, NEVER, NEVER);
     }
 
-    /** On the side that dials. */
+    /** Creates the keepalive of an outbound connection. */
     public KeepAlive(FrameConnection connection, Duration interval, Duration timeout) {
         this.connection = connection;
         this.interval = interval;
         this.timeout = timeout;
     }
 
-    /** Before a frame of stream 0 leaves. */
+    /** Called before a frame of stream 0 is sent. Writes the real settings into the SETUP frame. */
     void sending(ByteBuf frame) {
         if (isSetup(frame)) {
             put(frame, interval, timeout);
@@ -52,7 +50,7 @@ public final class KeepAlive {
         }
     }
 
-    /** Before RSocket reads a frame. Any frame is a sign of life. */
+    /** Called before RSocket reads a frame. Every frame resets the timeout. */
     void received(ByteBuf frame) {
         heardNanos = System.nanoTime();
         if (isSetup(frame)) {
@@ -73,7 +71,7 @@ public final class KeepAlive {
     }
 
     private void watch(Duration every, Duration longest) {
-        if (!watching) { // a second SETUP frame is RSocket's to refuse
+        if (!watching) { // RSocket handles a second SETUP frame
             watching = true;
             heardNanos = System.nanoTime();
             connection.repeat(() -> checkSilence(longest), every);
@@ -81,7 +79,7 @@ public final class KeepAlive {
     }
 
     private void checkSilence(Duration longest) {
-        if (!begun) { // the first check comes at once, perhaps before the SETUP frame has left
+        if (!begun) { // the first check runs immediately, possibly before the SETUP frame is sent
             begun = true;
             return;
         }
@@ -93,7 +91,7 @@ public final class KeepAlive {
         }
     }
 
-    /** Whether a keepalive is neither a burden nor useless: every 100 ms to 1 min, dead after 2 to 100 such times. */
+    /** Whether the interval is between 100 ms and 1 min, and the timeout is between 2 and 100 intervals. */
     public static boolean acceptable(long intervalMillis, long timeoutMillis) {
         return intervalMillis >= 100
                 && intervalMillis <= 60_000

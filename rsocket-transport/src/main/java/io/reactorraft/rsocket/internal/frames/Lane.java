@@ -4,16 +4,16 @@ import io.reactorraft.proto.Message;
 import io.reactorraft.spi.Metric;
 
 /**
- * The classes of messages. Each class has its own channel and bounded queue on the connection to a peer, so that bulk
- * data neither displaces nor takes priority over the messages that sustain a leadership.
+ * The priority classes of messages. Each lane has its own channel and bounded queue on the connection to a peer, so that bulk data cannot
+ * displace or delay the heartbeats and votes.
  *
- * <p>Order is kept within a lane. Across them it need not be: a heartbeat that overtakes appends tells of a commit no
- * higher than what the follower has acknowledged already, and MSG_TIMEOUT_NOW is sent to nobody whose log is behind.
+ * <p>Messages are ordered within a lane. Reordering between lanes is safe: the commit index in a heartbeat never exceeds what the follower
+ * has acknowledged, and MSG_TIMEOUT_NOW is sent only to a member whose log is up to date.
  */
 public enum Lane {
-    /** Heartbeats, votes, answers, reads and probes: small, and written first. */
+    /** Heartbeats, votes, responses, reads and probes. They are small, and are written first. */
     CONTROL(Metric.PEER_DROPPED_CONTROL),
-    /** What replicates entries. */
+    /** Appends, proposals and snapshot messages. */
     APPENDS(Metric.PEER_DROPPED_APPENDS);
 
     private final Metric dropped;
@@ -22,7 +22,6 @@ public enum Lane {
         this.dropped = dropped;
     }
 
-    /** What counts the messages that this lane drops. */
     public Metric dropped() {
         return dropped;
     }

@@ -19,17 +19,16 @@ import reactor.core.publisher.Operators;
 import reactor.util.concurrent.Queues;
 
 /**
- * The messages that wait for one peer in one lane, as the source of its channel. One for each connection and lane: what did not leave
- * when the connection is lost is lost with it, and Raft sends it again in its own way.
+ * The outbound message queue of one lane on one connection, and the publisher for that lane's channel. If the connection is lost, the
+ * queued messages are dropped, and Raft resends what is still needed.
  *
- * <p><b>Threads.</b> {@link #offer} may be called from any thread and never waits. The subscriber is called on the
- * connection's event loop alone, which is woken once for all that was offered since it last looked, at the end of the
- * offering thread's {@linkplain Rounds round}.
+ * <p><b>Threads.</b> Any thread may call {@link #offer}, which never blocks. The subscriber runs only on the connection's event loop. The
+ * loop is woken once for all new messages, at the end of the offering thread's {@linkplain Rounds round} of tasks.
  *
- * <p><b>Bounds.</b> Messages stay here, as objects, while the receiver has requested nothing or the connection is
- * congested. So the limits on their number and bytes are the limits on all that waits in this lane.
+ * <p><b>Limits.</b> Messages stay here, unencoded, while the receiver has no demand or the connection is congested. So the limits on their
+ * number and size bound the memory of the lane.
  *
- * <p>Written by hand because no operator merges what waits into batches at the moment there is demand for one.
+ * <p>This is a custom publisher because no Reactor operator batches whatever is queued at the moment when demand arrives.
  */
 public final class LaneQueue extends Flux<Payload> implements Subscription {
 
@@ -49,7 +48,7 @@ public final class LaneQueue extends Flux<Payload> implements Subscription {
     private volatile boolean finishing;
     private volatile boolean cancelled;
 
-    // The rest belongs to the event loop.
+    // Only the event loop uses the fields below.
     private @Nullable CoreSubscriber<? super Payload> subscriber;
     private @Nullable Message next;
     private final List<Message> batch = new ArrayList<>();
@@ -62,7 +61,7 @@ public final class LaneQueue extends Flux<Payload> implements Subscription {
         connection.onRelief(lane, this::drainSoon);
     }
 
-    /** Takes the message, or answers false where it would exceed a limit or the channel has ended. */
+    /** Queues the message. Returns false if it would exceed a limit, or if the channel has ended. */
     public boolean offer(Message message) {
         int bytes = Batch.sizeOf(message);
         if (cancelled || finishing) {
@@ -82,17 +81,16 @@ public final class LaneQueue extends Flux<Payload> implements Subscription {
         return true;
     }
 
-    /** Whether this is the first overflow since something last left: one report is enough for all. */
+    /** Whether this is the first overflow since the last batch was sent. Only that overflow needs to be reported. */
     public boolean firstOverflow() {
         return overflowed.compareAndSet(false, true);
     }
 
-    /** Messages that wait. */
     int waitingMessages() {
         return waitingMessages.get();
     }
 
-    /** Takes nothing more, and completes the channel once what waits has left. */
+    /** Stops accepting messages, and completes the channel once the queued messages are sent. */
     public void finish() {
         finishing = true;
         drainSoon();
@@ -136,7 +134,7 @@ public final class LaneQueue extends Flux<Payload> implements Subscription {
             try {
                 drainOnce();
             } catch (Throwable broken) {
-                // Out of direct memory, for instance: a channel that is stuck must not look alive.
+                // For example, direct memory is exhausted. A stuck channel must not look healthy.
                 cancelled = true;
                 batch.clear();
                 discard();
@@ -199,7 +197,7 @@ public final class LaneQueue extends Flux<Payload> implements Subscription {
     private void discard() {
         next = null;
         while (queue.poll() != null) {
-            // Lost with the connection; its owner reports the peer unreachable.
+            // Drop the message. The owner of the connection reports the peer as unreachable.
         }
         waitingMessages.set(0);
         waitingBytes.set(0);

@@ -6,9 +6,8 @@ import org.slf4j.LoggerFactory;
 import reactor.util.context.Context;
 
 /**
- * Keeps Reactor from logging an error that arrives after its stream has ended. A stream may time out or be cancelled at
- * the moment when its connection ends. RSocket then has an error without a subscriber, which Reactor would log as
- * dropped although it brings no news.
+ * Keeps Reactor from logging an error that arrives after its stream has ended. A stream may time out or be cancelled at the moment when its
+ * connection ends. RSocket then has an error without a subscriber, which Reactor would log as dropped although it is harmless.
  */
 public final class LateErrors {
 
@@ -17,7 +16,7 @@ public final class LateErrors {
 
     private LateErrors() {}
 
-    /** For {@code contextWrite} at the end of whatever subscribes to a stream of RSocket. */
+    /** Pass this to {@code contextWrite} at the end of every chain that subscribes to an RSocket stream. */
     public static Context ignored(Context context) {
         Consumer<Throwable> ignored = error -> LOG.debug("after the end of a stream: {}", error.getMessage());
         return context.put(REACTORS_KEY, ignored);

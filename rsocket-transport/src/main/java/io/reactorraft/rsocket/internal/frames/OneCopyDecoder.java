@@ -7,8 +7,8 @@ import io.rsocket.frame.decoder.PayloadDecoder;
 import io.rsocket.util.DefaultPayload;
 
 /**
- * Copies the payload of a frame into arrays of its own, which need no release, and which entries may share. RSocket's default decoder
- * does the same, but copies a payload twice if it came in fragments, as large appends do.
+ * Copies a frame's payload into heap arrays, which need no release and can be shared by log entries. RSocket's default decoder also copies,
+ * but does so twice for fragmented payloads such as large appends.
  */
 public final class OneCopyDecoder implements PayloadDecoder {
 

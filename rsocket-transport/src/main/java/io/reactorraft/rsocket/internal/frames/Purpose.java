@@ -7,18 +7,15 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The kind of traffic that a connection carries. The metadata of its SETUP frame is the {@link #code}, one byte; the
- * data is a {@link Hello}.
- *
- * <p>It decides what a channel on it carries, and that a new {@link #MESSAGES} connection, and only that, takes the
- * place of the same member's older one.
+ * The kind of traffic that a connection carries. The SETUP frame has the one-byte {@link #code} as its metadata, and a {@link Hello} as its
+ * data. Only a new {@link #MESSAGES} connection replaces an older connection of the same member.
  */
 public enum Purpose {
-    /** Raft messages, each {@link Lane} on one long-lived channel, and requests. */
+    /** Raft messages, with one long-lived channel for each {@link Lane}, and requests. */
     MESSAGES(1, Lane.values().length),
-    /** Requests alone: of one who has no lasting business with us, for instance who asks to join. */
+    /** Only requests, on a temporary connection. An example is the request to join a group. */
     REQUESTS(2, 0),
-    /** One snapshot on one channel, apart from the messages so that heartbeats never wait for them. */
+    /** One snapshot on one channel. The separate connection keeps the snapshot from delaying heartbeats. */
     SNAPSHOTS(3, 1);
 
     private final byte code;
@@ -29,7 +26,6 @@ public enum Purpose {
         this.channels = channels;
     }
 
-    /** How many channels such a connection may open. */
     public int channels() {
         return channels;
     }

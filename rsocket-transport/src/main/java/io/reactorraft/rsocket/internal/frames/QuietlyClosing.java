@@ -9,8 +9,8 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * A connection as RSocket sees it: its end is never an error. RSocket 1.1.3 subscribes to that end without a handler, so each
- * connection with junk, and each peer that is killed, would put a stack trace into the log.
+ * Hides connection errors from RSocket. RSocket 1.1.3 subscribes to {@code onClose} without an error handler, so every connection with
+ * invalid data and every killed peer would log a stack trace.
  */
 public record QuietlyClosing(DuplexConnection connection) implements DuplexConnection {
     @Override

@@ -12,30 +12,30 @@ import reactor.core.publisher.Sinks;
 import reactor.util.context.Context;
 
 /**
- * The latest chunks of the snapshots that a transport can read only once, so that a transfer continues after a broken connection.
- * Reading such a content again could splice two states unnoticed.
+ * Buffers the latest chunks of snapshots that can be read only once, so that a transfer can resume after a broken connection. Reading such
+ * a snapshot again could silently mix two different states.
  *
- * <p>Thread-safe. A chunk signals on the thread of its content, or on the thread that asks for it.
+ * <p>Thread-safe. A chunk is emitted on the thread of its source, or on the thread that requests it.
  */
 public final class RecentChunks {
 
-    /** The chunks that one transfer keeps: the receiver's largest window, and the few that wait for a credit. */
+    /** The number of chunks that one transfer buffers: the receiver's maximum window, plus a few that are waiting for credit. */
     static final int MAX_RECENT_CHUNKS = Credits.MAX_WINDOW + 8;
 
-    /** What all transfers keep. Beyond it, the transfer that keeps most loses its oldest chunk. */
+    /** The limit for all transfers together. Above it, the transfer with the most buffered bytes drops its oldest chunk. */
     static final int MAX_RECENT_BYTES = 36 << 20;
 
     private final List<Ring> rings = new ArrayList<>();
     private long allBytes;
 
-    /** A ring that subscribes to the chunks when the first one is asked for. It must be closed. */
+    /** Creates a ring buffer, which subscribes to the chunks when the first one is requested. The caller must close it. */
     public synchronized Ring ring(Flux<Chunk> chunks) {
         Ring ring = new Ring(chunks);
         rings.add(ring);
         return ring;
     }
 
-    /** The latest chunks of one transfer. Its state is guarded by the lock of all rings, under which nothing is signalled. */
+    /** The latest chunks of one transfer. Guarded by the lock of the enclosing instance, which is never held while signalling. */
     public final class Ring {
         private final Flux<Chunk> source;
         private final Reader reader = new Reader();
@@ -43,7 +43,7 @@ public final class RecentChunks {
         private long first;
         private long bytes;
 
-        /** The chunk after the kept ones. */
+        /** Emits the chunk that follows the buffered ones. */
         private Sinks.One<byte[]> upcoming = Sinks.one();
 
         private boolean isUpcomingAsked;
@@ -52,7 +52,7 @@ public final class RecentChunks {
             this.source = source;
         }
 
-        /** The encoded chunks from this number on. The content is read only as fast as they are asked for. */
+        /** Emits the encoded chunks, starting at the given number. The source is read only on demand. */
         public Flux<byte[]> from(long number) {
             return Flux.defer(() -> {
                 long[] next = {number};
@@ -86,7 +86,7 @@ public final class RecentChunks {
             return answer;
         }
 
-        /** Keeps the upcoming chunk, and answers the sink that waits for it. */
+        /** Buffers the next chunk, and returns the sink that is waiting for it. */
         private Sinks.One<byte[]> keep(byte[] chunk) {
             synchronized (RecentChunks.this) {
                 if (rings.contains(this)) {
@@ -123,7 +123,7 @@ public final class RecentChunks {
             allBytes += more;
         }
 
-        /** Cancels the content, and forgets its chunks. */
+        /** Cancels the source, and drops the buffered chunks. */
         public void close() {
             reader.dispose();
             synchronized (RecentChunks.this) {
@@ -134,7 +134,7 @@ public final class RecentChunks {
             }
         }
 
-        /** The one subscription, which outlives the connections. Reactor's {@code replay} has no bound in bytes, and reads ahead. */
+        /** The single subscription, which outlives the connections. Reactor's {@code replay} has no byte limit, and prefetches. */
         private final class Reader extends BaseSubscriber<Chunk> {
             @Override
             protected void hookOnSubscribe(Subscription subscription) {

@@ -16,20 +16,20 @@ import reactor.core.publisher.MonoSink;
 /**
  * The requests that wait for one connection, because its socket is full or too many requests are outstanding.
  *
- * <p>Requests enter the connection in portions, and the next portion follows once the socket has taken the last one. So a burst of
- * requests never fills the connection, and requests and appends take turns. {@link Lane#CONTROL} overtakes both.
+ * <p>Requests enter the connection in portions, and the next portion follows once the previous one is written. So a burst of requests never
+ * fills the connection, and requests and appends take turns. {@link Lane#CONTROL} overtakes both.
  *
- * <p><b>Order.</b> Requests that go {@link #ahead} leave first. The other requests of one group leave in their order, and the groups take
- * turns, so that a burst in one group does not stall the other groups.
+ * <p><b>Order.</b> Requests submitted with {@link #ahead} are sent first. The other requests of each group are sent in order, and the
+ * groups take turns, so that a burst in one group does not stall the other groups.
  *
  * <p><b>Threads.</b> Any thread may subscribe and cancel. Requests are sent on the connection's event loop.
  */
 public final class RequestQueue {
 
-    /** No further request joins a portion that has so many bytes. */
+    /** A portion of requests is complete once it has this many bytes. */
     public static final long PORTION_BYTES = FrameConnection.CONGESTED_BYTES / 2;
 
-    /** Each request counts as at least so many bytes, so that the limits on bytes also limit the number of requests. */
+    /** Each request counts as at least this many bytes, so that the limits on bytes also limit the number of requests. */
     private static final int MIN_REQUEST_BYTES = 256;
 
     private final FrameConnection connection;
@@ -37,14 +37,14 @@ public final class RequestQueue {
     private final int maxOutstanding;
     private final long maxHeldBytes;
 
-    // These are guarded by this.
+    // These fields are guarded by this object's lock.
     private final Set<Turn> ahead = new LinkedHashSet<>();
     private final Map<String, Set<Turn>> byGroup = new LinkedHashMap<>();
     private long heldBytes;
     private int outstanding;
     private boolean isDraining;
 
-    /** Belongs to the event loop. */
+    /** Used only on the event loop. */
     private long portionBytes;
 
     private enum Phase {
@@ -54,9 +54,9 @@ public final class RequestQueue {
         OVER
     }
 
-    /** The place of one request. Guarded by the queue. */
+    /** One request in the queue. Guarded by the queue's lock. */
     private static final class Turn {
-        private final @Nullable String groupId; // null: the request goes ahead
+        private final @Nullable String groupId; // null for a priority request
         private final int heldBytes;
         private Phase phase = Phase.NEW;
         private @Nullable MonoSink<Void> begins;
@@ -79,12 +79,12 @@ public final class RequestQueue {
         connection.onClose().subscribe(null, lost -> refuseWaiting(), this::refuseWaiting);
     }
 
-    /** Subscribes to a request that holds so many bytes while it waits, before all requests that wait {@link #inTurn}. */
+    /** Queues a request of the given size, with priority over all requests that were submitted with {@link #inTurn}. */
     public <T> Mono<T> ahead(int bytes, Mono<T> request) {
         return admit(null, Math.max(bytes, MIN_REQUEST_BYTES), request);
     }
 
-    /** Subscribes to a request when its turn has come. It has no body before then, and its caller limits how many wait. */
+    /** Queues a request behind the others of its group. Its body is created only when it is sent, so the caller must limit the count. */
     public <T> Mono<T> inTurn(String groupId, Mono<T> request) {
         return admit(groupId, 0, request);
     }
@@ -100,7 +100,7 @@ public final class RequestQueue {
         if (!add(turn, begins)) {
             begins.error(new NotSentException(
                     "more than maxQueuedBytes=" + maxHeldBytes + " bytes of requests wait for " + address));
-        } else if (connection.isDisposed()) { // added first, checked second: none is forgotten at the end
+        } else if (connection.isDisposed()) { // checked after adding, so that a concurrent close misses no request
             refuseWaiting();
         } else {
             drainSoon();
@@ -111,7 +111,7 @@ public final class RequestQueue {
         if (heldBytes + turn.heldBytes > maxHeldBytes) {
             return false;
         }
-        if (turn.phase == Phase.NEW) { // else it was cancelled at its subscription
+        if (turn.phase == Phase.NEW) { // otherwise it was cancelled during the subscription
             turn.phase = Phase.WAITING;
             turn.begins = begins;
             heldBytes += turn.heldBytes;
@@ -159,7 +159,7 @@ public final class RequestQueue {
         return outstanding < maxOutstanding && !(ahead.isEmpty() && byGroup.isEmpty());
     }
 
-    /** A connection that closes takes no more, and the requests that still wait are refused once it is closed. */
+    /** Sends the next portion. On a closing connection, the requests stay queued and are rejected once it has closed. */
     private void drain() {
         try {
             while (portionBytes < PORTION_BYTES) {
@@ -167,18 +167,18 @@ public final class RequestQueue {
                 if (turn == null) {
                     return;
                 }
-                long before = connection.backlogBytes(); // nothing is written during this task
+                long before = connection.backlogBytes(); // the backlog cannot shrink during this task
                 turn.begins().success();
                 portionBytes += Math.max(connection.backlogBytes() - before, MIN_REQUEST_BYTES);
             }
             portionBytes = 0;
             connection.afterBacklog(this::drain);
-        } catch (Throwable broken) { // out of direct memory, for instance: a queue that is stuck must not look alive
+        } catch (Throwable broken) { // e.g. out of direct memory. A stuck queue must not look healthy
             connection.fail(broken);
         }
     }
 
-    /** Takes the request whose turn has come. If there is none, the drain is over. */
+    /** Removes and returns the next request. If none can be sent, ends the drain and returns null. */
     private synchronized @Nullable Turn next() {
         if (!mayBegin()) {
             isDraining = false;
@@ -191,7 +191,7 @@ public final class RequestQueue {
         return turn;
     }
 
-    /** The line of the first group, which moves behind the other groups. */
+    /** Returns the queue of the next group, in round-robin order. */
     private Set<Turn> nextLine() {
         Iterator<Map.Entry<String, Set<Turn>>> groups = byGroup.entrySet().iterator();
         Map.Entry<String, Set<Turn>> first = groups.next();

@@ -6,10 +6,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The route of a request. Its metadata is one byte of {@link Kind} and the group's id in UTF-8, so that nobody needs to
- * look into the body to route it.
- */
+/** The route of a request. It is sent as metadata: one byte for the {@link Kind}, followed by the group id in UTF-8. */
 public record RequestRoute(Kind kind, String groupId) {
 
     private static final int MAX_GROUP_ID_BYTES = 1 << 10;
@@ -18,7 +15,7 @@ public record RequestRoute(Kind kind, String groupId) {
     public static final RequestRoute PROBE = new RequestRoute(Kind.PROBE, "");
     public static final RequestRoute SNAPSHOT = new RequestRoute(Kind.SNAPSHOT, "");
 
-    /** The body is copied, so that the caller may go on using it. */
+    /** Creates the payload. The body is copied, so the caller may reuse its buffer. */
     public Payload payload(ByteBuffer body) {
         byte[] group = groupId.getBytes(StandardCharsets.UTF_8);
         ByteBuffer metadata =
@@ -44,13 +41,13 @@ public record RequestRoute(Kind kind, String groupId) {
 
     /** The kind of request. */
     public enum Kind {
-        /** The verdict on who we said we are. */
+        /** Requests the handshake verdict. */
         HELLO(1),
-        /** Whatever the group makes of the body. */
+        /** Carries a body that the group interprets. */
         REQUEST(2),
-        /** What time it is, and where the groups stand. */
+        /** Requests the peer's time and the status of its groups. */
         PROBE(3),
-        /** From which chunk on a snapshot is to be sent on the channel of this connection. */
+        /** Opens a snapshot transfer, and requests the number of the first chunk to send. */
         SNAPSHOT(4);
 
         private final byte code;

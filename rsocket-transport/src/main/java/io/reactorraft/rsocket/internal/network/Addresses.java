@@ -5,10 +5,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The addresses of one peer. They come from the group, and also from the peer's own handshake, since this node's list
- * of members may be old. The address that was used last is kept until it fails, and then the next address is tried.
+ * The addresses of one peer. They come from the group, and also from the peer's own handshake, since this node's list of members may be
+ * outdated. The address that was used last is kept until it fails, and then the next address is tried.
  *
- * <p>Changed on the control loop alone; {@link #contains}, {@link #named} and {@link #current} may be called from any thread.
+ * <p>Only the control loop changes the addresses. {@link #contains}, {@link #named} and {@link #current} may be called from any thread.
  */
 public final class Addresses {
 
@@ -16,7 +16,7 @@ public final class Addresses {
     private volatile List<String> all = List.of();
     private volatile int index;
 
-    /** What the group says, from now on. Returns whether that is news; what the peer told before counts no more. */
+    /** Sets the addresses from the group, and returns whether they changed. A change discards the addresses that the peer announced. */
     public boolean name(List<String> addresses) {
         List<String> now = addresses.stream().distinct().toList();
         if (now.isEmpty() || now.equals(named)) {
@@ -29,7 +29,7 @@ public final class Addresses {
         return true;
     }
 
-    /** What the peer says; where {@code next}, that is tried next, since the peer is evidently there. */
+    /** Adds the addresses that the peer announced. If {@code next} is true, the first of them is dialled next. */
     public void tell(List<String> addresses, boolean next) {
         if (addresses.isEmpty()) {
             return;
@@ -40,13 +40,12 @@ public final class Addresses {
         }
     }
 
-    /** The one that was used last does not work. */
+    /** Moves on to the next address after a failed attempt. */
     public void failed() {
         int count = all.size();
         index = count == 0 ? 0 : (index + 1) % count;
     }
 
-    /** Where the group says. */
     public List<String> named() {
         return named;
     }
@@ -55,7 +54,7 @@ public final class Addresses {
         return all.contains(address);
     }
 
-    /** The one to use; null where nobody said any. */
+    /** Returns the address to dial, or null if none is known. */
     public @Nullable String current() {
         List<String> known = all;
         return known.isEmpty() ? null : known.get(Math.min(index, known.size() - 1));

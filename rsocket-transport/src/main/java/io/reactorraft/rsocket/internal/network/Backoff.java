@@ -4,12 +4,12 @@ import java.time.Duration;
 import java.util.random.RandomGenerator;
 
 /**
- * Computes the delay before a peer is dialled again. The delay doubles with every failure, up to a limit. It has
- * jitter, so that the members of a group do not all dial a returning member at once.
+ * Computes the delay before a peer is dialled again. The delay doubles with every failure, up to a limit. It has jitter, so that the
+ * members of a group do not all dial a returning member at the same time.
  */
 public final class Backoff {
 
-    /** One that answers and refuses us is asked less often: somebody has to change something first. */
+    /** Multiplies the maximum delay after a rejected handshake, which usually lasts until an operator changes something. */
     static final int REFUSED_FACTOR = 5;
 
     private static final int MAX_DOUBLINGS = 10;
@@ -25,14 +25,13 @@ public final class Backoff {
         this.random = random;
     }
 
-    /** The next wait in milliseconds, after one more failure. */
+    /** Counts a failure, and returns the next delay in milliseconds. */
     public long next(boolean refused) {
         long max = maxMillis * (refused ? REFUSED_FACTOR : 1);
         long delay = Math.min(max, minMillis << Math.min(MAX_DOUBLINGS, failures++));
         return random.nextLong(delay / 2, delay + 1);
     }
 
-    /** Begins again at the shortest wait. */
     public void reset() {
         failures = 0;
     }

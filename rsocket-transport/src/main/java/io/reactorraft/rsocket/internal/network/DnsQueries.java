@@ -29,10 +29,10 @@ import reactor.core.publisher.MonoSink;
 import reactor.netty.resources.LoopResources;
 
 /**
- * Asks DNS servers for all addresses of a full name. It sends single queries, because Netty's own resolution takes a truncated answer if
- * TCP fails, and does not tell which search domain has failed.
+ * Queries DNS for all addresses of a fully qualified name. It sends individual queries, because Netty's own resolution accepts a truncated
+ * response if TCP fails, and does not report which search domain failed.
  *
- * <p><b>Threads.</b> Any. One thread, {@code raft-dns}, serves all queries of the process.
+ * <p>Thread-safe. One thread, {@code raft-dns}, serves all queries of the process.
  */
 public final class DnsQueries {
 
@@ -42,12 +42,12 @@ public final class DnsQueries {
     private final Supplier<DnsServerAddressStreamProvider> servers;
     private final AtomicInteger failures = new AtomicInteger();
 
-    /** {@code servers} may block. */
+    /** The {@code servers} supplier is allowed to block. */
     public DnsQueries(Supplier<DnsServerAddressStreamProvider> servers) {
         this.servers = servers;
     }
 
-    /** Empty if the name has no address. */
+    /** Emits the addresses of the name, or an empty list if it has none. */
     public Mono<List<InetAddress>> addresses(String name) {
         return Mono.using(
                         this::resolver,
@@ -62,12 +62,12 @@ public final class DnsQueries {
                 .subscribeOn(RaftSchedulers.blocking());
     }
 
-    /** For a look-up that has failed. */
+    /** Switches to the next DNS server after a failed lookup. */
     public void turnToNextServer() {
         failures.incrementAndGet();
     }
 
-    /** For a name that was not found. A later server may be a public one, which never fails and never knows the name. */
+    /** Called when a name was not found. A fallback server may be a public one, which never fails but never knows internal names. */
     public void returnToFirstServer() {
         failures.set(0);
     }
@@ -81,8 +81,8 @@ public final class DnsQueries {
         return all.get(Math.floorMod(failures.get(), all.size()));
     }
 
-    /** A resolver for each look-up: a discovery has no end at which one could be closed. */
-    @SuppressWarnings("deprecation") // earlier releases of Netty 4.1 have no other name for it
+    /** Creates a resolver for each lookup, because the name service has no close method that could release a shared one. */
+    @SuppressWarnings("deprecation") // the replacement is missing in older releases of Netty 4.1
     private DnsNameResolver resolver() {
         return new DnsNameResolverBuilder(THREAD.onServer(false).next())
                 .channelType(NioDatagramChannel.class)
@@ -140,7 +140,7 @@ public final class DnsQueries {
         return addresses;
     }
 
-    /** The server has answered that it cannot or will not look the name up, with SERVFAIL for instance. */
+    /** The DNS server responded with an error code, such as SERVFAIL. */
     public static final class ErrorAnswerException extends IOException {
         private static final long serialVersionUID = 1;
 

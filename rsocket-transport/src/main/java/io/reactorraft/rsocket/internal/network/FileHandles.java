@@ -5,13 +5,13 @@ import java.lang.management.ManagementFactory;
 import java.util.function.LongSupplier;
 
 /**
- * Keeps the last file handles of the process for its log: a connection is only taken while more than those are free. Thread-safe.
+ * Reserves the last file descriptors of the process for the Raft log, by rejecting connections when few are free. Thread-safe.
  *
- * <p>Counting them takes a moment in a process that has many, so they are counted ten times a second at most.
+ * <p>Counting descriptors is slow if many are open, so they are counted at most ten times a second.
  */
 public final class FileHandles {
 
-    /** What a node needs for its next segment, its snapshots, and connections of its own. */
+    /** The number of descriptors that a node needs for its next log segment, its snapshots, and its outbound connections. */
     public static final int RESERVED = 32;
 
     private static final long COUNT_EVERY_NANOS = 100_000_000;
@@ -21,7 +21,6 @@ public final class FileHandles {
     private long room;
     private long countedNanos;
 
-    /** Of this process. */
     public FileHandles() {
         this(FileHandles::countFree, System::nanoTime);
     }
@@ -32,7 +31,7 @@ public final class FileHandles {
         countedNanos = nanoClock.getAsLong() - COUNT_EVERY_NANOS;
     }
 
-    /** Whether a connection that was just accepted may stay. */
+    /** Whether enough descriptors are free to keep a connection that was just accepted. */
     public synchronized boolean haveRoom() {
         long now = nanoClock.getAsLong();
         if (now - countedNanos >= COUNT_EVERY_NANOS) {
@@ -48,10 +47,10 @@ public final class FileHandles {
                 return Long.MAX_VALUE;
             }
             long most = system.getMaxFileDescriptorCount();
-            return most < 0 ? Long.MAX_VALUE : most - system.getOpenFileDescriptorCount(); // below 0: without limit
-        } catch (LinkageError cutDown) { // this Java lacks the module jdk.management
+            return most < 0 ? Long.MAX_VALUE : most - system.getOpenFileDescriptorCount(); // negative means unlimited
+        } catch (LinkageError cutDown) { // the module jdk.management is missing
             return Long.MAX_VALUE;
-        } catch (InternalError uncountable) { // counting takes a handle, too
+        } catch (InternalError uncountable) { // counting needs a free descriptor too
             return 0;
         }
     }

@@ -15,10 +15,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds names in the hosts file, and reads the file again when it is asked for a name later. Netty reads it once, and would never
- * find a member whose name was given another address there.
+ * Resolves names from the hosts file, and reloads the file when a lookup finds the cached copy too old. Netty reads the file only once, so
+ * it would never see a member's changed address.
  *
- * <p>Thread-safe. Never waits for the file: the first lookup after a change may still answer with the old address.
+ * <p>Thread-safe. Lookups never wait for the reload, so the first lookup after a change may still return the old address.
  */
 final class HostsFile implements HostsFileEntriesResolver {
     private final Supplier<HostsFileEntriesProvider> file;
@@ -28,11 +28,7 @@ final class HostsFile implements HostsFileEntriesResolver {
     private final AtomicLong readNanos;
     private volatile HostsFileEntriesProvider entries;
 
-    /**
-     * Reads the file.
-     *
-     * @param reader reads it again; may be blocked
-     */
+    /** Reads the file immediately. Later reloads run on {@code reader}, which must allow blocking. */
     HostsFile(Supplier<HostsFileEntriesProvider> file, Executor reader, LongSupplier nanoTime, Duration maxAge) {
         this.file = file;
         this.reader = reader;

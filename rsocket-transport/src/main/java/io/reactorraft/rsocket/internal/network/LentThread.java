@@ -9,12 +9,11 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 
 /**
- * The thread of the connections, as a node's loop uses it. Once a millisecond, a task waits until the thread has read its sockets. By
- * itself, Netty first runs all tasks that it finds, for up to a second. So a busy loop would leave heartbeats unread.
+ * Runs a node's Raft loop on the I/O thread. Once a millisecond, a task is deferred until the thread has read its sockets. Netty would
+ * otherwise run queued tasks for up to a second first, so a busy Raft loop would leave heartbeats unread.
  */
 final class LentThread implements Executor {
 
-    /** For how long the thread may run tasks before it reads its sockets. */
     static final long MAX_WITHOUT_READING_NANOS = 1_000_000;
 
     private final EventLoop thread;
@@ -36,7 +35,7 @@ final class LentThread implements Executor {
         }
     }
 
-    /** Netty runs a scheduled task only after it has looked at its sockets. */
+    /** Schedules the task with no delay, because Netty polls its sockets before it runs a scheduled task. */
     private void afterReading(Runnable task) {
         AtomicBoolean isTaken = new AtomicBoolean();
         Future<?> scheduled = thread.schedule(
@@ -47,12 +46,12 @@ final class LentThread implements Executor {
                         0,
                         TimeUnit.NANOSECONDS)
                 .addListener(done -> {
-                    // The thread ends, and this is its last chance to run the task.
+                    // The thread is shutting down, so this is its last chance to run the task.
                     if (done.isCancelled() && isTaken.compareAndSet(false, true)) {
                         task.run();
                     }
                 });
-        // A thread that has ended before the listener was added never calls it.
+        // If the thread stopped before the listener was added, the listener is never called.
         if (scheduled.isCancelled() && isTaken.compareAndSet(false, true)) {
             throw new RejectedExecutionException("the thread of the connections has ended");
         }

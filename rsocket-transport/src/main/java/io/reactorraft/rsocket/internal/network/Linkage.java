@@ -12,7 +12,7 @@ public final class Linkage {
 
     private Linkage() {}
 
-    /** As {@link Mono#defer}, and a LinkageError ends the Mono like any other error. */
+    /** Like {@link Mono#defer}, but signals a LinkageError like any other error. */
     public static <T> Mono<T> defer(Supplier<Mono<T>> source) {
         return Mono.defer(() -> {
             try {

@@ -22,14 +22,14 @@ import reactor.netty.tcp.TcpClient;
 import reactor.netty.tcp.TcpServer;
 
 /**
- * The transport's threads: a few that read and write, one for snapshots, so that bulk never delays a heartbeat, and
- * one, the <em>control</em> loop, that accepts, dials, keeps time, and alone changes what is connected.
+ * The transport's event loops. A few threads perform I/O, and a separate one carries snapshots so that they never delay heartbeats. The
+ * <em>control</em> loop accepts, dials, runs timers, and is the only thread that changes the links to peers.
  */
 public final class Loops {
 
     private static final Duration NAMES_TTL = Duration.ofSeconds(5);
 
-    /** Of Netty 4.2, and of its incubator for 4.1. */
+    /** The io_uring classes of Netty 4.2 and of the incubator module for Netty 4.1. */
     private static final List<String> IO_URING =
             List.of("io/netty/channel/uring/IoUring.class", "io/netty/incubator/channel/uring/IOUring.class");
 
@@ -43,13 +43,13 @@ public final class Loops {
     private final TcpClient ioClient;
     private final TcpClient snapshotClient;
 
-    /** With {@code preferNative} Reactor Netty takes the best native transport that it finds; else NIO. */
+    /** If {@code preferNative} is true, Reactor Netty uses the best available native transport. Otherwise it uses NIO. */
     public Loops(int ioThreads, Duration connectTimeout, boolean preferNative) {
         this.preferNative = preferNative;
-        // Not colocated: otherwise all that the control loop dials would stay on the control loop.
+        // Disable colocation. Otherwise every connection that the control loop dials would run on the control loop.
         io = LoopResources.create("raft-io", 1, ioThreads, true, false);
         control = io.onServerSelect(preferNative).next();
-        // Reactor Netty makes loops when they are first used, after a close as well, and nobody would end those.
+        // Create the loops now. Reactor Netty creates them lazily, even after a close, which would leak threads.
         EventLoopGroup ioLoops = io.onClient(preferNative);
         snapshots.onClient(preferNative);
         onlyIoThread = ioThreads == 1 ? new LentThread(ioLoops.next(), System::nanoTime) : null;
@@ -67,12 +67,12 @@ public final class Loops {
         snapshotClient = SendBuffer.enlarged(client.runOn(snapshots, preferNative));
     }
 
-    /** A client that got the description, not the resolver, would leave one in a static cache of Reactor Netty for each transport. */
+    /** Builds the resolver here. Given only its settings, a client would leak one resolver per transport in Reactor Netty's static cache. */
     private AddressResolverGroup<?> resolver(HostsFile hosts) {
         return Objects.requireNonNull(TcpClient.newConnection()
                 .resolver(names -> names.runOn(io, preferNative)
                         .hostsFileEntriesResolver(hosts)
-                        // An address that does not answer must not be the first one at every dial.
+                        // Rotate the addresses, so that an unreachable one is not tried first at every dial.
                         .roundRobinSelection(true)
                         .cacheMaxTimeToLive(NAMES_TTL)
                         .cacheNegativeTimeToLive(Duration.ZERO))
@@ -81,20 +81,19 @@ public final class Loops {
     }
 
     /**
-     * Whether Reactor Netty may choose. Where io_uring is on the class path it would always choose that, even if the application
-     * brought it for something else.
+     * Whether Reactor Netty may choose a native transport. It always prefers io_uring if that is on the class path, even if the application
+     * added it for another purpose.
      */
     public static boolean prefersNative(boolean ioUring, ClassLoader classes) {
         return ioUring || IO_URING.stream().allMatch(name -> classes.getResource(name) == null);
     }
 
-    /** Where Reactor Netty looks for native transports. */
+    /** Returns the class loader in which Reactor Netty looks for native transports. */
     public static ClassLoader classLoader() {
         ClassLoader loader = TcpClient.class.getClassLoader();
         return loader == null ? ClassLoader.getSystemClassLoader() : loader;
     }
 
-    /** A server that accepts on these threads. */
     public TcpServer server() {
         return TcpServer.create().runOn(io, preferNative);
     }
@@ -103,31 +102,31 @@ public final class Loops {
         return purpose == Purpose.SNAPSHOTS ? snapshotClient : ioClient;
     }
 
-    /** The thread that reads and writes all connections but those of snapshots; null if there are several. */
+    /** Returns the single I/O thread, which serves everything except snapshots, or null if there are several I/O threads. */
     public @Nullable Executor onlyIoThread() {
         return onlyIoThread;
     }
 
-    /** For operators that keep time. */
+    /** Returns the control loop as a scheduler for timeouts and delays. */
     public Scheduler scheduler() {
         return scheduler;
     }
 
-    /** Runs the task on the control loop; not at all once the loops are closed. */
+    /** Runs the task on the control loop. The task is dropped if the loops are closed. */
     public void execute(Runnable task) {
         try {
             control.execute(task);
         } catch (RejectedExecutionException closed) {
-            // Nothing is connected any more, so nothing is left to change.
+            // The transport is closed, so the task is obsolete.
         }
     }
 
-    /** Runs the task on the control loop after a while; not at all if the loops are closed by then. */
+    /** Runs the task on the control loop after a delay. The task is dropped if the loops are closed by then. */
     public void schedule(Runnable task, long delayMillis) {
         try {
             var unused = control.schedule(task, delayMillis, TimeUnit.MILLISECONDS);
         } catch (RejectedExecutionException closed) {
-            // As above.
+            // The transport is closed, so the task is obsolete.
         }
     }
 

@@ -14,7 +14,7 @@ public final class OwnName {
 
     private OwnName() {}
 
-    /** What to say of a node that listens there; null: nothing, or it was meant so. */
+    /** Returns the warning, or null if the bound address is not a loopback address or was requested explicitly. */
     public static @Nullable String warning(HostPort asked, InetAddress bound) {
         String host = asked.host().toLowerCase(Locale.ROOT);
         boolean isMeant = host.equals("localhost")

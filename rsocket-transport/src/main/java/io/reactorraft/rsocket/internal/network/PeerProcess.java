@@ -18,13 +18,13 @@ public final class PeerProcess {
     private boolean reaches;
     private boolean nobody;
 
-    /** Our connection to it stands. */
+    /** Records that the outbound connection is open. */
     public boolean connected(ByteString bootId) {
         reached = true;
         return met(bootId);
     }
 
-    /** Its connection to us stands. */
+    /** Records that the inbound connection is open. */
     public boolean arrived(ByteString bootId) {
         reaches = true;
         return met(bootId);
@@ -37,25 +37,25 @@ public final class PeerProcess {
         return another;
     }
 
-    /** Our connection to it is gone. */
+    /** Records that the outbound connection has closed. */
     public boolean disconnected() {
         reached = false;
         return judge();
     }
 
-    /** Its connection to us is gone. */
+    /** Records that the inbound connection has closed. */
     public boolean left() {
         reaches = false;
         return judge();
     }
 
-    /** We dialled it, in vain; {@code nobodyThere} says whether somebody said that there is nobody. */
+    /** Records a failed dial. {@code nobodyThere} is true if the connection was refused, or closed before the handshake response. */
     public boolean missed(boolean nobodyThere) {
         nobody = nobodyThere;
         return judge();
     }
 
-    /** Whether it was connected, is not any more, and nobody knows yet why. */
+    /** Whether both connections are lost, and it is not yet known whether the process has ended. */
     public boolean isInDoubt() {
         return boot != null && !reached && !reaches && !nobody;
     }

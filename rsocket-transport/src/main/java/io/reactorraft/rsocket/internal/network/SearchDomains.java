@@ -14,14 +14,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * The search domains with which {@code resolv.conf} completes a name.
  *
- * @param dots a name with fewer dots is tried with the domains first
+ * @param dots the {@code ndots} option. A name with fewer dots is tried with the search domains first
  */
 public record SearchDomains(List<String> domains, int dots) {
 
     /** The first search domain of a pod: its namespace, {@code svc}, and the domain of the cluster. */
     private static final Pattern OF_A_POD = Pattern.compile("[^.]+\\.svc\\..+");
 
-    /** No domains if the file cannot be read, as on Windows. Blocks. */
+    /** Reads the file, and blocks. The result has no domains if the file cannot be read, as on Windows. */
     public static SearchDomains read(Path file) {
         try {
             return parse(Files.readAllLines(file, StandardCharsets.ISO_8859_1));
@@ -54,7 +54,7 @@ public record SearchDomains(List<String> domains, int dots) {
         return new SearchDomains(domains, dots);
     }
 
-    /** The full names to ask for, in order. A Kubernetes service has one only, so that no name of another domain stands in for it. */
+    /** Returns the full names to query, in order. A Kubernetes service gets only one, so that it never resolves in another domain. */
     public List<String> candidates(String name) {
         String ofService = ofService(name);
         if (name.endsWith(".") || ofService != null) {
@@ -67,8 +67,8 @@ public record SearchDomains(List<String> domains, int dots) {
     }
 
     /**
-     * The name, and before it the longer names of the same Kubernetes service. Other search domains are left out, since they may differ
-     * between the machines of one application.
+     * Returns all forms of a Kubernetes service name, from the fully qualified one down to the given one. Other search domains are omitted,
+     * because they may differ between the machines of one application.
      */
     public List<String> spellings(String name) {
         String given = withoutRoot(name);
@@ -83,7 +83,7 @@ public record SearchDomains(List<String> domains, int dots) {
         return spellings;
     }
 
-    /** The full name of a service of this pod's namespace, from {@code service} or any longer name; else null. */
+    /** Returns the fully qualified name of a service in this pod's namespace, or null if the name is not such a service. */
     private @Nullable String ofService(String name) {
         if (domains.isEmpty() || !OF_A_POD.matcher(domains.get(0)).matches() || name.endsWith(".")) {
             return null;

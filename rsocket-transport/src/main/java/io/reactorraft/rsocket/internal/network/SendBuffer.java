@@ -7,19 +7,18 @@ import java.nio.channels.SocketChannel;
 import reactor.netty.tcp.TcpClient;
 
 /**
- * The send buffer of a socket that carries a snapshot. TCP has at most that buffer under way, and by default Linux lets it grow to 4 MiB.
- * That would limit a long link before the credits do.
+ * Enlarges the send buffer of snapshot sockets. The buffer limits the data that TCP has in flight, and Linux grows it only to 4 MiB by
+ * default. On a link with high latency, that would limit the throughput before the flow control does.
  */
 final class SendBuffer {
-    /** A whole window of credits. The kernel takes memory only for what is under way. */
+    /** Enough for a full flow-control window. The kernel allocates memory only for data in flight. */
     static final int WANTED_BYTES = 8 << 20;
 
-    /** A size that is set never grows, so a smaller one would be worse than the system's own choice. */
+    /** Setting a size disables auto-tuning, so a smaller size than this would be worse than the system's default. */
     static final int LEAST_BYTES = 4 << 20;
 
     private SendBuffer() {}
 
-    /** The client with a large send buffer, if the system grants one. */
     static TcpClient enlarged(TcpClient client) {
         return enlarged(client, granted());
     }
@@ -28,7 +27,7 @@ final class SendBuffer {
         return grantedBytes >= LEAST_BYTES ? client.option(ChannelOption.SO_SNDBUF, grantedBytes) : client;
     }
 
-    /** Linux silently grants no more than {@code net.core.wmem_max}, and doubles what it grants. */
+    /** Returns the size that the system grants. Linux silently caps the request at {@code net.core.wmem_max}, and then doubles it. */
     private static int granted() {
         try (SocketChannel unconnected = SocketChannel.open()) {
             return unconnected

@@ -1,9 +1,7 @@
 /**
- * The machine around the connections: event loops, addresses and host names, file handles, and the pause between two
- * dials.
+ * Support for the connections: event loops, addresses and host names, file descriptors, backoff, and the detection of ended peers.
  *
- * <p>Begin with {@code Loops}, which owns the threads of the transport. The other classes are values or are used on
- * these threads.
+ * <p>Start reading at {@code Loops}, which owns the transport's threads. The other classes are values or run on these threads.
  */
 @NullMarked
 package io.reactorraft.rsocket.internal.network;

@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** A {@link Hello} with an index of its groups, so that no group searches the standings of all others. Immutable. */
+/** A {@link Hello} whose group statuses are indexed by group id, so that a lookup needs no linear search. Immutable. */
 public final class Introduction {
     private final Hello hello;
     private final Member member;
@@ -29,12 +29,12 @@ public final class Introduction {
         return hello;
     }
 
-    /** The member without any standing. */
+    /** Returns the member without any group status. */
     public Member member() {
         return member;
     }
 
-    /** The member with the standing of this group alone, if it has told one. */
+    /** Returns the member with only this group's status, if the Hello contains it. */
     public Member shownTo(String groupId) {
         Standing standing = standings.get(groupId);
         return standing == null
@@ -42,7 +42,7 @@ public final class Introduction {
                 : member.toBuilder().addStandings(standing).build();
     }
 
-    /** The groups that the member speaks for. Release 0.1 names none. */
+    /** Returns the groups that the member listed. Members of release 0.1 list none. */
     public Set<String> groups() {
         return Collections.unmodifiableSet(standings.keySet());
     }
@@ -51,17 +51,17 @@ public final class Introduction {
         return standings.get(groupId);
     }
 
-    /** The id of the group's start; empty if the member has not told it. */
+    /** Returns the id that changes with each restart of the group's node, or an empty id if the member sent none. */
     public ByteString runId(String groupId) {
         return standings.getOrDefault(groupId, Standing.getDefaultInstance()).getRunId();
     }
 
-    /** Whether the group's data id is known from this greeting. A group that is not named may have rejoined under an id of its own. */
+    /** Whether this Hello determines the group's data id. A group that is not listed may have rejoined with a new data id. */
     public boolean tellsDataId(String groupId) {
         return !hello.getKnowsRejoin() || standings.containsKey(groupId);
     }
 
-    /** The groups of the member that do not talk to the other side. */
+    /** Returns the member's groups that reject the recipient of this Hello. */
     public Set<String> refusing() {
         return refusing;
     }

@@ -6,22 +6,18 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * The latest standing of each local group, and the version at which it changed. A peer that names the version of its last answer gets only
- * what has changed since. Nothing is kept for a peer, so a lost answer does no harm. Thread-safe.
+ * The latest status of each local group, with the version at which it changed. A peer sends the last version that it received, and gets
+ * only the changes since then. No state is kept for each peer, so a lost response is harmless. Thread-safe.
  */
 public final class OwnStandings {
     private final Map<String, Noted> groups = new HashMap<>();
 
-    /** Counts all changes. */
     private long version;
 
-    /** The version at which a group last left. A list of changes cannot say that, so earlier versions get all standings. */
+    /** The version at which a group was last removed. A delta cannot express a removal, so peers with an older version get a full list. */
     private long leftVersion;
 
-    /**
-     * @param said by the group
-     * @param named the same, with the group's id
-     */
+    /** {@code said} is the status as the group reported it, and {@code named} is the same status with the group id set. */
     private record Noted(Standing said, Standing named, long version) {}
 
     public synchronized void joined(String groupId, Standing said) {
@@ -33,7 +29,7 @@ public final class OwnStandings {
         leftVersion = ++version;
     }
 
-    /** Takes what the group says now, and returns that with the group's id. */
+    /** Records the group's current status, and returns it with the group id set. */
     public synchronized Standing note(String groupId, Standing said) {
         Noted before = groups.get(groupId);
         if (before == null) {
@@ -51,7 +47,7 @@ public final class OwnStandings {
         return said.toBuilder().setGroupId(groupId).build();
     }
 
-    /** The standings for a peer that knows this version; 0: it knows none. */
+    /** Builds the probe response for a peer that already has the given version. Version 0 gets all statuses. */
     public synchronized ProbeReply.Builder since(long known) {
         boolean isPartial = known > 0 && known >= leftVersion && known <= version;
         ProbeReply.Builder reply = ProbeReply.newBuilder().setVersion(version).setIsPartial(isPartial);

@@ -1,30 +1,30 @@
 package io.reactorraft.rsocket.internal.standings;
 
 /**
- * The pause after a greeting or a probe, before the next one that a group has asked for. Both cover all groups, so without the pause a
- * thousand groups that start would keep the connection's thread from all other work. The pause doubles while many groups keep asking,
- * and is short again once only a few do. So groups that are created one after another do not wait long. Belongs to the control loop.
+ * Throttles the handshakes and probes that groups request. Each of them covers all groups, so a thousand starting groups would otherwise
+ * monopolise the I/O thread. The pause doubles while many groups keep requesting, and is reset once only a few do. So groups that are
+ * created one after another do not wait long. Used only on the control loop.
  */
 public final class SweepPause {
-    /** So many groups need no pause. */
+    /** There is no pause with up to this many groups. */
     public static final int FEW_GROUPS = 10;
 
     /** The longest pause is eight times the first: 4 s with a thousand groups. */
     static final int MAX_DOUBLINGS = 3;
 
-    /** So many groups may ask during the first pause, and twice as many during each longer one. */
+    /** The pause doubles if more groups than this made a request during it. This threshold doubles along with the pause. */
     static final int FEW_ASKING = 2;
 
     private static final int GROUPS_A_MILLISECOND = 2;
 
     private int doublings;
 
-    /** The pause that is due now, in a transport with so many groups. */
+    /** Returns the current pause for a transport with the given number of groups. */
     public long millis(int groups) {
         return (long) (Math.max(0, groups - FEW_GROUPS) / GROUPS_A_MILLISECOND) << doublings;
     }
 
-    /** The pause is over, and so many groups have asked for the next greeting or probe meanwhile. */
+    /** Adjusts the next pause to the number of groups that made a request during this one. */
     public void ended(int askingGroups) {
         doublings = askingGroups > (FEW_ASKING << doublings) ? Math.min(doublings + 1, MAX_DOUBLINGS) : 0;
     }

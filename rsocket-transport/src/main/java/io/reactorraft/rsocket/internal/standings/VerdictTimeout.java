@@ -4,13 +4,12 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Measures for how long this node and a peer have had no handshake verdict on each other. That is so for as long as one
- * of us reads its log back, and no reason to worry; one that never gets on with it, or starts again and again, must not
- * go unnoticed. Belongs to the control loop.
+ * Measures how long the handshake verdict between this node and a peer has been pending. That is normal while one of them recovers its log,
+ * but a member that hangs or keeps restarting must be reported. Used only on the control loop.
  */
 public final class VerdictTimeout {
 
-    /** After so many of the longest waits between two calls it is said, once: a minute, unless they are set otherwise. */
+    /** One warning is logged after this many times the maximum redial delay, which is one minute by default. */
     public static final int WAITS_BEFORE_REPORT = 60;
 
     private final Duration patience;
@@ -25,7 +24,7 @@ public final class VerdictTimeout {
         return patience;
     }
 
-    /** There is still no verdict. Whether it is to be said. */
+    /** Records that the verdict is still pending. Returns true once, when the warning is due. */
     public boolean isToBeSaid(long nowNanos) {
         if (sinceNanos == null) {
             sinceNanos = nowNanos;
@@ -35,7 +34,7 @@ public final class VerdictTimeout {
         return due;
     }
 
-    /** There is a verdict. Whether that is to be said, since it was said that there was none. */
+    /** Records that the verdict has arrived. Returns true if a warning was logged, so that the recovery should be logged too. */
     public boolean ends() {
         boolean was = said;
         said = false;

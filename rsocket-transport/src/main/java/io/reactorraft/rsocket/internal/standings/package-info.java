@@ -1,6 +1,6 @@
 /**
- * Keeps the cost of a greeting or a probe small when a thousand groups share a connection. Begin with {@code Introduction}, which finds
- * a group's standing in a greeting. {@code OwnStandings} knows which standings have changed since a peer last asked.
+ * Keeps handshakes and probes cheap when a thousand groups share a connection. A {@code Standing} is the status of one group on one member.
+ * {@code Introduction} indexes the statuses in a handshake, and {@code OwnStandings} tracks their changes for probes.
  */
 @NullMarked
 package io.reactorraft.rsocket.internal.standings;

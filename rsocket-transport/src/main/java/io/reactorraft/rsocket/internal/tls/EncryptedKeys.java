@@ -20,12 +20,12 @@ import javax.crypto.spec.IvParameterSpec;
 import javax.crypto.spec.PBEKeySpec;
 import javax.crypto.spec.SecretKeySpec;
 
-/** Decrypts private keys: those of PKCS #8, and the older form of OpenSSL, which names its cipher in a head of its own. */
+/** Decrypts private keys in PKCS #8 format, and in OpenSSL's legacy format, which names its cipher in a PEM header. */
 final class EncryptedKeys {
 
     private static final Pattern CIPHER = Pattern.compile("DEK-Info: *([A-Z0-9-]+), *([0-9A-Fa-f]+)");
 
-    /** The JDK's names of OpenSSL's ciphers, each with the length of its key. */
+    /** Maps OpenSSL's cipher names to the JDK's algorithm names and key lengths. */
     private static final Map<String, OldCipher> OLD_CIPHERS = Map.of(
             "AES-128-CBC", new OldCipher("AES", 16),
             "AES-192-CBC", new OldCipher("AES", 24),
@@ -38,7 +38,7 @@ final class EncryptedKeys {
 
     private EncryptedKeys() {}
 
-    /** The first line of the file; may block. */
+    /** Reads the password from the first line of the file. May block. */
     static String password(Path file) throws IOException {
         try {
             String first = PemFile.decoded(Files.readAllBytes(file)).split("[\r\n]", 2)[0];
@@ -51,11 +51,11 @@ final class EncryptedKeys {
         }
     }
 
-    /** The PKCS #8 inside. */
+    /** Returns the decrypted PKCS #8 encoding. */
     static byte[] ofPkcs8(byte[] der, String password) throws GeneralSecurityException, IOException {
         EncryptedPrivateKeyInfo encrypted = new EncryptedPrivateKeyInfo(der);
         AlgorithmParameters parameters = encrypted.getAlgParameters();
-        // For PBES2 the JDK tells the algorithms in the text of the parameters alone.
+        // For PBES2, the JDK exposes the algorithm name only through toString() of the parameters.
         String algorithm =
                 encrypted.getAlgName().startsWith("PBEWith") ? encrypted.getAlgName() : String.valueOf(parameters);
         Key key = SecretKeyFactory.getInstance(algorithm).generateSecret(new PBEKeySpec(password.toCharArray()));
@@ -64,7 +64,7 @@ final class EncryptedKeys {
         return encrypted.getKeySpec(cipher).getEncoded();
     }
 
-    /** What a block holds whose {@code head} has the line {@code DEK-Info}. */
+    /** Decrypts a legacy PEM block, using the cipher in the {@code DEK-Info} line of {@code head}. */
     static byte[] ofOldForm(byte[] data, String head, String password) throws GeneralSecurityException {
         Matcher named = CIPHER.matcher(head);
         OldCipher old = named.find() ? OLD_CIPHERS.get(named.group(1)) : null;
@@ -79,7 +79,7 @@ final class EncryptedKeys {
         return cipher.doFinal(data);
     }
 
-    /** OpenSSL's own derivation, which this form prescribes: hashes of hashes. */
+    /** Derives the key by repeated MD5 hashing, as OpenSSL's legacy format requires. */
     private static byte[] key(byte[] password, byte[] salt, int length) throws GeneralSecurityException {
         MessageDigest digest = MessageDigest.getInstance("MD5");
         byte[] key = new byte[0];

@@ -23,8 +23,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The blocks of a PEM file, as tools write them and people copy them: with any line ends, a byte-order mark, indentation, or text
- * around the blocks. Every error names the file and what was found in it.
+ * Parses the blocks of a PEM file. It tolerates any line endings, a byte-order mark, indentation, and text around the blocks. Every error
+ * names the file and what was found in it.
  */
 public final class PemFile {
 
@@ -38,7 +38,7 @@ public final class PemFile {
 
     private static final Pattern BEGIN = Pattern.compile("-----BEGIN ([A-Z0-9 ]+)-----");
 
-    /** Such lines may stand before the data of a block. */
+    /** Matches the header lines that may precede the data of a block. */
     private static final Pattern HEADER = Pattern.compile("(?m)^.*:.*$");
 
     private final Path file;
@@ -81,7 +81,7 @@ public final class PemFile {
                 throw new IOException(file + " has more than " + (MAX_BYTES >> 20) + " MiB");
             }
             byte[] bytes = Files.readAllBytes(file);
-            // A file that was made from an environment variable may have "\n" in place of line ends.
+            // A file created from an environment variable may contain a literal "\n" instead of line breaks.
             return decoded(bytes).replace("\\n", "\n");
         } catch (NoSuchFileException missing) {
             throw new IOException("there is no file " + file, missing);
@@ -90,7 +90,7 @@ public final class PemFile {
         }
     }
 
-    /** Text as editors and shells save it. */
+    /** Decodes UTF-8, or UTF-16 with a byte-order mark, and removes the mark. */
     static String decoded(byte[] bytes) {
         return new String(bytes, charset(bytes)).replace(BYTE_ORDER_MARK, "");
     }
@@ -102,7 +102,7 @@ public final class PemFile {
         return utf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8;
     }
 
-    /** All certificates, at least one, in the order of the file. */
+    /** Returns all certificates in file order, and fails if there are none. */
     public List<X509Certificate> certificates() throws IOException {
         List<X509Certificate> certificates = new ArrayList<>();
         for (Block block : blocks) {
@@ -126,7 +126,7 @@ public final class PemFile {
         }
     }
 
-    /** All private keys, at least one, in the order of the file; {@code passwordFile} opens those that are encrypted. */
+    /** Returns all private keys in file order, and fails if there are none. Encrypted keys need the {@code passwordFile}. */
     public List<PrivateKey> keys(@Nullable Path passwordFile) throws IOException {
         List<PrivateKey> keys = new ArrayList<>();
         for (Block block : blocks) {
@@ -181,7 +181,7 @@ public final class PemFile {
         }
     }
 
-    /** OpenSSL names the curve of a key in a block of its own, too; empty where there is none. */
+    /** Returns the curve from OpenSSL's separate EC PARAMETERS block, or an empty array if there is no such block. */
     private byte[] curve() throws IOException {
         for (Block block : blocks) {
             if (block.label.equals("EC PARAMETERS")) {

@@ -14,7 +14,7 @@ import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.HexFormat;
 import java.util.List;
 
-/** Private keys from the DER of their three usual forms. The JDK reads PKCS #8 alone, so the others are wrapped in that. */
+/** Decodes DER private keys in PKCS #8, PKCS #1 and SEC 1 format. The JDK reads only PKCS #8, so the others are wrapped in it. */
 public final class PrivateKeys {
 
     private static final int SEQUENCE = 0x30;
@@ -24,10 +24,10 @@ public final class PrivateKeys {
 
     private static final byte[] VERSION_0 = {INTEGER, 1, 0};
 
-    /** rsaEncryption, whose parameters are NULL. */
+    /** The object identifier rsaEncryption, followed by its NULL parameters. */
     private static final byte[] RSA = HexFormat.of().parseHex("06092a864886f70d0101010500");
 
-    /** id-ecPublicKey, whose parameters are the curve. */
+    /** The object identifier id-ecPublicKey, which takes the curve as its parameter. */
     private static final byte[] EC = HexFormat.of().parseHex("06072a8648ce3d0201");
 
     private static final List<String> ALGORITHMS = List.of("RSA", "EC", "EdDSA", "RSASSA-PSS", "DSA");
@@ -50,7 +50,7 @@ public final class PrivateKeys {
         return ofPkcs8(value(SEQUENCE, VERSION_0, value(SEQUENCE, RSA), value(OCTET_STRING, der)));
     }
 
-    /** A key that does not name its curve is of the other one given, if that is not empty. */
+    /** Decodes an EC key. If the key does not specify its curve, {@code otherwise} is used as the curve. */
     static PrivateKey ofSec1(byte[] der, byte[] otherwise) {
         byte[] curve = curve(der);
         if (curve.length == 0) {
@@ -80,7 +80,7 @@ public final class PrivateKeys {
         }
     }
 
-    /** The content of the value at the buffer's position, which moves after it. */
+    /** Returns the content of the DER value at the buffer's position, and advances the position past it. */
     private static ByteBuffer content(ByteBuffer from, int tag) {
         int found = from.get() & 0xff;
         if (found != tag) {
@@ -123,7 +123,6 @@ public final class PrivateKeys {
         return value.toByteArray();
     }
 
-    /** Whether the two are a pair. */
     public static boolean arePair(PrivateKey key, PublicKey of) {
         if (key instanceof RSAKey mine && of instanceof RSAKey theirs) {
             return mine.getModulus().equals(theirs.getModulus());
@@ -142,7 +141,7 @@ public final class PrivateKeys {
             verifier.initVerify(of);
             verifier.update(text);
             return verifier.verify(signed);
-        } catch (GeneralSecurityException differ) { // other curves
+        } catch (GeneralSecurityException differ) { // e.g. the keys use different curves
             return false;
         }
     }

@@ -7,18 +7,18 @@ import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Puts the errors of Java's TLS and of BoringSSL into words. */
+/** Translates the errors of Java's TLS and of BoringSSL into readable messages. */
 public final class TlsReasons {
 
     private static final int MAX_LENGTH = 120;
 
-    /** As Java words it, or BoringSSL. */
+    /** Matches a TLS alert in the error messages of both Java and BoringSSL. */
     private static final Pattern ALERT =
             Pattern.compile("(?:Received fatal alert: |(?:SSLV3|TLSV1)_ALERT_|TLSV1_(?=CERTIFICATE))(\\w+)");
 
     private TlsReasons() {}
 
-    /** What the other side did wrong, as far as the error tells. */
+    /** Describes the problem with the remote side, as far as the error reveals it. */
     public static String reason(Throwable error) {
         String message = "";
         for (Throwable each = error; each != null; each = each.getCause()) {
@@ -44,7 +44,7 @@ public final class TlsReasons {
             return "no authority that we trust has issued its certificate";
         }
         if (message.startsWith(
-                "Insufficient buffer remaining for AEAD")) { // what came was an alert that is not encrypted
+                "Insufficient buffer remaining for AEAD")) { // the peer sent an unencrypted alert
             return "it ended the handshake";
         }
         if (message.matches("Empty \\w+ certificate chain")) {

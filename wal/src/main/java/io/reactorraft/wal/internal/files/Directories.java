@@ -15,19 +15,18 @@ import java.util.stream.Stream;
 public final class Directories {
     private Directories() {}
 
-    /** The directory that a file of the log lies in. */
     public static Path parent(Path file) {
         return Objects.requireNonNull(file.getParent(), "a file of the log lies in a directory");
     }
 
-    /** Makes the names in a directory durable. */
+    /** Fsyncs a directory, which makes created, renamed and deleted entries durable. */
     public static void sync(Path directory) throws IOException {
         try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
             channel.force(true);
         }
     }
 
-    /** What a directory holds, by name; nothing where there is none. */
+    /** Lists the matching entries, sorted by name. The list is empty if the directory does not exist. */
     public static List<Path> list(Path directory, Predicate<Path> filter) throws IOException {
         if (!Files.isDirectory(directory)) {
             return List.of();

@@ -15,22 +15,21 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
- * The lock on the file {@code wal.lock}, which keeps a second store from opening the directory.
+ * The lock on the file {@code wal.lock}, which prevents a second store from opening the directory.
  *
- * <p>The kernel's lock ends with its process, however that ends, and holds across containers that share the disk. What the
- * file says is for people alone.
+ * <p>The kernel releases the lock when its process ends for any reason, and the lock works across containers that share the disk. The
+ * content of the file is only informational.
  *
- * <p>A POSIX lock is lost as soon as its process closes any descriptor of the file. So within a process nobody may even open the
- * file of a directory that is in use. The system properties say which are: they are the one place that all class loaders share,
- * and each loader has a copy of this class.
+ * <p>A process loses a POSIX lock when it closes any descriptor of the file. So no other code in the process may even open the lock file.
+ * Locked directories are therefore recorded in system properties, which, unlike static fields, all class loaders share.
  */
 public final class DirectoryLock implements AutoCloseable {
     static final String FILE = "wal.lock";
 
-    /** The name of the system property that is set while this process uses a directory. */
+    /** The prefix of the system property that is set while this process uses a directory. */
     private static final String IN_USE = "io.reactorraft.wal.in-use:";
 
-    /** Channels that must never be closed, as that would give up the lock of a log that knows nothing of the property. */
+    /** Closing one of these channels would release the lock of another log in this process that did not set the system property. */
     private static final Queue<FileChannel> NEVER_CLOSED = new ConcurrentLinkedQueue<>();
 
     private final Path directory;
@@ -41,7 +40,7 @@ public final class DirectoryLock implements AutoCloseable {
         this.channel = channel;
     }
 
-    /** Takes the directory, which exists, or refuses. */
+    /** Locks an existing directory. Throws if it is already in use. */
     public static DirectoryLock acquire(Path directory) throws IOException {
         Path real = directory.toRealPath();
         if (System.getProperties().putIfAbsent(IN_USE + real, "") != null) {
@@ -56,7 +55,7 @@ public final class DirectoryLock implements AutoCloseable {
         }
     }
 
-    /** Refuses where somebody has the directory; takes and changes nothing. */
+    /** Throws if the directory is in use. Keeps no lock, and changes nothing. */
     public static void checkFree(Path directory) throws IOException {
         Path real = directory.toRealPath();
         Path file = real.resolve(FILE);
@@ -74,7 +73,7 @@ public final class DirectoryLock implements AutoCloseable {
     }
 
     private static StartRefusedException inUse(Path directory, Path file) throws IOException {
-        String starting = "that is just starting"; // it signs the file once it has read its log back
+        String starting = "that is just starting"; // a process writes its id only after it has recovered the log
         String owner = Files.readString(file)
                 .lines()
                 .findFirst()
@@ -105,14 +104,14 @@ public final class DirectoryLock implements AutoCloseable {
         return new DirectoryLock(directory, channel);
     }
 
-    /** Writes down, for people, who has the directory now: once it is opened, as a refusal changes nothing. */
+    /** Writes the process id and host into the file. Called once the log is open, so that a rejected start changes nothing. */
     public void sign() throws IOException {
         String owner = ProcessHandle.current().pid() + " on " + host() + "\n";
-        FileRights.restrict(directory.resolve(FILE)); // an earlier version may have made it
+        FileRights.restrict(directory.resolve(FILE)); // an earlier release may have used wider permissions
         channel.truncate(0).write(ByteBuffer.wrap(owner.getBytes(StandardCharsets.UTF_8)), 0);
     }
 
-    /** A process id says little where containers share a directory. */
+    /** Returns the host name, because a process id is ambiguous if containers share the directory. */
     private static String host() {
         try {
             return Files.readString(Path.of("/proc/sys/kernel/hostname")).strip();
@@ -124,7 +123,7 @@ public final class DirectoryLock implements AutoCloseable {
     @Override
     public void close() throws IOException {
         try {
-            channel.close(); // which gives up the lock
+            channel.close(); // also releases the lock
         } finally {
             System.clearProperty(IN_USE + directory);
         }

@@ -12,20 +12,20 @@ import java.util.function.LongSupplier;
  */
 public interface Disk {
 
-    /** What a disk may write or not. */
+    /** The page size. After a power failure, each page of a write may or may not have reached the disk. */
     int PAGE = 4096;
 
     Disk REAL = new Disk() {};
 
-    /** As {@link FileStore#type} names them. */
+    /** The copy-on-write file systems, by their {@link FileStore#type}. */
     Set<String> COPYING_ON_WRITE = Set.of("btrfs", "zfs", "bcachefs");
 
-    /** Makes a file durable. An error means that what reached the disk is unknown. */
+    /** Runs an fsync. After an error, it is unknown which data reached the disk. */
     default void sync(Step flush) throws IOException {
         flush.run();
     }
 
-    /** Makes a file of that many bytes, in place of any that is there, and syncs it; after an error none is left. */
+    /** Preallocates and fsyncs a file of the given size, replacing any existing file. After an error, no file remains. */
     default void prepare(Path file, int bytes) throws IOException {
         Preallocation.fill(file, bytes);
     }
@@ -39,8 +39,8 @@ public interface Disk {
     }
 
     /**
-     * Tells, at each call, how many bytes are free for files that are there already. A file system that copies on write needs new room
-     * for each byte that is written again, so a prepared segment promises nothing there. Others always answer {@link Long#MAX_VALUE}.
+     * Returns a supplier of the space that is available for overwriting existing files. A copy-on-write file system needs new space for
+     * every overwrite, so preallocation reserves nothing there. On other file systems, the supplier returns {@link Long#MAX_VALUE}.
      */
     default LongSupplier freeSpace(Path directory) throws IOException {
         FileStore store = Files.getFileStore(directory);
@@ -48,12 +48,12 @@ public interface Disk {
             try {
                 return COPYING_ON_WRITE.contains(store.type()) ? store.getUsableSpace() : Long.MAX_VALUE;
             } catch (IOException notTold) {
-                return Long.MAX_VALUE; // the next write tells what is wrong
+                return Long.MAX_VALUE; // the next write reports the problem
             }
         };
     }
 
-    /** Something that is done to a file. */
+    /** A file operation. */
     @FunctionalInterface
     interface Step {
         void run() throws IOException;

@@ -13,7 +13,7 @@ import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Gives files and directories rights for their owner alone, where the file system has such rights. */
+/** Restricts files and directories to their owner, if the file system supports POSIX permissions. */
 public final class FileRights {
     private static final Logger log = LoggerFactory.getLogger(FileRights.class);
     private static final Set<PosixFilePermission> FILE = PosixFilePermissions.fromString("rw-------");
@@ -21,19 +21,19 @@ public final class FileRights {
 
     private FileRights() {}
 
-    /** Opens a file. Where the options create it, it gets the rights {@code 0600}. */
+    /** Opens a file. If the options create the file, it gets the permissions {@code 0600}. */
     public static FileChannel open(Path file, OpenOption... options) throws IOException {
         return FileChannel.open(file, Set.copyOf(List.of(options)), rights(file, FILE));
     }
 
-    /** Makes a directory, and those above it that are missing, with the rights {@code 0700}. One that is there stays as it is. */
+    /** Creates a directory and any missing parents with the permissions {@code 0700}. Existing directories are not changed. */
     public static void createDirectories(Path directory) throws IOException {
         if (!Files.isDirectory(directory)) {
             Files.createDirectories(directory, rights(directory, DIRECTORY));
         }
     }
 
-    /** Takes the rights of others from a file or a directory that is there. */
+    /** Restricts an existing file or directory to its owner. A failure is only logged. */
     public static void restrict(Path path) {
         Set<PosixFilePermission> rights = Files.isDirectory(path) ? DIRECTORY : FILE;
         try {

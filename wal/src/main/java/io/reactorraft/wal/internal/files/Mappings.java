@@ -6,10 +6,10 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Maps files into memory, and says which file failed and why. The JDK names no file, and Chronicle hides the system's answer. */
+/** Adds the file name and the cause to errors from memory mapping. The JDK omits the file name, and Chronicle hides the cause. */
 public final class Mappings {
 
-    /** What Linux answers if a file system cannot map files, or not for writing. */
+    /** The error messages of Linux for a file system that does not support writable mappings. */
     private static final List<String> UNSUPPORTED = List.of("Invalid argument", "No such device", "not supported");
 
     private Mappings() {}
@@ -33,7 +33,7 @@ public final class Mappings {
         }
     }
 
-    /** The deepest cause that comes from the system; null: none does. */
+    /** Returns the deepest cause that comes from the operating system, or null if there is none. */
     private static @Nullable Throwable systemsAnswer(Throwable failed) {
         Throwable found = null;
         for (Throwable cause = failed; cause != null; cause = cause.getCause()) {

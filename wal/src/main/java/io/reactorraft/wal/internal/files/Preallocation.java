@@ -10,23 +10,22 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
 /**
- * Gives a segment its room on the disk before it is mapped, by writing it full of zeros.
+ * Allocates a segment's disk space before it is mapped, by filling the file with zeros.
  *
- * <p>A full disk is then an error here, in time, and not a bus error in the midst of a write. Blocks that were merely
- * allocated would cost each sync an entry in the file system's journal when they are first written, and zeros that went
- * through the page cache would stay there as large folios, all of which are written again when one byte changes: so they go
- * past it, where the file system knows how.
+ * <p>A full disk then causes an early exception, and not a bus error during a write. Merely reserving the blocks would add a journal update
+ * to every fsync that first writes a block. The zeros bypass the page cache if the file system supports direct I/O. Otherwise they would be
+ * cached in large units (folios), each of which is rewritten completely when one byte changes.
  */
 final class Preallocation {
 
-    /** What is written in one piece: a sync of the log that comes meanwhile waits for no more than that. */
+    /** The size of each write. It limits how long a concurrent fsync of the log has to wait. */
     private static final int CHUNK = 128 << 10;
 
     private static final OpenOption DIRECT = direct();
 
     private Preallocation() {}
 
-    /** By name, because the compilers after JDK 17 warn of this class, and nothing suppresses that warning. */
+    /** Uses reflection, because compilers after JDK 17 warn about this class, and the warning cannot be suppressed. */
     private static OpenOption direct() {
         try {
             return (OpenOption) Class.forName("com.sun.nio.file.ExtendedOpenOption")
@@ -38,7 +37,7 @@ final class Preallocation {
     }
 
     static void fill(Path file, int bytes) throws IOException {
-        Files.deleteIfExists(file); // begun before, and cut off
+        Files.deleteIfExists(file); // left over from an interrupted attempt
         FileStore disk = Files.getFileStore(Directories.parent(file));
         long free = disk.getUsableSpace();
         if (free < bytes) {
@@ -49,7 +48,7 @@ final class Preallocation {
                 long block = Math.max(Disk.PAGE, Math.min(disk.getBlockSize(), 1 << 16));
                 fill(file, bytes, (int) block, DIRECT);
             } catch (IOException | UnsupportedOperationException notThere) {
-                // some file systems know no way past the cache, or ask for blocks of other sizes
+                // Some file systems do not support direct I/O, or need a different block size.
                 fill(file, bytes, Disk.PAGE, StandardOpenOption.WRITE);
             }
         } catch (IOException failed) {
@@ -60,7 +59,7 @@ final class Preallocation {
 
     private static void fill(Path file, int bytes, int alignment, OpenOption option) throws IOException {
         ByteBuffer zeros =
-                ByteBuffer.allocateDirect(CHUNK + alignment).alignedSlice(alignment); // before there is a file
+                ByteBuffer.allocateDirect(CHUNK + alignment).alignedSlice(alignment); // a failure here leaves no file
         try (FileChannel channel = FileRights.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE, option)) {
             for (long at = 0; at < bytes; ) {
                 zeros.clear().limit((int) Math.min(CHUNK, bytes - at));

@@ -10,15 +10,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * File handles that the log keeps for the moment in which it goes on to its next segment. A process may run out of handles, for
- * instance because of its clients' connections. The log would fail for good if it found none then.
- *
- * <p><b>Threads.</b> All methods may be called from the log's thread and from the background.
+ * Reserves file descriptors for the switch to the next segment. A process can run out of descriptors, for example because of client
+ * connections. Without the reserve, the log would then fail permanently at that switch. Thread-safe.
  */
 public final class SpareHandles implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(SpareHandles.class);
 
-    /** Going on takes four: Chronicle's, ours, that of the directory, and one to return unused room. */
+    /** Twice the four descriptors that a switch to the next segment can need. */
     private static final int KEPT = 8;
 
     private final Path directory;
@@ -26,25 +24,25 @@ public final class SpareHandles implements AutoCloseable {
     private boolean isReleasedForWriter;
     private boolean closed;
 
-    /** {@code directory}: exists; the handles are open on it. */
+    /** The reserved descriptors are opened on {@code directory}, which must exist. */
     public SpareHandles(Path directory) {
         this.directory = directory;
     }
 
-    /** Takes as many handles as are missing, unless they are lent. Fails where the process has none left. */
+    /** Refills the reserve, unless it is released for the writer. Throws if the process has no descriptors left. */
     public synchronized void fill() throws IOException {
         while (!closed && !isReleasedForWriter && handles.size() < KEPT) {
             handles.add(FileChannel.open(directory, StandardOpenOption.READ));
         }
     }
 
-    /** Gives up all handles, so that the log's thread can open files. The background takes none before {@link #reacquire}. */
+    /** Closes the reserve so that the log's thread can open files. It is not refilled until {@link #reacquire}. */
     public synchronized void releaseForWriter() throws IOException {
         isReleasedForWriter = true;
         release();
     }
 
-    /** Takes back what was lent: as many handles as are missing, or as there are. */
+    /** Refills the reserve after {@link #releaseForWriter}, as far as descriptors are available. */
     public synchronized void reacquire() {
         isReleasedForWriter = false;
         try {
@@ -54,7 +52,7 @@ public final class SpareHandles implements AutoCloseable {
         }
     }
 
-    /** Gives up all handles, until somebody takes them again. */
+    /** Closes the reserved descriptors until the next {@link #fill}. */
     public synchronized void release() throws IOException {
         while (!handles.isEmpty()) {
             handles.remove().close();

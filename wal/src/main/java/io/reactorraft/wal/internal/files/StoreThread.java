@@ -11,10 +11,10 @@ import reactor.core.publisher.Mono;
 import reactor.core.publisher.MonoSink;
 
 /**
- * A thread of a store, which tells when its last task is done. The first task starts the thread.
+ * A lock-free, single-threaded executor for a store, which signals when its last task is done. The first task starts the thread.
  *
- * <p>A node's loop submits tasks, and must not wait for a lock. The JDK's pools take a lock while they start or end a thread.
- * Reactor's schedulers await their end on a thread that is no daemon and stays for ten seconds, which delays a program's end.
+ * <p>A Raft loop submits tasks and must not block, but the JDK's pools take a lock while they start or stop a thread. Reactor's schedulers
+ * await their termination on a non-daemon thread that lingers for ten seconds, which delays the exit of the JVM.
  */
 public final class StoreThread implements Executor {
     private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
@@ -29,7 +29,7 @@ public final class StoreThread implements Executor {
         this.files = files;
     }
 
-    /** The task either runs, or is refused because the thread ends. */
+    /** Either runs the task, or rejects it because the thread is stopping. A task is never dropped silently. */
     @Override
     public void execute(Runnable task) {
         if (!ending) {
@@ -39,13 +39,13 @@ public final class StoreThread implements Executor {
                 return;
             }
             if (!tasks.remove(task)) {
-                return; // the thread has taken the task among its last ones
+                return; // the stopping thread has already taken the task
             }
         }
         throw new RejectedExecutionException(name + " has ended");
     }
 
-    /** The first subscriber ends the thread. Completes when the tasks that wait are done, and the files are closed. */
+    /** Stops the thread at the first subscription. Completes when the queued tasks are done and the files are closed. */
     public Mono<Void> end() {
         return Mono.<Void>create(ended -> execute(() -> finish(ended))).cache();
     }
@@ -82,7 +82,7 @@ public final class StoreThread implements Executor {
                 }
             }
         } finally {
-            if (!ending) { // a task has failed, and a new thread takes the rest
+            if (!ending) { // a task has thrown, so a new thread runs the remaining tasks
                 thread.set(null);
                 wake();
             }
@@ -90,7 +90,7 @@ public final class StoreThread implements Executor {
     }
 
     private boolean runNext() {
-        Thread.interrupted(); // an interrupt would close the file that the next task reads
+        Thread.interrupted(); // clears the flag, which would close the next task's file
         Runnable task = tasks.poll();
         if (task != null) {
             task.run();
@@ -108,6 +108,6 @@ public final class StoreThread implements Executor {
         } catch (Exception | Error failed) {
             ended.error(failed);
         }
-        ended.success(); // without effect after an error
+        ended.success(); // has no effect after an error
     }
 }

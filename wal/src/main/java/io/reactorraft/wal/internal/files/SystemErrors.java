@@ -8,12 +8,12 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Puts into words why the system refused something: its own words, and what helps where these name a known cause. */
+/** Describes errors of the operating system, and adds advice if the message reveals a known cause. */
 public final class SystemErrors {
     private static final String NO_SPACE = "No space left";
     private static final String NO_QUOTA = "Disk quota exceeded";
 
-    /** The first that is found in the system's words counts. */
+    /** The first entry that matches the error message is used. */
     private static final List<Map.Entry<String, String>> ADVICE = List.of(
             Map.entry(NO_SPACE, "make room on the disk"),
             Map.entry(NO_QUOTA, "make room, or raise the quota"),
@@ -24,12 +24,11 @@ public final class SystemErrors {
 
     private SystemErrors() {}
 
-    /** Whether these words of the system say that the disk, or this user's share of it, is full. */
+    /** Whether the error message means that the disk is full or the user's quota is exceeded. */
     public static boolean isLackOfRoom(String words) {
         return words.contains(NO_SPACE) || words.contains(NO_QUOTA);
     }
 
-    /** The error, with advice where its cause is known. */
     public static String explain(Throwable error) {
         String words = Objects.toString(error.getMessage(), "");
         if (error instanceof AccessDeniedException) {
@@ -43,10 +42,10 @@ public final class SystemErrors {
     }
 
     /**
-     * The error as that of a file. If a page of a mapped file cannot be read or written, the JVM raises an {@link InternalError}, which
-     * Reactor does not pass on, and may do so late. Chronicle has then met what never stood there, and raises errors of its own.
+     * Wraps an unexpected error in an IOException that names the file. After a failed access to a mapped page, the JVM throws an
+     * {@link InternalError}, which Reactor treats as fatal. That error may be delayed, so Chronicle may first fail on garbage data.
      *
-     * @param file null: none was open, so only the JVM's error is one of a file
+     * @param file the open file, or null if there is none. Without a file, only an InternalError is wrapped
      */
     public static Throwable ofFile(Throwable error, @Nullable Path file) {
         boolean isTold = error instanceof IOException || error instanceof IndexOutOfBoundsException;

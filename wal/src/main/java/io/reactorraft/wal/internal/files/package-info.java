@@ -1,9 +1,7 @@
 /**
- * The file system as the log and the snapshots use it: fsync, preallocation, locks, mappings, file rights, and the
- * words for its errors.
+ * File system access for the log and the snapshots: fsync, preallocation, locks, mappings, permissions, and error messages.
  *
- * <p>These classes block, and run on the threads of the stores. The other packages of this module use them through
- * {@code Disk}, {@code Directories} and {@code SystemErrors} above all. Begin with {@code Disk}.
+ * <p>These classes block, and run on the threads of the stores. Start reading at {@code Disk}.
  */
 @NullMarked
 package io.reactorraft.wal.internal.files;

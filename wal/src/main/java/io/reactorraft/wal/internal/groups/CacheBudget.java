@@ -4,10 +4,10 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Keeps the caches of all groups within one budget. The oldest entries go first, whichever group has them, and whoever waits for them.
+ * Keeps the entry caches of all groups within one budget. The oldest entries are evicted first, even if a follower still needs them.
  *
- * <p>Age is counted in generations, each a quarter of the budget. So the caches are looked at once a generation, and not at each write.
- * Used on the log's thread alone.
+ * <p>Age is measured in generations, each a quarter of the budget. So the caches are scanned once per generation, and not at every write.
+ * Used only on the log's thread.
  */
 public final class CacheBudget {
     private final GroupLogs groups;
@@ -15,14 +15,14 @@ public final class CacheBudget {
     private final Consumer<GroupLog> shrunk;
     private long generationBytes;
 
-    /** {@code shrunk} is told of each group whose cache has lost entries. */
+    /** {@code shrunk} is called for each group from whose cache entries were evicted. */
     public CacheBudget(GroupLogs groups, long limitBytes, Consumer<GroupLog> shrunk) {
         this.groups = groups;
         this.limitBytes = limitBytes;
         this.shrunk = shrunk;
     }
 
-    /** A cache has taken so many entries, whose records have so many bytes. */
+    /** Accounts for entries that were added to a cache, and evicts old entries if necessary. */
     public void added(int entries, long bytes) {
         generationBytes += bytes + (long) entries * EntryCache.OVERHEAD;
         if (generationBytes < limitBytes / 4) {
@@ -31,7 +31,7 @@ public final class CacheBudget {
         generationBytes = 0;
         List<GroupLog> all = groups.numbered();
         all.forEach(group -> group.view().endGeneration());
-        // The next generation must find room.
+        // Leave a quarter of the budget free for the next generation.
         for (int kept = EntryCache.GENERATIONS - 1; kept >= 0 && total(all) > limitBytes / 4 * 3; kept--) {
             for (GroupLog group : all) {
                 if (group.view().keepGenerations(kept)) {

@@ -7,14 +7,12 @@ import java.util.Set;
 import java.util.function.ToIntFunction;
 
 /**
- * The ids of the groups that were deleted from a log. A member that has forgotten its votes and entries must not come back under the same
- * data id, so no group may have such an id until it rejoins under another data id, or the id is reused.
- *
- * <p>Thread-safe.
+ * The ids of the groups that were deleted from a log. A member that has lost its votes and entries must not return with the same data id.
+ * So a deleted group's id is blocked until the group rejoins with a new data id, or the id is explicitly reused. Thread-safe.
  */
 public final class DeletedGroups {
 
-    /** So many ids are remembered: each segment repeats them all. */
+    /** The number of remembered ids is limited, because every segment header repeats them. */
     static final int MAX_DELETED = 10_000;
 
     private final Set<String> ids = new LinkedHashSet<>();
@@ -38,7 +36,7 @@ public final class DeletedGroups {
         ids.clear();
     }
 
-    /** The ids for the head of a segment, oldest first. The oldest are forgotten until the others fit into so many bytes. */
+    /** Returns the ids for a segment header, oldest first. The oldest ids are forgotten until the rest fit into {@code maxBytes}. */
     public synchronized List<GroupStart> records(int maxBytes, ToIntFunction<GroupStart> size) {
         List<GroupStart> records = ids.stream().map(DeletedGroups::record).toList();
         int forgotten = 0;
@@ -49,12 +47,12 @@ public final class DeletedGroups {
         return records.subList(forgotten, records.size());
     }
 
-    /** An id as it stands in a record: a group without a number. */
+    /** Encodes a deleted id as a group without a number. */
     public static GroupStart record(String groupId) {
         return GroupStart.newBuilder().setGroupId(groupId).build();
     }
 
-    /** Why this id is refused, and what to do. */
+    /** Returns the error message for an attempt to use a deleted id. */
     public static String refusal(String groupId) {
         return "group " + groupId + " was deleted from this log, so this member has forgotten its votes and entries;"
                 + " call RaftHost.rejoin to come back as a new member. For a new group, use another group id, or call"

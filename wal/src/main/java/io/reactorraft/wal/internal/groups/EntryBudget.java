@@ -10,12 +10,12 @@ public final class EntryBudget {
     private final List<Entry> entries = new ArrayList<>();
     private long bytes;
 
-    /** {@code maxBytes}: 0 for no limit. */
+    /** A {@code maxBytes} of 0 means no limit. */
     public EntryBudget(long maxBytes) {
         this.maxBytes = maxBytes;
     }
 
-    /** Takes the entry; false where it does not fit any more. */
+    /** Adds the entry, or returns false if it does not fit. */
     public boolean add(Entry entry) {
         long size = entry.getSerializedSize();
         if (maxBytes > 0 && bytes + size > maxBytes && !entries.isEmpty()) {

@@ -4,17 +4,13 @@ import io.reactorraft.proto.Entry;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The newest entries of a group, in memory. Contiguous up to the last one; the oldest go where the limit is reached.
- *
- * <p>Not thread-safe.
- */
+/** Caches a contiguous range of a group's newest entries. The oldest entries are evicted at the size limit. Not thread-safe. */
 final class EntryCache {
 
-    /** What an entry costs beside its data: the objects around it. */
+    /** The estimated heap overhead of an entry's objects. */
     static final int OVERHEAD = 96;
 
-    /** The ends of so many generations are known, see {@link CacheBudget}. */
+    /** The number of generations that are tracked. See {@link CacheBudget}. */
     static final int GENERATIONS = 3;
 
     private static final int LEAST_SLOTS = 16;
@@ -33,7 +29,7 @@ final class EntryCache {
         this.limitBytes = limitBytes;
     }
 
-    /** Adds the entry after the last one; any other empties the cache first. */
+    /** Appends an entry. If it does not directly follow the last entry, the cache is cleared first. */
     void append(Entry entry) {
         if (entry.getIndex() != next) {
             truncate(0);
@@ -51,18 +47,16 @@ final class EntryCache {
         }
     }
 
-    /** What it takes: never more than its limit. */
     long bytes() {
         return bytes;
     }
 
-    /** The entry at {@code index}; null where it is not in memory. */
     @Nullable
     Entry get(long index) {
         return index >= first && index < next ? ring[slot(index)] : null;
     }
 
-    /** Hands over the entries from {@code from} up to {@code to}, until one is not in memory or does not fit. */
+    /** Adds the entries from {@code from} up to, but excluding, {@code to}. Stops at an entry that is not cached or does not fit. */
     void collect(long from, long to, EntryBudget budget) {
         for (long index = from; index < to; index++) {
             Entry entry = get(index);
@@ -72,7 +66,6 @@ final class EntryCache {
         }
     }
 
-    /** Entries after this index are gone. */
     void truncate(long after) {
         while (next > first && next > after + 1) {
             drop(--next);
@@ -80,7 +73,6 @@ final class EntryCache {
         shrink();
     }
 
-    /** Entries up to {@code upTo} are gone. */
     void compact(long upTo) {
         while (first < next && first <= upTo) {
             drop(first++);
@@ -93,14 +85,14 @@ final class EntryCache {
         generationEnds[0] = next;
     }
 
-    /** Drops what is older than so many generations. */
+    /** Evicts all entries except those of the newest {@code count} generations. */
     void keepGenerations(int count) {
         compact(generationEnds[count] - 1);
     }
 
     /**
-     * Nobody waits for entries up to {@code upTo}. They go, as the collector would copy them again and again. But an eighth of the limit
-     * stays in use: a follower that becomes the leader then mostly has what the others lack.
+     * Evicts entries up to {@code upTo}, which are no longer needed, so that the garbage collector does not keep copying them. An eighth of
+     * the limit stays cached, so that a follower that becomes leader can usually catch up its peers from memory.
      */
     void evict(long upTo) {
         while (first < next && first <= upTo && bytes - cost(Objects.requireNonNull(get(first))) >= limitBytes / 8) {
@@ -114,7 +106,7 @@ final class EntryCache {
         ring[slot(index)] = null;
     }
 
-    /** A group that was busy once is not to keep its slots: no limit counts them. */
+    /** Shrinks the array after a burst, because empty slots count towards no limit. */
     private void shrink() {
         if (ring.length > LEAST_SLOTS && next - first < ring.length / 8) {
             resize(Math.max(LEAST_SLOTS, 4 * Integer.highestOneBit((int) (next - first))));

@@ -3,15 +3,14 @@ package io.reactorraft.wal.internal.groups;
 import java.util.Arrays;
 
 /**
- * A sparse index of the positions of a group's entries on disk. It holds waypoints, from which a short scan finds each
- * entry.
+ * A sparse index of the disk positions of a group's entries. Each indexed entry is a <em>waypoint</em>, from which a short scan finds the
+ * entries up to the next waypoint. Those entries are stored in order, in the same segment. Not thread-safe.
  *
- * <p>Entries from one waypoint's index up to the next one's lie in this order, in one segment, after that waypoint. One is set at
- * least every {@value #ENTRIES} entries or {@value #BYTES} bytes, at every new segment, after {@value #GAP_BYTES} bytes of other groups,
- * and wherever the order breaks. Not thread-safe.
+ * <p>A waypoint is added after {@value #ENTRIES} entries or {@value #BYTES} bytes, in each new segment, after more than {@value #GAP_BYTES}
+ * bytes of other groups' records, and after a truncation.
  *
- * <p>A position is the segment's cycle in the upper and an offset in the lower half of a {@code long}. The offset is that of a document
- * while the log has one group, and else that of a record.
+ * <p>A position is a {@code long} with the segment number in its upper half and a file offset in its lower half. The offset points to a
+ * document while the log has one group, and to a record otherwise.
  */
 public final class EntryIndex {
     static final int ENTRIES = 128;
@@ -23,26 +22,25 @@ public final class EntryIndex {
 
     private static final int LEAST_CAPACITY = 4;
 
-    /** The waypoints: both arrays rise. Many busy groups have a million, so they are no objects. */
+    /** The waypoints, in ascending order. They are primitive arrays because many busy groups can have a million waypoints. */
     private long[] indexes = new long[LEAST_CAPACITY];
 
     private long[] positions = new long[LEAST_CAPACITY];
     private int size;
 
-    /** The last waypoint, unless the order broke since. */
+    /** The last waypoint. Its position is reset to force a new waypoint. */
     private long lastIndex;
 
     private long lastPosition = Long.MIN_VALUE;
 
-    /** Where the group's latest entry ends. */
+    /** The position at which the group's latest entry ends. */
     private long lastEnd;
 
-    /** The position of the document at this offset. */
     public static long position(int cycle, int offset) {
         return (long) cycle << 32 | offset;
     }
 
-    /** The position of the record that begins so many bytes after a document's position. */
+    /** Returns the position of the record that starts {@code bytes} after the position of its document. */
     public static long ofRecord(long document, int bytes) {
         return (document + bytes) | OF_RECORD;
     }
@@ -59,7 +57,7 @@ public final class EntryIndex {
         return (int) (position & ~OF_RECORD);
     }
 
-    /** The next entries lie in a row, in so many bytes from this position on. */
+    /** Announces a contiguous run of entries. Forces a new waypoint if too much data of other groups precedes the run. */
     void beginRow(long position, int bytes) {
         boolean followsDocument = !isOfRecord(lastPosition);
         if (isOfRecord(position) && (followsDocument || position - lastEnd > GAP_BYTES)) {
@@ -68,7 +66,7 @@ public final class EntryIndex {
         lastEnd = position + bytes;
     }
 
-    /** The entry at {@code index}, which is the next one, lies at {@code position}. */
+    /** Registers the next entry, and makes it a waypoint if the previous waypoint is too far away. */
     void append(long index, long position) {
         long bytes = position - lastPosition;
         boolean isNear = bytes == 0 || (bytes > 0 && bytes < BYTES && index - lastIndex < ENTRIES);
@@ -83,7 +81,6 @@ public final class EntryIndex {
         }
     }
 
-    /** Entries after this index are gone. */
     void truncate(long after) {
         size = countUpTo(after);
         lastPosition = Long.MIN_VALUE;
@@ -92,11 +89,7 @@ public final class EntryIndex {
         }
     }
 
-    /**
-     * Segments before {@code cycle} are gone.
-     *
-     * @return the lowest index that is still on disk; {@code otherwise} where none is
-     */
+    /** Drops the waypoints before segment {@code cycle}. Returns the lowest remaining index, or {@code otherwise} if none remains. */
     long compact(int cycle, long otherwise) {
         int gone = countBefore(cycle);
         if (gone > 0) {
@@ -106,18 +99,17 @@ public final class EntryIndex {
         return size == 0 ? otherwise : indexes[0];
     }
 
-    /** The lowest index in this segment or a later one; {@code otherwise} where none is. */
+    /** Returns the lowest index in this segment or a later one, or {@code otherwise} if there is none. */
     long firstFrom(int cycle, long otherwise) {
         int before = countBefore(cycle);
         return before == size ? otherwise : indexes[before];
     }
 
-    /** How many waypoints lie in this segment and later ones. */
     int countFrom(int cycle) {
         return size - countBefore(cycle);
     }
 
-    /** From where to walk to the entry at {@code index}. */
+    /** Returns the position from which to scan for the entry at {@code index}. */
     long positionBefore(long index) {
         int count = countUpTo(index);
         if (count == 0) {
@@ -126,7 +118,7 @@ public final class EntryIndex {
         return positions[count - 1];
     }
 
-    /** One past the last index that lies after the waypoint of {@code index}; {@code end} after the last waypoint. */
+    /** Returns the index of the first waypoint after {@code index}, but at most {@code end}. */
     long runEnd(long index, long end) {
         int count = countUpTo(index);
         return count == size ? end : Math.min(end, indexes[count]);
@@ -138,7 +130,7 @@ public final class EntryIndex {
     }
 
     private int countBefore(int cycle) {
-        return -Arrays.binarySearch(positions, 0, size, position(cycle, 0) - 1) - 1; // no position is that one
+        return -Arrays.binarySearch(positions, 0, size, position(cycle, 0) - 1) - 1; // the key is never found
     }
 
     private void resize(int from, int capacity) {

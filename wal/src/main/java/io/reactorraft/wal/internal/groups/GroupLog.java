@@ -13,7 +13,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 /**
  * The written state of one group. It is at most one batch ahead of the durable state in its {@link GroupView}.
  *
- * <p>Used on the log's thread alone, except for {@link #view}, {@link #waiting}, {@link #holding} and {@link #groupId}.
+ * <p>Used only on the log's thread, except for {@link #view}, {@link #waiting}, {@link #holding} and {@link #groupId}.
  */
 public final class GroupLog {
     private final String groupId;
@@ -46,12 +46,12 @@ public final class GroupLog {
         return view;
     }
 
-    /** How many of its writes were taken and are not done; from any thread. */
+    /** Returns the counter of this group's pending writes. */
     public AtomicInteger waiting() {
         return waiting;
     }
 
-    /** In the heads of records; 0: nothing of this group was written yet. */
+    /** Returns the number that identifies the group in record headers, or 0 if the group has written nothing yet. */
     public int number() {
         return number;
     }
@@ -68,7 +68,7 @@ public final class GroupLog {
         return terms.term(index);
     }
 
-    /** Entries up to here are needed no more: never beyond the snapshot that stands in for them. */
+    /** Returns the index up to which entries may be deleted. It never exceeds the index of the latest snapshot. */
     private long releasable() {
         return Math.min(released, mark.getIndex());
     }
@@ -87,7 +87,7 @@ public final class GroupLog {
         return mark.getSizeBytes();
     }
 
-    /** Bytes of its entries, where each segment counts half as much as the next one. */
+    /** Returns the group's recent write volume. The count is halved whenever a new segment starts. */
     public long recentBytes() {
         return recentBytes;
     }
@@ -100,7 +100,7 @@ public final class GroupLog {
         recentBytes /= 2;
     }
 
-    /** The size of its record in the head of a segment, as of its latest mark or head. */
+    /** Returns the size of the group's record in a segment header, as of the latest snapshot mark or header. */
     public int startBytes() {
         return startBytes;
     }
@@ -117,7 +117,7 @@ public final class GroupLog {
         holding = now;
     }
 
-    /** Frees its memory, and refuses the writes that were taken before it was deleted. */
+    /** Frees the group's memory. Writes that are still queued for the group are rejected. */
     void delete() {
         isDeleted = true;
         view.reset(0, 0);
@@ -133,14 +133,14 @@ public final class GroupLog {
         released = Math.max(released, upTo);
     }
 
-    /** Whether that is something to write. */
+    /** Whether the HardState is not empty and differs from the last one written. */
     public boolean changes(HardState next) {
         return !next.equals(HardState.getDefaultInstance()) && !next.equals(hardState);
     }
 
     /**
-     * Whether that must not be lost. A commit index alone is told again by the leader; but not where members were removed by then,
-     * who are gone for good once they know, and without whom the configuration before finds no majority.
+     * Whether the HardState needs an fsync. A new commit index normally does not, because the leader sends it again. But a committed
+     * membership change must not be forgotten: removed members stop permanently, and the old configuration may then have no majority.
      */
     public boolean mustSync(HardState next) {
         return next.getTerm() != hardState.getTerm()
@@ -148,7 +148,7 @@ public final class GroupLog {
                 || hardState.getCommit() < configuration;
     }
 
-    /** Refuses what would make a log with holes, or claim that entries are committed which it does not hold. */
+    /** Rejects a write that would leave a gap in the log, or whose commit index is beyond the last entry. */
     public void check(HardState next, List<Entry> entries) {
         checkNotDeleted();
         long first = entries.isEmpty() ? terms.last() + 1 : entries.get(0).getIndex();
@@ -171,7 +171,7 @@ public final class GroupLog {
         }
     }
 
-    /** Refuses a mark that would take the log back. */
+    /** Rejects a snapshot that is older than the one that the log has already recorded. */
     public void check(SnapshotMetadata snapshot) {
         checkNotDeleted();
         if (snapshot.getIndex() < 1 || snapshot.getIndex() < mark.getIndex()) {
@@ -195,7 +195,7 @@ public final class GroupLog {
         terms.truncate(after);
     }
 
-    /** Whether the log does not hold the snapshot's last entry: it then begins anew after the snapshot (§7). */
+    /** Whether the snapshot's last entry is missing from the log. If so, the log restarts after the snapshot (Raft paper, §7). */
     public boolean lacks(SnapshotMetadata snapshot) {
         return terms.term(snapshot.getIndex()) != snapshot.getTerm();
     }
@@ -207,13 +207,13 @@ public final class GroupLog {
         }
     }
 
-    /** Segments before {@code cycle} are gone. All that was written is shown. */
+    /** Forgets the entries in the segments before {@code cycle}. All writes must already be visible in the view. */
     public void compact(int cycle) {
         view.compact(cycle);
         terms.compact(view.firstIndex() - 1);
     }
 
-    /** Takes on what the head of a segment says of a group that was not known before. */
+    /** Initialises a newly seen group from its stored state. */
     void start(GroupStart start) {
         terms.reset(start.getLastIndex(), start.getLastTerm());
         view.reset(start.getLastIndex(), start.getLastTerm());
@@ -221,7 +221,7 @@ public final class GroupLog {
         continueFrom(start);
     }
 
-    /** Whether the log that was replayed so far ends where the head of a segment says. */
+    /** Whether the log that was replayed so far matches the state in a segment header. */
     public boolean endsAt(GroupStart start) {
         return start.getNumber() == number
                 && start.getDataId().equals(dataId)
@@ -229,28 +229,28 @@ public final class GroupLog {
                 && start.getLastTerm() == terms.lastTerm();
     }
 
-    /** Takes on HardState and mark as the head of a segment repeats them. */
+    /** Adopts the HardState and the snapshot mark from a segment header. */
     public void continueFrom(GroupStart start) {
         hardState = start.getHardState();
         mark = start.getSnapshotMark();
     }
 
-    /** The data id that the group got when it rejoined; empty: it has that of the directory. From any thread. */
+    /** Returns the data id that the group got when it rejoined, or an empty id if it uses the directory's id. Any thread may call it. */
     public ByteString dataId() {
         return dataId;
     }
 
-    /** Whether the group has neither a term, an entry nor a mark. */
+    /** Whether the group has no term, no entries and no snapshot. */
     public boolean isEmpty() {
         return terms.last() == 0 && hardState.equals(HardState.getDefaultInstance());
     }
 
-    /** As it stands, for the head of a segment. */
+    /** Returns the group's current state, for a segment header. */
     public GroupStart start() {
         return start(mark);
     }
 
-    /** As it would stand with another mark. */
+    /** Returns the state that the group would have with a different snapshot mark. */
     public GroupStart start(SnapshotMetadata otherMark) {
         GroupStart.Builder start = GroupStart.newBuilder()
                 .setNumber(number)
@@ -265,7 +265,7 @@ public final class GroupLog {
         return start.build();
     }
 
-    /** An entry as it is replayed; false where it does not connect. */
+    /** Replays an entry during recovery. Returns false if its index does not fit the log. */
     public boolean replay(long index, long term, long position, int bytes) {
         if (index > terms.last() + 1 || index <= terms.base()) {
             return false;
@@ -278,11 +278,11 @@ public final class GroupLog {
         return true;
     }
 
-    /** A truncation as it is replayed; false where it does not connect. */
+    /** Replays a truncation during recovery. Returns false if it does not match the log. */
     public boolean replay(Truncation truncation) {
         long after = truncation.getAfter();
         if (after < terms.base()) {
-            // What it cut was compacted since, so the log begins anew where it says.
+            // The segment with the truncation point has since been deleted, so restart the log at that point.
             terms.reset(after, truncation.getTerm());
             view.reset(after, truncation.getTerm());
             return true;
@@ -295,23 +295,22 @@ public final class GroupLog {
         return true;
     }
 
-    /** A mark as it is replayed. */
     public void replay(SnapshotMetadata snapshot, boolean logBegins) {
         mark(snapshot, logBegins);
         view.mark(snapshot, logBegins);
     }
 
-    /** Whether entries are missing that no snapshot stands in for. */
+    /** Whether there is a gap between the latest snapshot and the first entry. */
     public boolean lacksEntries() {
         return terms.base() > mark.getIndex();
     }
 
-    /** Shows what was recovered; a commit index whose entries were torn away goes with them. */
+    /** Publishes the recovered state. The commit index is lowered if its entries were lost in an incomplete write. */
     public void recovered() {
         if (hardState.getCommit() > terms.last()) {
             hardState = hardState.toBuilder().setCommit(terms.last()).build();
         }
-        configuration = terms.last(); // or before: what was read back may be of any type
+        configuration = terms.last(); // recovery does not read entry types, so assume a membership change
         view.hardState(hardState);
         view.mark(mark, false);
     }

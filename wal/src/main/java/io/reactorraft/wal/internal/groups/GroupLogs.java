@@ -10,16 +10,16 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The groups of a log, by name and, once one of their records was written, by number.
+ * The groups of a log, indexed by id. A group also gets a number when its first record is written.
  *
- * <p>Groups may be looked up by name and listed from any thread; numbers belong to the log's thread.
+ * <p>Any thread may look up groups by id and list them. Only the log's thread uses the numbers.
  */
 public final class GroupLogs {
 
-    /** How many groups one log takes: each segment repeats them all. */
+    /** The number of groups is limited, because every segment header repeats the state of all groups. */
     public static final int MAX_GROUPS = 1_024;
 
-    /** How long a group's id may be, as UTF-8. */
+    /** The maximum length of a group id in UTF-8. */
     static final int MAX_ID_BYTES = 255;
 
     private final long cacheBytes;
@@ -28,14 +28,14 @@ public final class GroupLogs {
     private final DeletedGroups deleted = new DeletedGroups();
     private volatile List<GroupLog> numbered = List.of();
 
-    /** 1 while a group is about to rejoin. Guarded by this. */
+    /** The number of slots reserved for a group that is about to rejoin, 0 or 1. Guarded by this object's lock. */
     private int keptPlaces;
 
     public GroupLogs(long cacheBytes) {
         this.cacheBytes = cacheBytes;
     }
 
-    /** The group, made where it is new. */
+    /** Returns the group, and creates it if necessary. */
     public GroupLog get(String groupId) {
         GroupLog known = byName.get(groupId);
         return known == null ? add(groupId) : known;
@@ -59,13 +59,13 @@ public final class GroupLogs {
         }
     }
 
-    /** Refuses a group that would be one too many. Otherwise no other group takes its place until {@link #rejoin}. */
+    /** Reserves a slot for the group until {@link #rejoin}. Throws if the log already has the maximum number of groups. */
     public synchronized void keepPlace(String groupId) {
         checkPlace(groupId);
         keptPlaces = 1;
     }
 
-    /** A group without a number has rejoined, as this durable record says. Nobody sees the group without its data id. */
+    /** Registers a rejoined group once its record is durable. Other threads never see the new group without its data id. */
     public synchronized GroupLog rejoin(GroupStart start) {
         GroupLog group = new GroupLog(start.getGroupId(), cacheBytes);
         group.start(start);
@@ -79,22 +79,20 @@ public final class GroupLogs {
         return group;
     }
 
-    /** The group; null where nothing is known of it. */
     public @Nullable GroupLog find(String groupId) {
         return byName.get(groupId);
     }
 
-    /** The group of a number; null where the number is free. */
     public @Nullable GroupLog byNumber(int number) {
         return number >= 1 && number <= MAX_GROUPS ? byNumber[number] : null;
     }
 
-    /** Those with a number, in its order. */
+    /** Returns the groups that have written records, ordered by number. */
     public List<GroupLog> numbered() {
         return numbered;
     }
 
-    /** Whether the records of several groups may lie between each other. */
+    /** Whether the records of several groups may be interleaved. */
     public boolean isShared() {
         return numbered.size() > 1;
     }
@@ -103,7 +101,6 @@ public final class GroupLogs {
         return deleted;
     }
 
-    /** Gives the group the lowest free number. */
     public void number(GroupLog group) {
         number(group, freeNumber());
     }
@@ -114,7 +111,6 @@ public final class GroupLogs {
         list();
     }
 
-    /** The number that the next group gets. */
     public int freeNumber() {
         int number = 1;
         while (byNumber(number) != null) {
@@ -127,7 +123,7 @@ public final class GroupLogs {
         numbered = Arrays.stream(byNumber).filter(Objects::nonNull).toList();
     }
 
-    /** Frees the group's place and number. If the group has written anything, its id is remembered. */
+    /** Frees the group's slot and number. If the group has written anything, its id is remembered. */
     public synchronized void delete(GroupLog group) {
         if (group.number() > 0) {
             deleted.add(group.groupId());
@@ -139,9 +135,9 @@ public final class GroupLogs {
     }
 
     /**
-     * A group as the disk introduces it; false where its number or its id is not free.
+     * Registers a group during recovery. Returns false if its number or id is not available.
      *
-     * @param mayLeaveGap whether lower numbers may be free, as groups were deleted
+     * @param mayLeaveGap whether lower numbers may be unused, because groups were deleted
      */
     public boolean recover(GroupStart start, boolean mayLeaveGap) {
         int number = start.getNumber();

@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The durable state of one group's log: terms, positions and the newest entries.
  *
- * <p><b>Threads.</b> The log's thread changes it once a batch is durable, the loop and the reading thread ask it. One lock
- * guards all; nobody does I/O under it, and no step under it takes longer than copying the waypoints.
+ * <p><b>Threads.</b> The log's thread updates the view once a batch is durable. The Raft loop and the reading thread query it. One lock
+ * guards all state. No I/O runs under that lock, and the slowest operation is copying the index.
  */
 public final class GroupView implements LogView {
     private final TermRuns terms = new TermRuns();
@@ -54,7 +54,6 @@ public final class GroupView implements LogView {
         return newest.getIndex() == 0 ? null : newest;
     }
 
-    /** What the newest entries take in memory. */
     public synchronized long cachedBytes() {
         return cache.bytes();
     }
@@ -71,7 +70,7 @@ public final class GroupView implements LogView {
         hardState = durable;
     }
 
-    /** Entries in so many bytes from that {@link EntryIndex} position on became durable, and whatever they replace is gone. */
+    /** Adds durable entries that occupy {@code bytes} from the {@link EntryIndex} position, and removes any entries that they overwrite. */
     public synchronized void append(List<Entry> entries, long position, int bytes) {
         index.beginRow(position, bytes);
         for (Entry entry : entries) {
@@ -80,7 +79,7 @@ public final class GroupView implements LogView {
         }
     }
 
-    /** Takes note of an entry on disk. Recovery calls it without the lock, as no other thread reads the view yet. */
+    /** Registers an entry during recovery. No lock is needed, because no other thread reads the view yet. */
     void recover(long entryIndex, long term, long position, int bytes) {
         index.beginRow(position, bytes);
         add(entryIndex, term, position);
@@ -94,14 +93,13 @@ public final class GroupView implements LogView {
         index.append(entryIndex, position);
     }
 
-    /** Entries after this index are gone. */
     synchronized void truncate(long after) {
         terms.truncate(after);
         index.truncate(after);
         cache.truncate(after);
     }
 
-    /** A snapshot is marked; where {@code logBegins}, the log is empty after it from here on. */
+    /** Records the latest snapshot. If {@code logBegins} is true, the log restarts, empty, after that snapshot. */
     public synchronized void mark(SnapshotMetadata snapshot, boolean logBegins) {
         mark = snapshot;
         if (logBegins) {
@@ -109,14 +107,14 @@ public final class GroupView implements LogView {
         }
     }
 
-    /** The log is empty after {@code base}. */
+    /** Empties the log, so that the next entry follows index {@code base}. */
     synchronized void reset(long base, long term) {
         terms.reset(base, term);
         index.truncate(0);
         cache.truncate(0);
     }
 
-    /** Nobody waits for entries up to this index. */
+    /** Allows the cache to drop the entries up to this index. */
     public synchronized void evict(long upTo) {
         cache.evict(upTo);
     }
@@ -125,7 +123,7 @@ public final class GroupView implements LogView {
         cache.endGeneration();
     }
 
-    /** Keeps the cached entries of so many generations, and answers whether any went. */
+    /** Keeps only the newest {@code count} generations in the cache. Returns whether any entries were evicted. */
     synchronized boolean keepGenerations(int count) {
         long before = cache.bytes();
         cache.keepGenerations(count);
@@ -143,12 +141,11 @@ public final class GroupView implements LogView {
         return index.firstFrom(cycle, terms.last() + 1) - 1;
     }
 
-    /** How many waypoints the index has in this segment and later ones. */
     public synchronized int waypointsFrom(int cycle) {
         return index.countFrom(cycle);
     }
 
-    /** Segments before {@code cycle} are gone. */
+    /** Forgets the entries in the segments before {@code cycle}. */
     synchronized void compact(int cycle) {
         long first = index.compact(cycle, terms.last() + 1);
         if (first > terms.base() + 1) {
@@ -157,11 +154,7 @@ public final class GroupView implements LogView {
         }
     }
 
-    /**
-     * Hands over what is in memory from {@code from} on.
-     *
-     * @return where on disk to go on, where the first entry is not in memory
-     */
+    /** Adds cached entries to {@code budget}, and returns null. If entry {@code from} is not cached, returns its range on disk instead. */
     public @Nullable synchronized Stretch collect(long from, long to, EntryBudget budget) {
         if (from <= terms.base() || to > terms.last() + 1) {
             throw new IndexOutOfBoundsException("entries " + from + " to " + (to - 1)
@@ -177,8 +170,8 @@ public final class GroupView implements LogView {
     /**
      * A range on disk that holds consecutive entries.
      *
-     * @param position from where to walk to the first one, as {@link EntryIndex} has it
-     * @param end one past the last index that this walk finds
+     * @param position the {@link EntryIndex} position at which the scan starts
+     * @param end the index after the last entry of the range
      */
     public record Stretch(long position, long end) {}
 }

@@ -15,18 +15,18 @@ import org.slf4j.LoggerFactory;
 import reactor.core.Disposable;
 
 /**
- * Knows which groups have a node, and finds the groups that keep the log from shrinking. A group may start later than others, or be
- * restarted, so a group is named only after a while.
+ * Tracks which groups have a running node, and finds the groups that prevent the log from shrinking. A group may start late or be
+ * restarted, so it is reported only after a timeout.
  *
- * <p>Thread-safe. Every node asks at every tick, so the groups are looked at once a second, by whoever comes first.
+ * <p>Thread-safe. Every node calls this at every tick, so the result is cached, and the first caller in each second refreshes it.
  */
 public final class HolderWatch {
     private static final Logger log = LoggerFactory.getLogger(HolderWatch.class);
 
-    /** For how long a group may hold the log. */
+    /** How long a group may prevent the log from shrinking before it is reported. */
     public static final Duration TIMEOUT = Duration.ofMinutes(1);
 
-    /** The same for a group without a node, if the log has grown by {@link #GROWN_SEGMENTS} meanwhile. */
+    /** The shorter timeout for a group without a node, if the log has grown by {@link #GROWN_SEGMENTS} in the meantime. */
     public static final Duration TIMEOUT_WHILE_GROWING = Duration.ofSeconds(10);
 
     public static final int GROWN_SEGMENTS = 4;
@@ -42,10 +42,7 @@ public final class HolderWatch {
     private volatile long nextPollNanos;
     private volatile List<Holder> holders = List.of();
 
-    /**
-     * The time at which a group was first seen without a node, or with a node and over the budget, and the bytes that
-     * the group kept then.
-     */
+    /** When a group was first seen without a node or over the budget, and how many bytes it retained at that time. */
     private record Since(long nanos, long keptBytes, boolean hasNode) {}
 
     public HolderWatch(long segmentBytes, LongSupplier nanoTime) {

@@ -1,14 +1,14 @@
 package io.reactorraft.wal.internal.groups;
 
 /**
- * The amount of the log's files that one group keeps from being deleted.
+ * How much of the log one group prevents from being deleted.
  *
- * @param keptBytes of the full segments from the oldest one that the group needs
- * @param heldBytes the part of those that stays for this group and few others, see {@link io.reactorraft.spi.LogStore#heldBytes}
- * @param dueIndex up to where the group has to compact for the log's budget; 0: nothing is due
- * @param dueIndexIfFull the same while the disk is full, when all full segments are to go
- * @param exceedsBudget whether the kept bytes are more than the log's budget
- * @param fillsMemory whether the index of the whole log takes all the memory that it may
+ * @param keptBytes the size of the full segments, starting at the oldest one that the group needs
+ * @param heldBytes the part of that size that only this group and few others need. See {@link io.reactorraft.spi.LogStore#heldBytes}
+ * @param dueIndex the index up to which the group must compact to meet the log's budget, or 0
+ * @param dueIndexIfFull the index up to which it must compact if the disk is full, so that all full segments can be deleted
+ * @param exceedsBudget whether {@code keptBytes} exceeds the log's budget
+ * @param fillsMemory whether the in-memory index of the whole log has reached its limit
  */
 public record Holding(
         long keptBytes,

@@ -10,13 +10,13 @@ import java.util.TreeMap;
  * <p>Invariant: {@code base <= last}. {@code base} is the compaction point, whose term is still known. Not thread-safe.
  */
 final class TermRuns {
-    /** The term of each run, by its first index; the first run begins at {@code base}. */
+    /** The term of each run, keyed by the run's first index. The first run starts at {@code base}. */
     private final TreeMap<Long, Long> runs = new TreeMap<>();
 
     private long base;
     private long last;
     private long lastTerm;
-    private long lastRun; // where the run of the last term began
+    private long lastRun; // the first index of the last run
 
     TermRuns() {
         reset(0, 0);
@@ -75,7 +75,7 @@ final class TermRuns {
         base = upTo;
     }
 
-    /** Becomes an empty log after {@code index}. */
+    /** Empties the log, so that the next entry follows {@code index}. */
     void reset(long index, long term) {
         runs.clear();
         runs.put(index, term);

@@ -1,13 +1,10 @@
 /**
- * The part of each group's log that is in memory: its terms, where its entries lie, and a cache of the newest entries.
- * Begin with {@code GroupLog}.
+ * The in-memory state of each group's log: terms, disk positions, and a cache of the newest entries. Start reading at {@code GroupLog}.
  *
- * <p>The thread {@code raft-wal} changes a {@code GroupLog}. Other threads read its {@code GroupView}.
- * {@code GroupLogs} holds the logs of all groups.
+ * <p>The thread {@code raft-wal} updates a {@code GroupLog}. Other threads read its {@code GroupView}. {@code GroupLogs} holds all groups.
  *
- * <p>The caches of all groups share a {@code CacheBudget}. Beyond that budget the oldest entries leave the memory, also
- * if a member that is down lacks them. The index points to each group's own records, which are read without a tailer.
- * Otherwise each group would read the whole log to find its entries.
+ * <p>The caches of all groups share a {@code CacheBudget}. Above that budget, the oldest entries are evicted, even if a member that is down
+ * still needs them. The index points directly to each group's records, so a group need not read the whole log to find its entries.
  */
 @NullMarked
 package io.reactorraft.wal.internal.groups;

@@ -8,13 +8,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Opens packages of {@code java.base} while the program runs, as {@code --add-opens} does when it starts.
+ * Opens packages of {@code java.base} at run time, as {@code --add-opens} does at startup.
  *
- * <p>Only the JDK's own code may call the method that does this. {@code sun.reflect.ReflectionFactory}, which the JDK exports
- * to serialization libraries, hands out the constructor of a {@link MethodHandles.Lookup} that may call it too. Unlike {@code
- * sun.misc.Unsafe}, which could read such an object from memory, it is not deprecated, and the JDK prints no warning about it.
+ * <p>Only the JDK's own code may call the method that does this. {@code sun.reflect.ReflectionFactory}, which the JDK exports to
+ * serialization libraries, provides the constructor of a {@link MethodHandles.Lookup} that may call it too. Unlike {@code sun.misc.Unsafe},
+ * which could read such an object from memory, it is not deprecated, and the JDK prints no warning about it.
  *
- * <p>Where this fails nothing has changed. {@link JvmFlags} checks the result, and names the flags that are missing.
+ * <p>A failure is harmless here. {@link JvmFlags} checks the result, and names the flags that are missing.
  */
 final class JdkAccess {
     private static final Logger log = LoggerFactory.getLogger(JdkAccess.class);
@@ -24,7 +24,6 @@ final class JdkAccess {
 
     private JdkAccess() {}
 
-    /** Opens the packages of {@code java.base} to the module. */
     static void open(Iterable<String> packages, Module to) {
         try {
             MethodHandle open = trusted()
@@ -41,8 +40,8 @@ final class JdkAccess {
     }
 
     /**
-     * Lets classes of the class path load native libraries, as {@code --enable-native-access=ALL-UNNAMED} does. Chronicle loads
-     * one, and from Java 22 on the JDK warns about it. An operator's {@code --illegal-native-access=deny} stays in force.
+     * Lets classes on the class path load native libraries, as {@code --enable-native-access=ALL-UNNAMED} does. Chronicle loads one, and
+     * from Java 22 on the JDK warns about it. An operator's {@code --illegal-native-access=deny} stays in effect.
      */
     static void enableNativeAccess() {
         try {

@@ -9,9 +9,9 @@ import net.openhft.chronicle.core.Jvm;
 import net.openhft.chronicle.core.UnsafeMemory;
 
 /**
- * Prepares the JVM for Chronicle, which maps memory through internals of the JDK. Without them Chronicle fails in ways that are
- * hard to read, or becomes read-only in silence. {@link JdkAccess} opens them at run time. Where that fails the log refuses to
- * start and names the flags to add.
+ * Prepares the JVM for Chronicle, which maps memory through JDK internals. Without access to them, Chronicle fails with obscure errors or
+ * silently becomes read-only. {@link JdkAccess} opens them at run time. If that fails, the log refuses to start, and names the JVM flags to
+ * add.
  */
 public final class JvmFlags {
 
@@ -23,7 +23,7 @@ public final class JvmFlags {
 
     private JvmFlags() {}
 
-    /** Makes Chronicle work, or refuses. To be called before anything else touches a class of Chronicle's. */
+    /** Prepares the JVM, and throws if Chronicle cannot work. Must be called before any Chronicle class is initialised. */
     public static void prepare() {
         disableBackgroundServices();
         Module chronicle = chronicle();
@@ -35,11 +35,11 @@ public final class JvmFlags {
                 opened -> base.isOpen(opened, chronicle), exported -> base.isExported(exported, chronicle), chronicle));
         NativeLibrary.postponeDuring(() -> {
             checkMemoryAccess();
-            Jvm.disablePerfHandler(); // it would log at INFO how long each mapping took
+            Jvm.disablePerfHandler(); // otherwise Chronicle logs the duration of each mapping at INFO
         });
     }
 
-    /** Switches off what Chronicle would otherwise start or print by itself. What the user has set stays. */
+    /** Disables Chronicle's analytics, startup banner and disk monitor, unless the user has set these properties. */
     private static void disableBackgroundServices() {
         for (String switchedOff : List.of(
                 "chronicle.analytics.disable", "chronicle.announcer.disable", "chronicle.disk.monitor.disable")) {
@@ -49,7 +49,7 @@ public final class JvmFlags {
         }
     }
 
-    /** The flags that would give a module what the predicates miss. */
+    /** Returns the JVM flags for the packages that are not yet opened or exported to Chronicle. */
     static List<String> missing(Predicate<String> opened, Predicate<String> exported, Module chronicle) {
         String to = "=" + (chronicle.isNamed() ? chronicle.getName() : "ALL-UNNAMED");
         List<String> flags = new ArrayList<>();
@@ -58,7 +58,7 @@ public final class JvmFlags {
         return flags;
     }
 
-    /** From Java 24 on a flag decides whether {@code sun.misc.Unsafe} works. A write to an array shows it, and does no harm. */
+    /** Newer JDKs can deny memory access through {@code sun.misc.Unsafe}. A harmless write to an array detects that. */
     private static void checkMemoryAccess() {
         try {
             UnsafeMemory.unsafePutInt(new byte[Integer.BYTES], 0, 0);
@@ -74,7 +74,7 @@ public final class JvmFlags {
         }
     }
 
-    /** The module that Chronicle's classes are in, without initialising one. */
+    /** Returns Chronicle's module, without initialising any of its classes. */
     private static Module chronicle() {
         find("sun.misc.Unsafe", "this Java lacks the module jdk.unsupported");
         return find("net.openhft.chronicle.core.Jvm", "add chronicle-queue and what it needs to the class path")

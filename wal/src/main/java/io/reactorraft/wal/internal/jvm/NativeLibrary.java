@@ -8,15 +8,15 @@ import net.openhft.posix.internal.PosixAPIHolder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The native library with which Chronicle calls functions of the system. It brings more than 300 classes.
+ * Defers loading the native library that Chronicle uses for system calls, because it loads more than 300 classes.
  *
- * <p>Chronicle loads it while its class {@code Jvm} is initialised, and calls nothing then. The log makes its files durable without
- * it. So it is loaded by the first call: by Chronicle when it closes a queue, or by a queue of the application. Every call is made.
+ * <p>Chronicle would load it while initialising its {@code Jvm} class, without using it, and the log does not need it for fsync. So it is
+ * loaded at the first real call, when Chronicle closes a queue or the application uses its own queue. No call is skipped.
  */
 final class NativeLibrary {
     private NativeLibrary() {}
 
-    /** Initialises a class of Chronicle's without the library. */
+    /** Runs the initialisation of a Chronicle class without loading the library. */
     static void postponeDuring(Runnable initialisation) {
         PosixAPI substitute = null;
         try {
@@ -25,7 +25,7 @@ final class NativeLibrary {
                 PosixAPIHolder.POSIX_API = substitute;
             }
         } catch (LinkageError otherVersion) {
-            substitute = null; // the library is then loaded at once
+            substitute = null; // the library is then loaded eagerly
         }
         try {
             initialisation.run();
@@ -34,12 +34,12 @@ final class NativeLibrary {
         }
     }
 
-    /** Loads the library, where the system can, and once. */
+    /** Loads the library at the first call, if the platform supports it. */
     static synchronized PosixAPI load() {
         return PosixAPI.posix();
     }
 
-    /** It passes on every call, as the application may use Chronicle on another thread meanwhile. */
+    /** Returns a proxy that forwards every call, because the application may use Chronicle on another thread in the meantime. */
     private static PosixAPI substitute() {
         return (PosixAPI) Proxy.newProxyInstance(
                 PosixAPI.class.getClassLoader(), new Class<?>[] {PosixAPI.class}, NativeLibrary::passOn);
@@ -55,7 +55,7 @@ final class NativeLibrary {
         }
     }
 
-    /** The next call then loads the library. */
+    /** Removes the proxy, so that the next call loads the library. */
     private static void withdraw(@Nullable PosixAPI substitute) {
         if (substitute != null && PosixAPIHolder.POSIX_API == substitute) {
             PosixAPIHolder.POSIX_API = null;

@@ -13,17 +13,17 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One snapshot file, read from its head to its end.
+ * The result of verifying one snapshot file completely.
  *
- * @param metadata null: not even its head can be read
- * @param fault file, offset and what is wrong there; null: the file is whole
+ * @param metadata the file's metadata, or null if its header is unreadable
+ * @param fault a description of the damage, with file and offset, or null if the file is intact
  */
 public record CheckedFile(
         Path file,
         @Nullable SnapshotMetadata metadata,
         @Nullable String fault) {
 
-    /** All snapshot files of a data directory, oldest first; files that are still being written are none. */
+    /** Verifies all snapshot files of a data directory, oldest first. Files that are still being written are skipped. */
     public static List<CheckedFile> all(Path dataDirectory, int chunkBytes) throws IOException {
         List<CheckedFile> checks = new ArrayList<>();
         for (Path file : Directories.list(dataDirectory.resolve(SnapshotShelf.DIRECTORY), SnapshotName::isSnapshot)) {
@@ -36,13 +36,13 @@ public record CheckedFile(
         return checks;
     }
 
-    /** Fails where the file could not be looked at: an interrupt, no right to read it, no file handle left. That is no damage. */
+    /** Verifies one file. Throws for problems that are not damage: an interrupt, missing permissions, or no free file descriptor. */
     public static CheckedFile of(Path file, int chunkBytes) throws IOException {
         SnapshotMetadata head = null;
         try (SnapshotReader reader = new SnapshotReader(file, chunkBytes)) {
             head = reader.head().getMetadata();
             while (reader.next() != null) {
-                // all of it must be there
+                // reading verifies every checksum
             }
             return new CheckedFile(file, reader.metadata(), null);
         } catch (NoSuchFileException missing) {

@@ -16,16 +16,15 @@ import java.util.List;
 import java.util.UUID;
 
 /**
- * The states that the state machines of a directory began with, each in a file with the format of a snapshot at index 0.
+ * Stores the initial state of each state machine, in the format of a snapshot at index 0. Used only on the store's thread.
  *
- * <p>The files have a folder of their own. No mark names them, so releases up to 0.5 would remove them from among the snapshots.
- *
- * <p>Used on the store's thread alone.
+ * <p>The files have their own directory. The log does not reference them, so releases up to 0.5 would delete them from the snapshot
+ * directory after a rollback.
  */
 public final class FirstStateFiles {
     public static final String DIRECTORY = "first-states";
 
-    /** Most first states have a few bytes, and a thousand groups may start at once. */
+    /** Small, because most initial states have only a few bytes, and a thousand groups may start concurrently. */
     private static final int CHUNK_BYTES = 16 << 10;
 
     private final Path root;
@@ -38,10 +37,10 @@ public final class FirstStateFiles {
         this.root = root;
         this.directory = root.resolve(DIRECTORY);
         this.owner = owner;
-        this.room = new SnapshotRoom(directory, 0, disk, log); // no reserve: the group cannot begin without the file
+        this.room = new SnapshotRoom(directory, 0, disk, log); // no reserve, because the group needs the file to start
     }
 
-    /** Begins a file. It replaces an earlier one once it is finished. */
+    /** Starts writing a file, which replaces any earlier file once it is finished. */
     public SnapshotWriter begin(String groupId, String part) throws IOException {
         if (!Files.isDirectory(directory)) {
             FileRights.createDirectories(directory);
@@ -52,7 +51,7 @@ public final class FirstStateFiles {
         return new SnapshotWriter(room, owner, metadata, CHUNK_BYTES);
     }
 
-    /** Ends a file. It counts as saved after the next {@link #syncNames}. */
+    /** Finishes a file. It is durable only after the next {@link #syncNames}. */
     public SnapshotMetadata finish(SnapshotWriter writer) throws IOException {
         hasUnsyncedNames = true;
         return writer.finishFile();
@@ -66,13 +65,13 @@ public final class FirstStateFiles {
         }
     }
 
-    /** Whether there is a file. One that an earlier log has left in this directory does not count. */
+    /** Whether an initial state is stored. A file left by an earlier log with a different data id is ignored. */
     public boolean has(String groupId, String part) throws IOException {
         Path file = file(groupId, part);
         if (!Files.exists(file)) {
             return false;
         }
-        syncNames(); // The start that wrote the file may have been cancelled before its sync.
+        syncNames(); // the start that wrote the file may have been cancelled before its fsync
         try (SnapshotReader reader = read(groupId, part)) {
             SnapshotFileHead head = reader.head();
             if (head.getFormatVersion() > SnapshotLayout.FORMAT_VERSION) {
@@ -109,7 +108,7 @@ public final class FirstStateFiles {
                 .build();
     }
 
-    /** Names may hold what a file's name must not, and may differ by case alone. */
+    /** Names are hashed because they may contain characters that are illegal in file names, or differ only in case. */
     private static String hash(String name) {
         return UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8))
                 .toString()

@@ -11,11 +11,11 @@ import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
 import reactor.core.publisher.Mono;
 
-/** Measures disks and folders. The store's thread may be busy with a large fsync, so this runs on other threads. */
+/** Measures disks and directories. The store's thread may be busy with a large fsync, so this runs on other threads. */
 public final class Measures {
     private Measures() {}
 
-    /** See {@link io.reactorraft.spi.SnapshotStore#space}. Some network file systems tell no size. */
+    /** See {@link io.reactorraft.spi.SnapshotStore#space}. Some network file systems report no size. */
     public static Mono<Space> space(Path folder, Disk disk, long reserveBytes) {
         return Mono.fromCallable(() -> {
                     long total = disk.totalBytes(folder);
@@ -25,14 +25,14 @@ public final class Measures {
                 .subscribeOn(RaftSchedulers.blocking());
     }
 
-    /** Two mounts of one device, as in a container, are two file stores with the same room. */
+    /** Identifies the device. Two mounts of one device, as in a container, are different file stores that share their free space. */
     private static Object device(Path folder) throws IOException {
         return folder.getFileSystem().supportedFileAttributeViews().contains("unix")
                 ? Files.getAttribute(folder, "unix:dev")
                 : Files.getFileStore(folder);
     }
 
-    /** See {@link io.reactorraft.spi.SnapshotStore#sizeOf}. The folder itself may be a link to another disk. */
+    /** See {@link io.reactorraft.spi.SnapshotStore#sizeOf}. The directory itself may be a symbolic link to another disk. */
     public static Mono<Long> sizeOf(Path folder) {
         return Mono.fromCallable(() -> {
                     Sum sum = new Sum();
@@ -42,7 +42,7 @@ public final class Measures {
                 .subscribeOn(RaftSchedulers.blocking());
     }
 
-    /** A store deletes files and folders while they are being counted. */
+    /** Adds up file sizes. It ignores failures, because a store may delete files while they are being counted. */
     private static final class Sum extends SimpleFileVisitor<Path> {
         private long bytes;
 

@@ -14,9 +14,9 @@ import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
 
 /**
- * Calls the content of a snapshot, which is code of the application. It may block, and the store's thread serves all groups. So
- * subscription, requests and cancel run on {@link RaftSchedulers#blocking}. They take a thread only while they run, and are never
- * interrupted: an interrupt would close the files of the state machine.
+ * Subscribes to a snapshot's content, which is application code. That code may block, and the store's thread serves all groups. So
+ * subscribe, request and cancel run on {@link RaftSchedulers#blocking}. These calls hold a thread only while they run. They are never
+ * interrupted, because an interrupt would close the state machine's files.
  */
 public final class SavedContent {
     private static final Logger log = LoggerFactory.getLogger(SavedContent.class);
@@ -27,8 +27,8 @@ public final class SavedContent {
     private SavedContent() {}
 
     /**
-     * Saves a content. If {@code save} ends without having subscribed to the content, the content is subscribed to and cancelled, so that
-     * the state machine releases what it has captured.
+     * Passes the content to {@code save}. If {@code save} ends without having subscribed to the content, the content is subscribed to and
+     * cancelled, so that the state machine releases what it has captured.
      */
     public static <T> Mono<T> use(Flux<ByteBuffer> content, Function<Flux<ByteBuffer>, Mono<T>> save) {
         return Mono.defer(() -> {

@@ -3,7 +3,7 @@ package io.reactorraft.wal.internal.snapshots;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** A snapshot is not what was written: the message names the file and the offset, in one line. */
+/** Signals a corrupt snapshot file. The one-line message names the file and the offset. */
 public final class SnapshotDamagedException extends IOException {
     private static final long serialVersionUID = 1;
 

@@ -8,27 +8,27 @@ import java.util.zip.CRC32C;
 final class SnapshotLayout {
     static final int FORMAT_VERSION = 1;
 
-    /** "RRSN". */
+    /** The ASCII bytes "RRSN". */
     static final int MAGIC = 0x4E535252;
 
-    /** What precedes the message of the head. */
+    /** The size of the magic number, checksum and length that precede the header message. */
     static final int HEAD_BYTES = 12;
 
-    /** A head repeats what replicas hold equal; more is damage. */
+    /** The limit for the header, which holds the replicated metadata. A larger length is treated as damage. */
     static final int MAX_HEAD_BYTES = 64 << 20;
 
     static final int FRAME_BYTES = 8;
     static final int END = 0xFFFF_FFFF;
 
-    /** The largest buffer: a frame is verified before it is shown, so it must fit into memory. */
+    /** The maximum size of a buffer. A frame is verified before it is emitted, so it must fit into memory. */
     static final int MAX_BUFFER_BYTES = SnapshotStore.MAX_BUFFER_BYTES;
 
-    /** Releases up to 0.6 take a larger frame for damage. */
+    /** Releases up to 0.6 treat a larger frame as damage. */
     static final int PORTABLE_BUFFER_BYTES = 16 << 20;
 
     private SnapshotLayout() {}
 
-    /** Covers the length too, so that zeros are not frames. */
+    /** The checksum includes the length, so that a run of zeros is not a valid frame. */
     static int frameChecksum(ByteBuffer buffer) {
         CRC32C crc = new CRC32C();
         int length = buffer.remaining();

@@ -14,7 +14,7 @@ public final class SnapshotName {
     /** The suffix of a file that is being written. */
     public static final String TEMPORARY_SUFFIX = ".temporary";
 
-    /** An index is a {@code long}, and far from the largest one. */
+    /** The first two digits are restricted so that the index always fits into a {@code long}. */
     private static final String PATTERN = "0[0-8]\\d{18}-[0-9a-f]{16}\\.snapshot";
 
     private SnapshotName() {}
@@ -23,12 +23,10 @@ public final class SnapshotName {
         return String.format(Locale.ROOT, "%020d-%s.snapshot", snapshot.getIndex(), snapshot.getSnapshotId());
     }
 
-    /** Whether there is a file that is called like a snapshot. */
     static boolean isSnapshot(Path file) {
         return Files.isRegularFile(file) && String.valueOf(file.getFileName()).matches(PATTERN);
     }
 
-    /** Whether there is a file that is called like a snapshot that is being written. */
     static boolean isTemporary(Path file) {
         return Files.isRegularFile(file) && String.valueOf(file.getFileName()).matches(PATTERN + "\\.temporary");
     }

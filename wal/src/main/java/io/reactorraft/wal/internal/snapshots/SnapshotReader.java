@@ -16,11 +16,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Reads one snapshot file from its head to its end; trusts nothing that it has not compared with a checksum.
- *
- * <p>Used on one thread.
- */
+/** Reads a snapshot file sequentially, and verifies all data against its checksum before returning it. Not thread-safe. */
 public final class SnapshotReader implements AutoCloseable {
     private final Path file;
     private final FileChannel channel;
@@ -33,7 +29,6 @@ public final class SnapshotReader implements AutoCloseable {
     private long offset;
     private boolean ended;
 
-    /** Opens a file and reads its head. */
     public SnapshotReader(Path file, int chunkBytes) throws IOException {
         this.file = file;
         this.chunkBytes = chunkBytes;
@@ -54,7 +49,7 @@ public final class SnapshotReader implements AutoCloseable {
         return head;
     }
 
-    /** The next buffer, as it was written; null once the file has ended as it must. */
+    /** Returns the next buffer as it was written, or null after the end of the file has been verified. */
     public @Nullable ByteBuffer next() throws IOException {
         if (ended) {
             return null;
@@ -79,12 +74,11 @@ public final class SnapshotReader implements AutoCloseable {
         return buffer.asReadOnlyBuffer().order(ByteOrder.BIG_ENDIAN);
     }
 
-    /** Whether all was read and found good. */
     public boolean ended() {
         return ended;
     }
 
-    /** What was written, with size and checksum; only after all was read. */
+    /** Returns the metadata with size and checksum. The whole file must have been read. */
     SnapshotMetadata metadata() {
         if (!ended) {
             throw new IllegalStateException(file + " was not read to its end");
@@ -95,7 +89,6 @@ public final class SnapshotReader implements AutoCloseable {
                 .build();
     }
 
-    /** Where the next byte to be read stands. */
     public long offset() {
         return offset;
     }
@@ -138,7 +131,7 @@ public final class SnapshotReader implements AutoCloseable {
         }
     }
 
-    /** That many bytes from here on, in a buffer of their own. */
+    /** Reads the next bytes into a new buffer. {@code otherwise} describes the damage if the file is too short. */
     private ByteBuffer read(int length, String otherwise) throws IOException {
         if (length > size - offset) {
             throw damaged(offset, otherwise);
@@ -146,13 +139,13 @@ public final class SnapshotReader implements AutoCloseable {
         byte[] bytes = new byte[length];
         int read = 0;
         int more;
-        // In pieces: the channel takes as much memory outside the heap as it is asked for at once.
+        // Read in pieces, because the channel allocates as much direct memory as one read requests.
         while (read < length && (more = input.read(bytes, read, Math.min(chunkBytes, length - read))) > 0) {
             read += more;
         }
         offset += read;
         if (read < length) {
-            throw damaged(offset, otherwise); // it became shorter since it was opened
+            throw damaged(offset, otherwise); // the file was truncated after it was opened
         }
         return ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
     }

@@ -6,19 +6,19 @@ import java.io.IOException;
 import java.nio.file.Path;
 
 /**
- * Limits the disk space that a snapshot may fill. The log needs room for its next segments. Without this limit, a state
- * that does not fit would stop all writes at each attempt at a snapshot. If the log has no room anyway, nothing is
- * reserved for it, because a snapshot is the way to free space.
+ * Limits the disk space that snapshots may use, so that the log has space for its next segments. Otherwise, a state that does not fit would
+ * stop all writes at every snapshot attempt. If the log is already out of space, nothing is reserved, because only a snapshot can free
+ * space.
  */
 record SnapshotRoom(Path directory, long reserveBytes, Disk disk, LogStore log) {
 
-    /** On a small disk the reserve is this part of it at most. */
+    /** The reserve is at most the disk size divided by this number. */
     private static final int LEAST_PART = 10;
 
     /**
-     * Refuses to begin what is not going to fit, or to go on if the rest is the log's.
+     * Throws if the snapshot would use space that is reserved for the log.
      *
-     * @param expectedBytes what the snapshot is about to take; 0: nothing is known, or some of it is written
+     * @param expectedBytes the expected size of the snapshot, or 0 if it is unknown or writing has already started
      */
     void check(long expectedBytes) throws IOException {
         if (missing(expectedBytes) > 0) {
@@ -30,7 +30,7 @@ record SnapshotRoom(Path directory, long reserveBytes, Disk disk, LogStore log) 
         }
     }
 
-    /** How many bytes more would have to be free; 0 or less if there is enough. */
+    /** Returns how many more bytes must be free, or a value of at most 0 if there is enough space. */
     long missing(long expectedBytes) throws IOException {
         return expectedBytes + kept() - disk.usableBytes(directory);
     }
@@ -39,7 +39,6 @@ record SnapshotRoom(Path directory, long reserveBytes, Disk disk, LogStore log) 
         return log.isFull() ? 0 : reserve(reserveBytes, disk.totalBytes(directory));
     }
 
-    /** The reserve on a disk of this size. */
     static long reserve(long wantedBytes, long totalBytes) {
         return Math.min(wantedBytes, totalBytes / LEAST_PART);
     }

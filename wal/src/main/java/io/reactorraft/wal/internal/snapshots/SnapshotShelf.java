@@ -33,17 +33,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Manages the snapshots of a directory. The log's marks decide which snapshots count, and which are deleted.
- *
- * <p>Used on the store's thread alone.
+ * Manages the snapshot files of a directory. A snapshot takes effect once a record in the log, its <em>mark</em>, references it. The marks
+ * decide which files are kept. Used only on the store's thread.
  */
 public final class SnapshotShelf {
     public static final String DIRECTORY = "snapshots";
     private static final Logger log = LoggerFactory.getLogger(SnapshotShelf.class);
 
     /**
-     * How many stores of this process have a directory open. Groups that share a log may each have a store of their own, and one that comes
-     * later must not take what another one writes for leftovers. Each number is the lock of its directory while leftovers are removed.
+     * Counts the stores in this process that have each directory open. Groups that share a log may each have their own store, and a store
+     * that opens later must not delete another store's unfinished files. Each counter is also the lock for that cleanup.
      */
     private static final Map<Path, AtomicInteger> OPEN = new ConcurrentHashMap<>();
 
@@ -54,20 +53,20 @@ public final class SnapshotShelf {
     private final int chunkBytes;
     private final SnapshotRoom room;
 
-    /** By group, those whose heads were read, or that were written here. */
+    /** The snapshots that this store has found or written, keyed by group. */
     private final Map<String, List<SnapshotMetadata>> held = new HashMap<>();
 
     private final Set<String> verified = new HashSet<>();
 
-    /** Saved since opening, and not marked so far. */
+    /** The ids of snapshots that this store has saved, but that the log does not reference yet. */
     private final Set<String> unmarked = new HashSet<>();
 
     private final AtomicBoolean isOpen = new AtomicBoolean();
 
-    /** Tells the opened directory from another one under its name; null if the file system has no such keys. */
+    /** Detects that the data directory was replaced by another one at the same path. Null if the file system has no file keys. */
     private @Nullable Object rootKey;
 
-    /** Found damaged or missing since opening: they go with the next mark. */
+    /** The ids of snapshots that were found damaged or missing. They are deleted when the next snapshot is marked. */
     private final Set<String> damaged = new HashSet<>();
 
     public SnapshotShelf(Path root, Owner owner, LogStore marks, int chunkBytes, long reserveBytes, Disk disk) {
@@ -79,7 +78,7 @@ public final class SnapshotShelf {
         this.room = new SnapshotRoom(directory, reserveBytes, disk, marks);
     }
 
-    /** Reads all heads, refuses what is not ours, and then removes what no mark names. */
+    /** Reads all file headers, rejects files from another data directory, and then deletes the files that are no longer needed. */
     public void open() throws IOException {
         AtomicInteger stores = OPEN.computeIfAbsent(directory, first -> new AtomicInteger());
         synchronized (stores) {
@@ -114,10 +113,13 @@ public final class SnapshotShelf {
         }
     }
 
-    /** Begins a file, if the disk has room for it. {@code isAlone}: no other is open. Deleting an open file frees no room. */
+    /**
+     * Starts a file if there is space. {@code isAlone} means that no other snapshot file is open. Only then may an old snapshot be deleted
+     * to make space, because deleting an open file frees nothing.
+     */
     public SnapshotWriter begin(SnapshotMetadata metadata, boolean isAlone) throws IOException {
         ensureDirectory();
-        if (!isThin(metadata)) { // a thin snapshot takes no room, and is the way to free some
+        if (!isThin(metadata)) { // a thin snapshot contains no state, and allows the log to free space
             requireRoom(metadata, isAlone);
         }
         String id = HexFormat.of().toHexDigits(new SecureRandom().nextLong());
@@ -127,7 +129,7 @@ public final class SnapshotShelf {
 
     private void requireRoom(SnapshotMetadata metadata, boolean isAlone) throws IOException {
         SnapshotMetadata mark = marks.snapshotMark(metadata.getGroupId());
-        long told = metadata.getSizeBytes(); // by another member
+        long told = metadata.getSizeBytes(); // known if another member sends the snapshot
         long expected = told > 0 ? told : mark.getSizeBytes();
         long missing = room.missing(expected);
         if (missing > 0 && isAlone) {
@@ -137,8 +139,8 @@ public final class SnapshotShelf {
     }
 
     /**
-     * Makes the folder again if somebody has deleted it below a running node. But not if the directory around it is another one: its disk
-     * may have been unmounted, and would lack the snapshot when it is back.
+     * Recreates the snapshot directory if it was deleted while the node was running. Fails if the data directory itself has changed,
+     * because its disk may have been unmounted, and the snapshot would be missing after a remount.
      */
     private void ensureDirectory() throws IOException {
         if (Files.isDirectory(directory)) {
@@ -157,7 +159,7 @@ public final class SnapshotShelf {
         return Files.readAttributes(directory, BasicFileAttributes.class).fileKey();
     }
 
-    /** Any thread. */
+    /** Any thread may call this method. */
     public void close() {
         AtomicInteger stores = OPEN.get(directory);
         if (stores != null && isOpen.compareAndSet(true, false)) {
@@ -166,8 +168,8 @@ public final class SnapshotShelf {
     }
 
     /**
-     * The disk has no room for another snapshot beside two. The one before the marked one goes if that is enough, and if the marked one is
-     * known to be whole. Else the log could not be compacted any more, and would fill the disk.
+     * Makes space for a new snapshot by deleting those before the current one, if that frees enough and the current one is verified.
+     * Without a new snapshot, the log could not be compacted and would fill the disk.
      */
     private void giveUpOlder(SnapshotMetadata mark, long missingBytes) throws IOException {
         List<SnapshotMetadata> older = older(mark);
@@ -181,7 +183,7 @@ public final class SnapshotShelf {
         }
     }
 
-    /** Ends a snapshot, and makes it durable. */
+    /** Finishes a snapshot, and makes it durable. */
     public SnapshotMetadata finish(SnapshotWriter writer) throws IOException {
         SnapshotMetadata metadata = writer.finish();
         hold(metadata);
@@ -190,7 +192,7 @@ public final class SnapshotShelf {
         return metadata;
     }
 
-    /** Leaves nothing of a snapshot that was begun. */
+    /** Deletes all files of an aborted snapshot. */
     public void discard(SnapshotWriter writer) throws IOException {
         writer.close();
         remove(writer.metadata());
@@ -206,7 +208,7 @@ public final class SnapshotShelf {
         damaged.remove(metadata.getSnapshotId());
     }
 
-    /** A snapshot that was saved is not going to be marked. */
+    /** Deletes a snapshot that this store has saved, unless the log has marked it. */
     public void discard(SnapshotMetadata metadata) throws IOException {
         String id = metadata.getSnapshotId();
         boolean marked =
@@ -216,7 +218,7 @@ public final class SnapshotShelf {
         }
     }
 
-    /** Removes the snapshots of a group that the log no longer has, also those that another store has written since this one opened. */
+    /** Deletes the snapshots of a group that was deleted from the log, including those that another store has written since. */
     public void delete(String groupId) throws IOException {
         if (marks.snapshotMark(groupId).getIndex() > 0) {
             throw new IllegalStateException(
@@ -230,19 +232,18 @@ public final class SnapshotShelf {
             remove(each);
         }
         if (Files.isDirectory(directory)) {
-            Directories.sync(directory); // or a later group of this id might find them after a loss of power
+            Directories.sync(directory); // otherwise a new group with this id could find them after a power failure
         }
     }
 
-    /** This one cannot be read any more. */
     public void markDamaged(SnapshotMetadata metadata) {
         verified.remove(metadata.getSnapshotId());
         damaged.add(metadata.getSnapshotId());
     }
 
     /**
-     * Removes all before the one before the marked one, those that are damaged, and those that were overtaken before they
-     * were marked: a mark never goes back. Answers the index of the one before, or 0. Fails if the file of the marked one is gone.
+     * Keeps the marked snapshot and its predecessor. Deletes older snapshots, damaged ones, and those that were superseded before they were
+     * marked. Returns the predecessor's index, or 0. Fails if the file of the marked snapshot is missing.
      */
     public long keepTwo(SnapshotMetadata mark) throws IOException {
         unmarked.remove(mark.getSnapshotId());
@@ -260,7 +261,7 @@ public final class SnapshotShelf {
         }
         List<SnapshotMetadata> older = older(mark);
         for (int i = 0; i < older.size(); i++) {
-            if (i > 0 || (isThin(mark) && !isThin(older.get(i)))) { // a store has the state, and a copy may be large
+            if (i > 0 || (isThin(mark) && !isThin(older.get(i)))) { // the state is on disk, so drop large copies
                 remove(older.get(i));
             }
         }
@@ -280,7 +281,7 @@ public final class SnapshotShelf {
                 || (each.getIndex() < mark.getIndex() && (unmarked.contains(id) || damaged.contains(id)));
     }
 
-    /** See {@link io.reactorraft.spi.SnapshotStore#latest}; null where there is none. */
+    /** See {@link io.reactorraft.spi.SnapshotStore#latest}. Returns null if there is no snapshot. */
     public @Nullable SnapshotMetadata latest(String groupId) throws IOException {
         SnapshotMetadata mark = marks.snapshotMark(groupId);
         if (mark.getIndex() == 0) {

@@ -37,7 +37,7 @@ import reactor.core.scheduler.Schedulers;
 public final class SnapshotStreams {
     private static final int BUFFERS_IN_FLIGHT = 4;
 
-    /** Other groups may need a place in order to start. */
+    /** An idle stream releases its slot after this time, because other groups may need a slot in order to start. */
     private static final long IDLE_STREAM_MILLIS = 1_000;
 
     private final Path root;
@@ -82,8 +82,8 @@ public final class SnapshotStreams {
     }
 
     /**
-     * A content that emits nothing for a while loses its place until it goes on: the state machine may block. {@code finish} runs on the
-     * store's thread.
+     * Writes the content, and then runs {@code finish} on the store's thread. The state machine may block, so a stream whose content stalls
+     * releases its slot until the next buffer arrives.
      */
     public Mono<SnapshotMetadata> write(
             SnapshotWriter writer, Turn turn, Flux<ByteBuffer> content, Callable<SnapshotMetadata> finish) {
@@ -112,7 +112,7 @@ public final class SnapshotStreams {
                 }));
     }
 
-    /** On the store's thread. Completes there, after the rest that the disk is owed. */
+    /** Writes one buffer on the store's thread. Completes on that thread, after any pause that throttles the writer. */
     private Mono<?> append(SnapshotWriter writer, ByteBuffer buffer) {
         try {
             checkOpen();
@@ -130,7 +130,7 @@ public final class SnapshotStreams {
         return stream(new Turn(true), open, (reader, turn) -> chunks(reader, turn), file -> file::close);
     }
 
-    /** A subscriber that takes nothing for a while loses its place until it goes on: its {@code restore} may block for good. */
+    /** Emits the file's buffers. A stream without demand releases its slot, because the subscriber's {@code restore} may block forever. */
     private Flux<ByteBuffer> chunks(SnapshotReader reader, Turn turn) {
         Disposable.Swap patience = Disposables.swap();
         Mono<List<ByteBuffer>> next = run(() -> {
@@ -150,7 +150,7 @@ public final class SnapshotStreams {
                 .concatMapIterable(buffers -> buffers, 1);
     }
 
-    /** Gives the stream's place to others, unless it is cancelled in time. Never fails. */
+    /** Releases the stream's slot after the idle time, unless cancelled first. Never fails. */
     private Mono<Void> freeWhenIdle(Turn turn) {
         return Mono.delay(idleTime(), RaftSchedulers.timers()).then(cleanUp(() -> places.free(turn)));
     }
@@ -159,7 +159,7 @@ public final class SnapshotStreams {
         return Duration.ofMillis(Math.min(maxWait.toMillis(), IDLE_STREAM_MILLIS));
     }
 
-    /** The next buffers, a chunk of them: a step for each would cost more than reading it, where they are small. */
+    /** Reads about one chunk of buffers. For small buffers, a separate task for each would cost more than the read itself. */
     private List<ByteBuffer> chunk(SnapshotReader reader) throws IOException {
         checkOpen();
         List<ByteBuffer> buffers = new ArrayList<>();
@@ -176,9 +176,9 @@ public final class SnapshotStreams {
     }
 
     /**
-     * Opens a file as soon as fewer are open than may be at a time: no group's snapshot may fail because of those of others.
+     * Waits for a free slot, and then opens and uses a file. It waits so that a snapshot never fails because of other groups' snapshots.
      *
-     * @param abort what is to be done with the file after an error or a cancel
+     * @param abort cleans up the file after an error or a cancellation
      */
     public <S extends AutoCloseable, T> Flux<T> stream(
             Turn turn, Callable<S> open, BiFunction<S, Turn, Publisher<T>> use, Function<S, Disk.Step> abort) {
@@ -208,16 +208,16 @@ public final class SnapshotStreams {
                 any -> aborted);
     }
 
-    /** Completes on the store's thread, once the stream has a place. */
+    /** Completes on the store's thread once the stream has a slot. */
     private Mono<Void> place(Turn turn) {
         return Mono.<Void>create(sink -> thread.schedule(() -> places.await(turn, sink)))
                 .onErrorMap(RejectedExecutionException.class, ended -> closedException());
     }
 
-    /** Where this fails, the error that ended the stream is still the one to be told. */
+    /** Runs a cleanup step. A failure is only logged, so that the subscriber still gets the error that ended the stream. */
     public Mono<Void> cleanUp(Disk.Step work) {
         return step(work).onErrorResume(failed -> {
-            if (!closed) { // else the store has closed its files itself
+            if (!closed) { // a closed store has already closed its files
                 log.warn("what is left of a snapshot in {} goes at the next start: {}", root, failed.toString());
             }
             return Mono.empty();
@@ -232,8 +232,8 @@ public final class SnapshotStreams {
     }
 
     /**
-     * Does the work on the store's thread, in the order of the subscriptions. A cancel does not stop it: it would interrupt the
-     * thread, which closes the file that is being read or written.
+     * Runs the work on the store's thread, in subscription order. Cancelling does not stop the work, because an interrupt would close the
+     * file that is being read or written.
      */
     public <T> Mono<T> run(Callable<@Nullable T> work) {
         return Mono.<T>create(sink -> thread.schedule(() -> {

@@ -19,22 +19,18 @@ import java.util.zip.CRC32C;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * One snapshot on its way to the disk: temporary file, sync, rename, sync of the directory.
- *
- * <p>Used on the store's thread alone.
- */
+/** Writes one snapshot atomically: temporary file, fsync, rename, fsync of the directory. Used only on the store's thread. */
 public final class SnapshotWriter implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotWriter.class);
 
-    /** How much may wait for the disk: the log beside it waits for all of that when it syncs. */
+    /** Limits the dirty data, because an fsync of the log on the same disk may have to wait for all of it. */
     private static final long SYNC_EVERY_BYTES = 4 << 20;
 
-    /** No rest is longer, however slow the disk: whoever sends the snapshot waits meanwhile. */
+    /** The longest throttling pause. It is limited because the sender of the snapshot waits during the pause. */
     private static final Duration MAX_REST = Duration.ofSeconds(1);
 
-    /** Most snapshots of many groups are small, and memory outside the heap is given back late. */
+    /** The buffer starts small, because most snapshots are small when there are many groups, and direct memory is freed late. */
     private static final int FIRST_CHUNK_BYTES = 16 << 10;
 
     private final SnapshotMetadata metadata;
@@ -50,7 +46,7 @@ public final class SnapshotWriter implements AutoCloseable {
     private long owedNanos;
     private int largestBufferBytes;
 
-    /** Begins a file; {@code metadata} has the id that names it. */
+    /** Creates the temporary file. {@code metadata} must already contain the snapshot id, which is part of the file name. */
     SnapshotWriter(SnapshotRoom room, Owner owner, SnapshotMetadata metadata, int chunkBytes) throws IOException {
         this.metadata = metadata;
         this.room = room;
@@ -73,7 +69,7 @@ public final class SnapshotWriter implements AutoCloseable {
         }
     }
 
-    /** Appends one buffer as one frame; the buffer is not kept, and its position is left as it is. */
+    /** Appends one buffer as one frame. The buffer is not retained, and its position is not changed. */
     public void write(ByteBuffer buffer) throws IOException {
         int length = buffer.remaining();
         if (length > SnapshotLayout.MAX_BUFFER_BYTES) {
@@ -87,8 +83,8 @@ public final class SnapshotWriter implements AutoCloseable {
     }
 
     /**
-     * For how long to leave the disk to others before more is written: as long as it was busy with this snapshot since the
-     * last time somebody asked. A log beside it would else wait at every sync for gigabytes.
+     * Returns how long to pause before the next write: the time spent in fsyncs since the last call, up to a limit. Without these pauses, a
+     * large snapshot would delay every fsync of a log on the same disk.
      */
     public Duration rest() {
         Duration rest = Duration.ofNanos(Math.min(owedNanos, MAX_REST.toNanos()));
@@ -96,21 +92,21 @@ public final class SnapshotWriter implements AutoCloseable {
         return rest;
     }
 
-    /** Ends the file and makes it durable under its name. */
+    /** Finishes the file, and makes it durable under its final name. */
     public SnapshotMetadata finish() throws IOException {
         SnapshotMetadata whole = finishFile();
         Directories.sync(Directories.parent(file));
         return whole;
     }
 
-    /** Ends the file, makes it durable, and gives it its name. The name is durable only once the directory is synced. */
+    /** Finishes, fsyncs and renames the file. The new name is durable only after an fsync of the directory. */
     SnapshotMetadata finishFile() throws IOException {
         flush();
         int checksum = (int) content.getValue();
         integer(SnapshotLayout.END);
         integer(checksum);
         SnapshotMetadata whole = metadata.toBuilder()
-                .setSizeBytes(contentBytes + SnapshotLayout.FRAME_BYTES) // with the end
+                .setSizeBytes(contentBytes + SnapshotLayout.FRAME_BYTES) // includes the end frame
                 .setCrc32C(checksum)
                 .build();
         checkAgainstSender(whole);
@@ -133,14 +129,14 @@ public final class SnapshotWriter implements AutoCloseable {
         return metadata;
     }
 
-    /** Where it was not finished, nothing of it is left. */
+    /** Closes the file, and deletes it if it was not finished. */
     @Override
     public void close() throws IOException {
         channel.close();
         Files.deleteIfExists(temporary);
     }
 
-    /** What was received is framed as it was sent, so that it must come out the same. */
+    /** A received snapshot keeps the sender's buffer boundaries, so its size and checksum must equal the sender's. */
     private void checkAgainstSender(SnapshotMetadata whole) throws IOException {
         boolean told = metadata.getSizeBytes() != 0;
         boolean same = whole.getSizeBytes() == metadata.getSizeBytes() && whole.getCrc32C() == metadata.getCrc32C();
@@ -185,7 +181,7 @@ public final class SnapshotWriter implements AutoCloseable {
             if (!chunk.hasRemaining()) {
                 makeRoom();
             }
-            int next = Math.min(chunk.remaining(), end - buffer.position()); // its position may be near the largest int
+            int next = Math.min(chunk.remaining(), end - buffer.position()); // avoids an int overflow in the new limit
             chunk.put(buffer.limit(buffer.position() + next));
         }
     }

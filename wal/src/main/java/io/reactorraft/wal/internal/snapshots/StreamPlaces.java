@@ -8,16 +8,13 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.MonoSink;
 
 /**
- * Limits how many snapshots are read or written at a time, and queues the others. A place that is freed goes to the
- * first in the line.
+ * Limits how many snapshots are read or written concurrently. Each active stream holds a slot, and the others wait in order.
  *
- * <p>A quarter of the places is kept from reads, and a quarter from writes. Otherwise two members could fill all places with snapshots that
- * they send to each other, and neither could receive one.
- *
- * <p>Used on the store's thread alone.
+ * <p>Reads and writes may each use only three quarters of the slots. Otherwise two members could fill all their slots with snapshots that
+ * they send to each other, and neither could receive one. Used only on the store's thread.
  */
 public final class StreamPlaces {
-    /** Writes that have given their place up. Each keeps a file, a buffer, and perhaps a thread that its state machine blocks. */
+    /** Limits the stalled writes that have released their slot. Each still holds a file, a buffer, and possibly a blocked thread. */
     static final int MAX_PARKED_WRITES = 64;
 
     private final int places;
@@ -30,7 +27,7 @@ public final class StreamPlaces {
         this.places = places;
     }
 
-    /** One stream's claim to a place. */
+    /** One stream's request for a slot. */
     public static final class Turn {
         private final boolean isRead;
         private @Nullable MonoSink<Void> waiter;
@@ -45,13 +42,13 @@ public final class StreamPlaces {
             return hasPlace;
         }
 
-        /** Whether the stream has ended. A cancel may overtake its other steps. */
+        /** Whether the stream has ended. A cancellation may be processed before the stream's other steps. */
         public boolean isOver() {
             return isOver;
         }
     }
 
-    /** Completes the sink once the stream has a place. A stream that has ended is never answered. */
+    /** Completes the sink once the stream has a slot. The sink of a stream that has ended is never signalled. */
     public void await(Turn turn, MonoSink<Void> sink) {
         if (turn.hasPlace) {
             sink.success();
@@ -62,7 +59,7 @@ public final class StreamPlaces {
         }
     }
 
-    /** Gives the stream's place to others, until the stream waits for one again. */
+    /** Releases the slot of a stalled stream, which may request one again later. */
     public void free(Turn turn) {
         if (turn.hasPlace && (turn.isRead || (parkedWrites.size() < MAX_PARKED_WRITES && parkedWrites.add(turn)))) {
             count(turn, false);
@@ -70,7 +67,7 @@ public final class StreamPlaces {
         }
     }
 
-    /** The stream needs no place any more. */
+    /** Releases the stream's slot permanently. */
     public void end(Turn turn) {
         turn.isOver = true;
         line.remove(turn);
@@ -81,7 +78,7 @@ public final class StreamPlaces {
         }
     }
 
-    /** Tells all that wait that they never get a place. */
+    /** Fails all streams that are waiting for a slot. */
     public void fail(Throwable why) {
         List<Turn> waiting = List.copyOf(line);
         line.clear();
@@ -110,7 +107,7 @@ public final class StreamPlaces {
             return null;
         }
         int ofOneKind = places - places / 4;
-        // A write that goes on comes first, because its sender may give up.
+        // A resumed write has priority, because its sender may time out.
         return Stream.concat(parkedWrites.stream().filter(line::contains), line.stream())
                 .filter(turn -> (turn.isRead ? reads : writes) < ofOneKind)
                 .findFirst()
