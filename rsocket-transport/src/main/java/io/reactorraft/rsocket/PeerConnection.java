@@ -13,18 +13,18 @@ import java.util.concurrent.CancellationException;
 import reactor.core.publisher.Flux;
 
 /**
- * A connection to a peer with its two lanes. What waits in them when it is lost is lost with it, and Raft sends it again
- * in its own way.
+ * An outbound connection to a peer, with one RSocket channel for control messages and one for appends. If the connection is lost, its
+ * queued messages are dropped, and Raft resends what is still needed.
  */
 final class PeerConnection {
 
-    private volatile WelcomedConnection session;
+    private volatile OutboundSession session;
     private final LaneQueue control;
     private final LaneQueue appends;
     private final Duration closeGrace;
     private final long openedNanos = System.nanoTime();
 
-    PeerConnection(WelcomedConnection session, RSocketTransportConfig config) {
+    PeerConnection(OutboundSession session, RSocketTransportConfig config) {
         this.session = session;
         closeGrace = config.closeGrace();
         control =
@@ -34,63 +34,59 @@ final class PeerConnection {
     }
 
     /**
-     * Opens the channels; the connection closes in order once both have completed, at once if one fails.
+     * Opens both channels. The connection closes gracefully when both have completed, and immediately if one fails.
      *
-     * @param prompted what to do when the other side asks to be greeted again
+     * @param onHandshakeRequest called when the peer asks for a new handshake
      */
-    void open(Runnable prompted) {
+    void open(Runnable onHandshakeRequest) {
         Flux.merge(channel(control), channel(appends))
                 .contextWrite(LateErrors::ignored)
-                .subscribe(prompt -> prompted.run(), session.connection()::fail, session.connection()::dispose);
+                .subscribe(
+                        request -> onHandshakeRequest.run(), session.connection()::fail, session.connection()::dispose);
     }
 
     private Flux<Payload> channel(LaneQueue lane) {
-        // RSocket ends a channel with this error if it closes before its first message.
+        // RSocket signals this error if a channel completes before its first message.
         return session.socket().requestChannel(lane).onErrorComplete(CancellationException.class);
     }
 
-    WelcomedConnection session() {
+    OutboundSession session() {
         return session;
     }
 
-    /** The other side answered another greeting. */
-    void greeted(Handshake.Welcome welcome) {
-        session = session.greeted(welcome);
+    void updateHandshake(Handshake.Result handshake) {
+        session = session.withHandshake(handshake);
     }
 
-    /** These are all objections from now on. */
-    void judged(Map<String, Objection> now) {
-        session = session.judged(now);
+    void updateObjections(Map<String, Objection> objections) {
+        session = session.withObjections(objections);
     }
 
     LaneQueue lane(Lane lane) {
         return lane == Lane.CONTROL ? control : appends;
     }
 
-    /** See {@link WelcomedConnection#knowsAs}. Any thread. */
-    boolean knowsAs(String groupId, ByteString dataId) {
-        return session.knowsAs(groupId, dataId);
+    boolean peerKnowsDataId(String groupId, ByteString dataId) {
+        return session.peerKnowsDataId(groupId, dataId);
     }
 
-    /**
-     * Takes the message of a group with this data id. Answers false if its lane is full, or if the other side does not know that id. Any
-     * thread.
-     */
+    /** Queues a message from any thread. Returns false if its queue is full or closed, or if the peer does not know the group's data id. */
     boolean offer(String groupId, ByteString dataId, Message message) {
-        WelcomedConnection now = session;
-        return now.knowsAs(groupId, dataId)
+        OutboundSession current = session;
+        return current.peerKnowsDataId(groupId, dataId)
                 && lane(Lane.of(message))
-                        .offer(DataIds.addressed(
-                                message, dataId, now.welcome().accepted().get(groupId)));
+                        .offer(DataIds.withDataIds(
+                                message,
+                                dataId,
+                                current.handshake().peerDataIds().get(groupId)));
     }
 
-    /** How long it has stood. */
     Duration age() {
         return Duration.ofNanos(System.nanoTime() - openedNanos);
     }
 
-    /** Takes nothing more, lets out what waits, and closes: at the latest when the configured grace is over. */
-    void finish() {
+    /** Stops accepting messages, sends the queued ones, and closes the connection, at the latest after the grace period. */
+    void closeGracefully() {
         control.finish();
         appends.finish();
         FrameConnection connection = session.connection();

@@ -28,22 +28,22 @@ import net.openhft.chronicle.wire.DocumentContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The Chronicle queue that this opening of the log writes.
+ * Writes the log's segment files through a memory-mapped Chronicle queue. The log starts a new queue each time it is opened.
  *
- * <p>Chronicle's appender opens each document in its mapped file, and closes it: that sets the header and moves the end of the queue.
- * The bytes between go into the same pages of the kernel's cache by {@code write}, as a store into a page that was synced costs a
- * page fault. Then the pages that were written are synced. Chronicle's own sync passes over errors and directories.
+ * <p>Chronicle's appender opens each document, which is a batch of records. Closing the document sets its header and advances the end of
+ * the queue. The body goes into the same page-cache pages through {@code write}, because a store into a mapped page causes a page fault
+ * after every fsync. This class fsyncs the written pages itself, because Chronicle's sync ignores errors and directories.
  *
- * <p>Used on the log's thread alone; everything here may block.
+ * <p>Used only on the log's thread, unless stated otherwise. Every method may block.
  */
 final class SegmentWriter implements AutoCloseable {
 
-    /** What a segment keeps free after its last document. */
+    /** The number of bytes that stay free after the last document of a segment. */
     private static final int RESERVE = 16 << 10;
 
     /**
-     * Documents per slot, and slots, of the index that Chronicle keeps at the head of a segment. No segment has more documents: Chronicle
-     * would write another index after them, over the repair note of the last one.
+     * The documents per slot, and the number of slots, of Chronicle's index at the start of a segment. Together they cover every document
+     * of a segment. Otherwise Chronicle would append another index, and overwrite the last {@link RepairNote}.
      */
     private static final int INDEX_SPACING = 128 << 10;
 
@@ -51,47 +51,47 @@ final class SegmentWriter implements AutoCloseable {
 
     private static final long TIMEOUT_MILLIS = 500;
 
-    /** What begins a document, at a multiple of its size. */
+    /** The size of a document's header, which is also its alignment. */
     static final int HEADER = 4;
 
     private final Path directory;
-    private final SegmentRoom size;
+    private final SegmentSpace size;
     private final Disk disk;
     private final SegmentSupply supply;
     private final SpareHandles handles;
-    private final LongSupplier freeRoom;
+    private final LongSupplier freeSpace;
 
-    /** What was missing when a batch found no room on a disk where segments promise none; 0: nothing. */
-    private volatile long missing;
+    /** The free space that a rejected batch needed on a copy-on-write file system, where preallocation reserves nothing. Otherwise 0. */
+    private volatile long requiredFreeBytes;
 
     private final SingleChronicleQueue queue;
     private final ExcerptAppender appender;
-    private final RepairNote note;
-    private final byte[] lead = new byte[Disk.PAGE];
+    private final RepairNote repairNote;
+    private final byte[] pagePrefix = new byte[Disk.PAGE];
     private final ByteBuffer header = ByteBuffer.allocateDirect(HEADER).order(ByteOrder.LITTLE_ENDIAN);
     private final ByteBuffer zeros = ByteBuffer.allocateDirect(2 * Disk.PAGE);
     private ByteBuffer pages = ByteBuffer.allocateDirect(0);
     private volatile int cycle;
 
-    /** The segment's file, which Chronicle has open, and a mapping of it to be synced in part; null: it has no document yet. */
+    /** The current segment's file, which Chronicle owns, and a mapping for fsyncing page ranges. Null until the first document. */
     private @Nullable FileChannel file;
 
     private @Nullable MappedByteBuffer mapped;
-    private @Nullable MappedBytes pagesOfQueue;
+    private @Nullable MappedBytes queueBytes;
     private boolean wasSynced;
     private long end;
     private long unsyncedFrom = Long.MAX_VALUE;
     private long unsyncedTo;
 
-    /** Opens a queue in a directory of its own; {@code firstCycle} is the segment it begins with. */
-    SegmentWriter(Path directory, int firstCycle, RepairNote note, LogOpening.Wiring wiring) throws IOException {
+    /** Creates a queue in its own directory. Chronicle calls a segment's number its cycle, and {@code firstCycle} is the first one. */
+    SegmentWriter(Path directory, int firstCycle, RepairNote repairNote, LogOpening.Wiring wiring) throws IOException {
         this.directory = directory;
-        this.note = note;
+        this.repairNote = repairNote;
         FileRights.createDirectories(directory);
         this.handles = new SpareHandles(directory);
         this.disk = wiring.disk();
-        this.freeRoom = disk.freeRoom(directory);
-        this.size = wiring.room();
+        this.freeSpace = disk.freeSpace(directory);
+        this.size = wiring.space();
         this.cycle = firstCycle;
         disk.prepare(SegmentName.prepared(path(firstCycle)), size.bytes());
         this.supply = new SegmentSupply(this::path, firstCycle, size, disk, handles, wiring.reader());
@@ -104,7 +104,7 @@ final class SegmentWriter implements AutoCloseable {
         FileRights.restrict(directory.resolve(LogDirectory.CHRONICLES_OWN));
     }
 
-    /** The queue in a directory, with segments of at most that size. */
+    /** Returns the queue settings that the writer and the readers share. */
     static SingleChronicleQueueBuilder queue(Path directory, long segmentBytes) {
         return SingleChronicleQueueBuilder.single(directory.toFile())
                 .blockSize(segmentBytes)
@@ -117,60 +117,60 @@ final class SegmentWriter implements AutoCloseable {
         return cycle;
     }
 
-    Path path(int ofCycle) {
-        return directory.resolve(SegmentName.of(ofCycle));
+    Path path(int segmentCycle) {
+        return directory.resolve(SegmentName.of(segmentCycle));
     }
 
-    /** Whether a document of that size still goes into this segment. */
+    /** Whether a document of this size fits into the current segment. */
     boolean fits(int bytes) {
         return end + bytes + RESERVE <= size.bytes();
     }
 
-    /** What segments take that are not full: this one and those prepared. */
-    long openBytes() {
+    /** Returns the disk space of the current segment and of the preallocated ones. */
+    long allocatedBytes() {
         return (1L + supply.filesAfter(cycle)) * size.bytes();
     }
 
-    /** Why entries are, or soon will be, refused; null: they are not. From any thread. */
+    /** Returns why entries are, or soon will be, rejected, or null if there is space. Any thread may call it. */
     @Nullable
-    String full() {
-        long needed = missing;
-        if (needed > 0 && freeRoom.getAsLong() >= needed) {
-            missing = 0;
+    String diskFullReason() {
+        long needed = requiredFreeBytes;
+        if (needed > 0 && freeSpace.getAsLong() >= needed) {
+            requiredFreeBytes = 0;
             needed = 0;
         }
         return needed > 0
                 ? "No space left on device: " + needed + " bytes are needed; make room on the disk"
-                : supply.full();
+                : supply.diskFullReason();
     }
 
-    /** The files that were made for a refused append may fill the disk themselves. Smaller appends fit into them. */
-    boolean takesSmallerAppends() {
-        return missing == 0 && supply.ready() > cycle;
+    /** Whether small appends still fit. Segments preallocated for a rejected large append can fill the disk, but are still empty. */
+    boolean acceptsSmallerAppends() {
+        return requiredFreeBytes == 0 && supply.lastPrepared() > cycle;
     }
 
-    /** Has the next segment prepared in the background, in time. */
+    /** Starts preallocating the next segment once a quarter of the current one is used. */
     void prepareNext() {
         if (end > size.bytes() / 4) {
-            supply.order(cycle);
+            supply.prepareAfter(cycle);
         }
     }
 
     /**
-     * Whether records of so many bytes find room on the disk; prepares segments where they would not. To be asked before
-     * they are written, as nothing can be taken back.
+     * Preallocates segments until records of the given total size fit, and returns false if the disk has no space for them. Call it before
+     * writing, because a write cannot be undone.
      *
-     * @param usable what a new segment holds of them at least
+     * @param usable the minimum number of these bytes that a new segment can hold
      */
-    boolean hasRoom(long bytes, int usable) {
-        long needed = bytes + size.spareBytes(); // the file system writes more than the log does
-        if (freeRoom.getAsLong() < needed) {
-            missing = needed;
+    boolean ensureSpace(long bytes, int usable) {
+        long needed = bytes + size.spareBytes(); // allows for the file system's own overhead
+        if (freeSpace.getAsLong() < needed) {
+            requiredFreeBytes = needed;
             return false;
         }
-        long room = size.bytes() - RESERVE - end;
-        int last = supply.ready();
-        while (room + (long) (last - cycle) * usable < bytes) {
+        long space = size.bytes() - RESERVE - end;
+        int last = supply.lastPrepared();
+        while (space + (long) (last - cycle) * usable < bytes) {
             if (!supply.await(last)) {
                 return false;
             }
@@ -180,101 +180,101 @@ final class SegmentWriter implements AutoCloseable {
     }
 
     /**
-     * Writes one document, which must {@linkplain #fits fit}. It is not durable before {@link #sync}.
+     * Writes one document, which must {@linkplain #fits fit}. It is not durable until {@link #sync} has returned.
      *
-     * @param document as {@link BatchEncoder#bytes} lays it out
-     * @param lastRecord the number of its last record
-     * @return where in the file the document stands
+     * @param document the records, as encoded by {@link BatchEncoder#bytes}
+     * @param lastRecord the number of the document's last record
+     * @return the file offset of the document
      */
     long write(ByteBuffer document, long lastRecord) throws IOException {
         int length = document.remaining();
-        boolean whole = false;
-        long at;
+        boolean isComplete = false;
+        long offset;
         DocumentContext context =
                 file == null ? Mappings.of(path(cycle), appender::writingDocument) : appender.writingDocument();
         try {
             MappedBytes bytes = (MappedBytes) context.wire().bytes();
-            at = bytes.writePosition();
-            FileChannel current = file == null ? begin(bytes) : file;
-            ByteBuffer laid = lay(document, bytes, at, lastRecord);
-            unsyncedFrom = Math.min(unsyncedFrom, (at - HEADER) & -Disk.PAGE);
-            unsyncedTo = at + laid.remaining();
-            write(laid, current, at, (at + length) & -Disk.PAGE);
-            bytes.writePosition(at + length);
-            whole = true;
+            offset = bytes.writePosition();
+            FileChannel current = file == null ? mapSegment(bytes) : file;
+            ByteBuffer buffer = buildPages(document, bytes, offset, lastRecord);
+            unsyncedFrom = Math.min(unsyncedFrom, (offset - HEADER) & -Disk.PAGE);
+            unsyncedTo = offset + buffer.remaining();
+            write(buffer, current, offset, (offset + length) & -Disk.PAGE);
+            bytes.writePosition(offset + length);
+            isComplete = true;
         } finally {
-            if (!whole) {
-                context.rollbackOnClose(); // closing commits, also what an error cut short
+            if (!isComplete) {
+                context.rollbackOnClose(); // otherwise close() would commit the incomplete document
             }
             context.close();
         }
-        check(at - HEADER, length);
-        end = at + length;
-        return at - HEADER;
+        verifyHeader(offset - HEADER, length);
+        end = offset + length;
+        return offset - HEADER;
     }
 
     /**
-     * Writes the bytes, and those on another page {@code next} by themselves. The next document's header is going to be stored there
-     * through the mapping. The kernel then takes all that it cached in one piece for changed, and the next sync would write it again.
+     * Writes the bytes, with a separate call for the page at {@code next}. Chronicle later stores the next header in that page through the
+     * mapping. The kernel then marks everything that it cached as one unit as dirty, and the next fsync would write it all again.
      */
-    private static void write(ByteBuffer bytes, FileChannel file, long at, long next) throws IOException {
+    private static void write(ByteBuffer bytes, FileChannel file, long offset, long next) throws IOException {
         int end = bytes.limit();
-        long first = at - bytes.position();
-        if (next > at) {
+        long first = offset - bytes.position();
+        if (next > offset) {
             FileWindow.write(bytes.limit((int) (next - first)), file, first);
             FileWindow.write(bytes.limit((int) (next + Disk.PAGE - first)), file, first);
         }
         FileWindow.write(bytes.limit(end), file, first);
     }
 
-    /** Whether the header stands where it belongs: the JVM may tell much later that it could not read or write a mapped page. */
-    private void check(long at, int length) throws IOException {
-        boolean follows = end == 0 || at == end;
+    /** Reads the header back, because the JVM may report a failed access to a mapped page only much later. */
+    private void verifyHeader(long offset, int length) throws IOException {
+        boolean follows = end == 0 || offset == end;
         header.clear();
-        if (!follows || Objects.requireNonNull(file).read(header, at) != HEADER || header.getInt(0) != length) {
-            throw new IOException(path(cycle) + ":" + at + " does not hold what was written there");
+        if (!follows || Objects.requireNonNull(file).read(header, offset) != HEADER || header.getInt(0) != length) {
+            throw new IOException(path(cycle) + ":" + offset + " does not hold what was written there");
         }
     }
 
     /**
-     * Touches the page on which the next document begins. Each sync makes it read-only, and the page fault that makes it writable again
-     * takes longer than all else that Chronicle does. So it is to come while nobody waits.
+     * Touches the page on which the next document starts. Each fsync write-protects that page, and the resulting page fault takes longer
+     * than all of Chronicle's other work. Triggering the fault between batches keeps it out of the next write's latency.
      */
     void touchNext() {
-        if (pagesOfQueue != null) {
-            pagesOfQueue.compareAndSwapInt(end, 0, 0);
+        if (queueBytes != null) {
+            queueBytes.compareAndSwapInt(end, 0, 0);
         }
     }
 
-    private FileChannel begin(MappedBytes bytes) throws IOException {
+    private FileChannel mapSegment(MappedBytes bytes) throws IOException {
         FileChannel opened = bytes.mappedFile().raf().getChannel();
         mapped = Mappings.of(path(cycle), () -> opened.map(FileChannel.MapMode.READ_WRITE, 0, size.bytes()));
         file = opened;
-        pagesOfQueue = bytes;
+        queueBytes = bytes;
         return opened;
     }
 
     /**
-     * The pages from the document's first byte on: the document, zeros after it up to the end of a page, and its {@link RepairNote}.
-     * The note covers what stands on the first page before, and the header as Chronicle is about to set it.
+     * Assembles the document, zero padding up to a page boundary, and the {@link RepairNote}. The note also covers the earlier bytes of the
+     * first page, and the header that Chronicle is about to write. The returned buffer is positioned after those.
      */
-    private ByteBuffer lay(ByteBuffer document, MappedBytes bytes, long at, long lastRecord) {
+    private ByteBuffer buildPages(ByteBuffer document, MappedBytes bytes, long offset, long lastRecord) {
         int length = document.remaining();
-        long first = (at - HEADER) & -Disk.PAGE;
-        int before = (int) (at - first);
+        long first = (offset - HEADER) & -Disk.PAGE;
+        int before = (int) (offset - first);
         int needed = before + length + 2 * Disk.PAGE + RepairNote.MAX_BYTES;
         if (pages.capacity() < needed) {
             pages = ByteBuffer.allocateDirect(needed + needed / 2).order(ByteOrder.LITTLE_ENDIAN);
         }
-        bytes.read(first, lead, 0, before - HEADER);
-        pages.clear().put(lead, 0, before - HEADER).putInt(length).put(document);
+        bytes.read(first, pagePrefix, 0, before - HEADER);
+        pages.clear().put(pagePrefix, 0, before - HEADER).putInt(length).put(document);
         int covered = before + length;
-        pages.put(zeros.limit((int) RepairNote.place(covered) - covered).rewind());
-        int upTo = wasSynced ? note.add(pages, covered, first, lastRecord) : pages.position();
+        pages.put(zeros.limit((int) RepairNote.offsetAfter(covered) - covered).rewind());
+        int upTo = wasSynced ? repairNote.add(pages, covered, first, lastRecord) : pages.position();
         return pages.limit(upTo).position(before);
     }
 
-    /** Makes what was written durable. Never to be tried again after an error. */
+    /** Makes all writes durable. Never retry it after an error, because the kernel may have dropped the unwritten pages. */
     void sync() throws IOException {
         if (unsyncedTo == 0) {
             return;
@@ -283,13 +283,13 @@ final class SegmentWriter implements AutoCloseable {
         if (!wasSynced) {
             Directories.sync(directory);
             wasSynced = true;
-            handles.keep();
+            handles.reacquire();
         }
         unsyncedFrom = Long.MAX_VALUE;
         unsyncedTo = 0;
     }
 
-    /** The pages that were written, as Chronicle notes the end of the queue in the first page, too. At first, the whole file. */
+    /** Fsyncs the whole file the first time. Later it fsyncs only the written pages, skipping Chronicle's bookkeeping in the first page. */
     private void force() throws IOException {
         MappedByteBuffer part = Objects.requireNonNull(mapped);
         try {
@@ -303,35 +303,35 @@ final class SegmentWriter implements AutoCloseable {
         }
     }
 
-    /** Whether the next segment is there, or can be made now. */
+    /** Waits until the next segment is preallocated. Returns false if it cannot be created now. */
     boolean mayRoll() {
         return supply.await(cycle);
     }
 
-    /** Goes on to the next segment. What was written so far must be synced. */
+    /** Switches to the next segment. All previous writes must be fsynced. */
     void roll() throws IOException {
         if (unsyncedTo > 0) {
             throw new IllegalStateException("segment " + cycle + " is left before it is durable");
         }
         if (!supply.await(cycle)) {
-            throw new IOException("the segment after " + path(cycle) + " cannot be made: " + supply.full());
+            throw new IOException("the segment after " + path(cycle) + " cannot be made: " + supply.diskFullReason());
         }
-        handles.lend(); // the next document opens files, and its sync takes the handles again
+        handles.releaseForWriter(); // the next write opens files, and its fsync reserves the descriptors again
         unmap();
-        int next = cycle + 1; // only this thread writes it
+        int next = cycle + 1; // no race, because only this thread writes the field
         cycle = next;
         end = 0;
         wasSynced = false;
     }
 
-    /** Takes a segment that nobody needs any more out of the log, for good. */
+    /** Durably removes a segment from the log by renaming it. The file is then deleted in the background. */
     void delete(Path segment) throws IOException {
-        handles.lend();
+        handles.releaseForWriter();
         Path old = Files.move(segment, SegmentName.with(SegmentName.OLD, segment), StandardCopyOption.ATOMIC_MOVE);
         Directories.sync(Directories.parent(segment));
         supply.delete(old);
         queue.refreshDirectoryListing();
-        handles.keep();
+        handles.reacquire();
     }
 
     private void unmap() {
@@ -339,7 +339,7 @@ final class SegmentWriter implements AutoCloseable {
             IOTools.clean(mapped);
         }
         mapped = null;
-        pagesOfQueue = null;
+        queueBytes = null;
         file = null; // Chronicle closes it
     }
 

@@ -1,4 +1,4 @@
-package io.reactorraft.rsocket;
+package io.reactorraft.rsocket.internal.network;
 
 import com.google.protobuf.ByteString;
 import org.jspecify.annotations.Nullable;
@@ -11,21 +11,21 @@ import org.jspecify.annotations.Nullable;
  * <p>The method for each event returns whether the end should be reported. That happens once for each time that the
  * peer was connected. Only the control loop uses this class.
  */
-final class PeerProcess {
+public final class PeerProcess {
 
     private @Nullable ByteString boot;
     private boolean reached;
     private boolean reaches;
     private boolean nobody;
 
-    /** Our connection to it stands. */
-    boolean connected(ByteString bootId) {
+    /** Records that the outbound connection is open. */
+    public boolean connected(ByteString bootId) {
         reached = true;
         return met(bootId);
     }
 
-    /** Its connection to us stands. */
-    boolean arrived(ByteString bootId) {
+    /** Records that the inbound connection is open. */
+    public boolean arrived(ByteString bootId) {
         reaches = true;
         return met(bootId);
     }
@@ -37,26 +37,26 @@ final class PeerProcess {
         return another;
     }
 
-    /** Our connection to it is gone. */
-    boolean disconnected() {
+    /** Records that the outbound connection has closed. */
+    public boolean disconnected() {
         reached = false;
         return judge();
     }
 
-    /** Its connection to us is gone. */
-    boolean left() {
+    /** Records that the inbound connection has closed. */
+    public boolean left() {
         reaches = false;
         return judge();
     }
 
-    /** We dialled it, in vain; {@code nobodyThere} says whether somebody said that there is nobody. */
-    boolean missed(boolean nobodyThere) {
+    /** Records a failed dial. {@code nobodyThere} is true if the connection was refused, or closed before the handshake response. */
+    public boolean missed(boolean nobodyThere) {
         nobody = nobodyThere;
         return judge();
     }
 
-    /** Whether it was connected, is not any more, and nobody knows yet why. */
-    boolean isInDoubt() {
+    /** Whether both connections are lost, and it is not yet known whether the process has ended. */
+    public boolean isInDoubt() {
         return boot != null && !reached && !reaches && !nobody;
     }
 
