@@ -39,7 +39,6 @@
     <module>server/sql</module>
     <module>server/coordination/marker</module>
     <module>server/coordination</module>
-    <module>server/coordination/suites</module>
     <module>server/client</module>
     <module>server/raft-server</module>
     <module>server/spring</module>
@@ -54,6 +53,7 @@
     <module>tests/harness</module>
     <module>tests/testkit</module>
     <module>tests/engine</module>
+    <module>tests/coordination</module>
     <module>tests/simulation</module>
     <module>tests/integration</module>
     <module>tests/jobs</module>

@@ -42,7 +42,7 @@
       <artifactId>jackson-core</artifactId>
     </dependency>
 
-    <!-- The tests against real servers are in server/coordination/suites. -->
+    <!-- The tests against real servers are in tests/coordination. -->
     <dependency>
       <groupId>io.projectreactor</groupId>
       <artifactId>reactor-test</artifactId>

@@ -5,7 +5,7 @@
     <groupId>io.reactorraft</groupId>
     <artifactId>reactor-raft-parent</artifactId>
     <version>${revision}</version>
-    <relativePath>../../../pom.xml</relativePath>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>raft-coordination-suites</artifactId>
   <name>Reactor Raft: both forms of the coordination</name>

@@ -37,7 +37,7 @@ class ClientPageTest {
 
     @Test
     void eachExampleIsHere() throws IOException {
-        String page = Files.readString(Path.of("../../docs/embedding/client.md"));
+        String page = Files.readString(Path.of("../../server/docs/embedding/client.md"));
         String source = Files.readString(Path.of("src/test/java/io/reactorraft/coordination/ClientPageTest.java"));
 
         assertThat(EXAMPLE.matcher(page).results())
