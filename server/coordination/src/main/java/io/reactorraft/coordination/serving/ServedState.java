@@ -1,8 +1,11 @@
 package io.reactorraft.coordination.serving;
 
+import io.reactorraft.Peer;
 import io.reactorraft.RaftNode;
+import io.reactorraft.RaftStatus;
 import io.reactorraft.StateMachine;
 import io.reactorraft.coordination.internal.replica.PartGroup;
+import io.reactorraft.coordination.internal.replica.RulesGate;
 import io.reactorraft.coordination.internal.state.CoordinationState;
 import io.reactorraft.coordination.internal.state.StateListener;
 import io.reactorraft.coordination.internal.threads.Workers;
@@ -10,6 +13,8 @@ import io.reactorraft.coordination.proto.Command;
 import io.reactorraft.coordination.proto.Result;
 import io.reactorraft.coordination.store.KeyTable;
 import io.reactorraft.coordination.store.KeyValueStore;
+import java.util.List;
+import java.util.function.Function;
 
 /** The state of the coordination, with what only a server asks of it. */
 public final class ServedState {
@@ -47,5 +52,14 @@ public final class ServedState {
      */
     public long hash() {
         return state.hash();
+    }
+
+    /**
+     * Checks that the part uses version 2 or later. Throws {@code Rejected} if a member runs an earlier release, {@code Overloaded} if the
+     * version is about to be activated, and the result of {@code ifSilent} if a member has not reported its release.
+     */
+    public static void requireSecondVersion(
+            RaftStatus.Part part, List<Peer> peers, String what, Function<String, RuntimeException> ifSilent) {
+        RulesGate.requireSecondVersion(part, peers, what, ifSilent);
     }
 }

@@ -35,7 +35,7 @@ public final class NumberedWrites {
     }
 
     private static Mono<Result> change(Replica replica, Command command, ProblemType ifUntold, Duration timeout) {
-        return RulesInForce.require(replica, "numbered writes", ifUntold, timeout)
+        return replica.requireClientCommands("numbered writes", ifUntold, timeout)
                 .then(Operations.change(replica, command, timeout));
     }
 

@@ -159,7 +159,7 @@ public final class Operations {
         Mono<Applied<Result>> proposal = replica.node().propose(command);
         boolean needsFifthRules = change.hasTransaction() || change.hasExpire() || change.hasCompact();
         return (needsFifthRules
-                        ? RulesInForce.requireTransactions(replica, timeout).then(proposal)
+                        ? Mono.defer(() -> replica.requireTransactions(timeout)).then(proposal)
                         : proposal)
                 .timeout(timeout, late("the change"))
                 .map(applied -> done(replica, change, applied.result()));

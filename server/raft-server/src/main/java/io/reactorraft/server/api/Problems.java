@@ -63,6 +63,14 @@ public final class Problems {
         return write ? Problem.unknown(ProblemType.INTERNAL, detail) : Problem.of(ProblemType.INTERNAL, detail);
     }
 
+    /** Translates the error of a request that needs a later version of the rules. Other errors pass unchanged. */
+    static Throwable ofClosedGate(Throwable error) {
+        if (error instanceof RaftException.Overloaded busy && !busy.isDiskFull()) {
+            return Problem.notReady(text(error));
+        }
+        return error instanceof RaftException.Rejected ? Problem.of(ProblemType.UPGRADE_NEEDED, text(error)) : error;
+    }
+
     private static ProblemType type(@Nullable MembershipRefusal refusal) {
         if (refusal == null) {
             return ProblemType.INVALID;

@@ -1,18 +1,24 @@
 package io.reactorraft.server.api;
 
+import static io.reactorraft.coordination.serving.ServedState.requireSecondVersion;
+
+import io.reactorraft.Consistency;
 import io.reactorraft.Member;
 import io.reactorraft.RaftNode;
+import io.reactorraft.RaftStatus;
 import io.reactorraft.coordination.serving.ClientSessions;
 import io.reactorraft.coordination.store.Divergence;
 import io.reactorraft.coordination.store.KeyValueStore;
 import io.reactorraft.coordination.store.Watches;
 import io.reactorraft.coordination.store.proto.Command;
 import io.reactorraft.coordination.store.proto.Result;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Mono;
 
 /**
  * The objects that the routes work with: a node, the store that it replicates, and the locks beside it.
@@ -27,6 +33,9 @@ public record Replica(
         ClientSessions sessions,
         String clusterId,
         BooleanSupplier usesPrefixes) {
+
+    /** The name of the part that holds sessions and locks. Its version also decides which commands the store accepts. */
+    public static final String PART = "coordination";
 
     /** A lock of ShedLock takes less. */
     private static final long SMALL_ENTRY_BYTES = 1 << 10;
@@ -57,5 +66,54 @@ public record Replica(
         List<String> left = found.members().stream().filter(members::contains).toList();
         // Who is alone differs from nobody.
         return left.isEmpty() || members.size() == 1 ? null : new Divergence(found.index(), left);
+    }
+
+    /**
+     * Completes if all members know the commands of the Java client, which came with version 2 of the coordination.
+     *
+     * @param what the feature that the client has asked for, in the plural
+     * @param ifSilent the problem while a member has not reported its release. The client waits at {@link ProblemType#NOT_READY}, and
+     *     works without the commands at {@link ProblemType#UPGRADE_NEEDED}
+     */
+    public Mono<Void> requireClientCommands(String what, ProblemType ifSilent, Duration timeout) {
+        if (rulesVersion() >= 2) {
+            return Mono.empty();
+        }
+        return LockAnswers.within(timeout, node.readIndex(Consistency.LINEARIZABLE), "the read") // this member may lag
+                .onErrorMap(error -> Problems.of(error, false))
+                .map(index -> node.status())
+                .doOnNext(now -> requireSecondVersion(part(now), now.peers(), what, why -> Problem.of(ifSilent, why)))
+                .onErrorMap(Problems::ofClosedGate)
+                .then();
+    }
+
+    /** Completes once all members know transactions, lifetimes and compaction. After that, a rollback to 0.5 is impossible. */
+    Mono<Void> requireTransactions(Duration timeout) {
+        if (rulesVersion() >= 5) {
+            return Mono.empty();
+        }
+        String what = "transactions, keys that end by themselves and compaction";
+        String late = "the members have not agreed on transactions within the request timeout";
+        return requireClientCommands(what, ProblemType.NOT_READY, timeout)
+                // A cluster that has just started gets more time.
+                .onErrorComplete(error -> error instanceof Problem problem && problem.type() == ProblemType.NOT_READY)
+                .then(sessions.agreeOnTransactions())
+                // This times out before the request does, so the caller learns that nothing was changed.
+                .timeout(timeout.multipliedBy(9).dividedBy(10), Mono.error(() -> Problem.notReady(late)))
+                .onErrorMap(Problems::ofClosedGate);
+    }
+
+    /** Returns the version of the coordination, as far as this member has applied the log. */
+    int rulesVersion() {
+        return part(node.status()).version();
+    }
+
+    private static RaftStatus.Part part(RaftStatus status) {
+        for (RaftStatus.Part part : status.parts()) {
+            if (part.name().equals(PART)) {
+                return part;
+            }
+        }
+        return new RaftStatus.Part(PART, 0, List.of());
     }
 }

@@ -12,7 +12,7 @@ public enum Shortage {
     /** How many the group takes. */
     public int limit(Replica replica) {
         SessionLists lists = replica.sessions().lists();
-        return this == SESSIONS_NEARLY_FULL ? lists.maxSessions(RulesInForce.version(replica)) : lists.maxRequests();
+        return this == SESSIONS_NEARLY_FULL ? lists.maxSessions(replica.rulesVersion()) : lists.maxRequests();
     }
 
     /** The message of the alarm, by the latest count; null: there is room. */

@@ -17,7 +17,6 @@ import io.reactorraft.server.api.Problem;
 import io.reactorraft.server.api.ProblemType;
 import io.reactorraft.server.api.Replica;
 import io.reactorraft.server.api.RequestGate;
-import io.reactorraft.server.api.RulesInForce;
 import io.reactorraft.server.text.Durations;
 import java.time.Duration;
 import java.util.List;
@@ -88,8 +87,7 @@ record LockRoutes(RequestGate gate, PortAccess portAccess) {
         long caller = permit.caller().id();
         // The first version of the rules does not remember who has opened a session.
         Mono<Void> remembersCaller = permit.writesByPrefix()
-                ? RulesInForce.require(
-                        replica, "sessions of callers with prefixes", ProblemType.NOT_READY, exchange.remaining())
+                ? replica.requireClientCommands("sessions of callers with prefixes", ProblemType.NOT_READY, exchange.remaining())
                 : Mono.empty();
         return SessionParameters.read(exchange)
                 .doOnNext(asked -> permit.require(Need.ofClientName(asked.client())))

@@ -8,7 +8,7 @@ import io.reactorraft.coordination.store.KeyValueStore;
 import io.reactorraft.coordination.store.proto.Command;
 import io.reactorraft.coordination.store.proto.Result;
 import io.reactorraft.rsocket.RSocketTransport;
-import io.reactorraft.server.api.RulesInForce;
+import io.reactorraft.server.api.Replica;
 import io.reactorraft.server.trace.TraceLog;
 import io.reactorraft.spi.HostPort;
 import io.reactorraft.spi.RaftMetrics;
@@ -34,7 +34,7 @@ interface Nodes {
     static Nodes real(RSocketTransport transport) {
         return (config, tags, store, locks, metrics) -> {
             RaftNodeBuilder<Command, Result> builder = RaftNode.builder(config.id(), store)
-                    .part(RulesInForce.PART, locks.machine())
+                    .part(Replica.PART, locks.machine())
                     .dataDir(config.dataDir())
                     .clusterId(config.clusterId())
                     .members(config.initialCluster())

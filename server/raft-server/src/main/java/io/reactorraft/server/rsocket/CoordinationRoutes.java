@@ -19,7 +19,6 @@ import io.reactorraft.server.api.Problem;
 import io.reactorraft.server.api.ProblemType;
 import io.reactorraft.server.api.Replica;
 import io.reactorraft.server.api.RequestGate;
-import io.reactorraft.server.api.RulesInForce;
 import io.reactorraft.server.text.SettingText;
 import java.time.Duration;
 import java.util.List;
@@ -113,7 +112,7 @@ record CoordinationRoutes(RequestGate gate, Duration timeout, Routes.Client clie
 
     private Mono<ClientSessions> sessions() {
         Replica replica = gate.pass();
-        return RulesInForce.require(replica, WHAT, ProblemType.NOT_READY, timeout)
+        return replica.requireClientCommands(WHAT, ProblemType.NOT_READY, timeout)
                 .thenReturn(replica.sessions());
     }
 

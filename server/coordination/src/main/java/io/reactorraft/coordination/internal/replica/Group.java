@@ -54,4 +54,9 @@ public interface Group {
     default Mono<Map<String, OptionalInt>> versionsOfPeers() {
         return Mono.just(Map.of());
     }
+
+    /** Whether members of release 0.3 can belong to this group, so that {@link RulesGate} must ask for the version of the rules. */
+    default boolean mayUseFirstRules() {
+        return false;
+    }
 }

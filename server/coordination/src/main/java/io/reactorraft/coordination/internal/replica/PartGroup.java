@@ -31,7 +31,6 @@ public final class PartGroup implements Group {
 
     private final RaftNode<?, ?> node;
     private final RaftPart<CoordinationState, Command, Result> part;
-    private final RulesGate gate;
     private final @Nullable SelfManagedGroup store;
 
     /** @throws IllegalArgumentException if the node was built without the coordination */
@@ -40,8 +39,6 @@ public final class PartGroup implements Group {
         this.part = node.part(CoordinationState.class);
         this.store =
                 node.selfManaged().filter(group -> group.store().isPresent()).orElse(null);
-        this.gate = new RulesGate(
-                command -> applyAndStore(command).map(Applied::result).contextWrite(OWN_WRITE));
     }
 
     private Mono<Applied<Result>> applyAndStore(Command command) {
@@ -95,7 +92,12 @@ public final class PartGroup implements Group {
 
     @Override
     public Mono<Result> propose(Command command) {
-        return gate.propose(command);
+        return applyAndStore(command).map(Applied::result).contextWrite(OWN_WRITE);
+    }
+
+    @Override
+    public boolean mayUseFirstRules() {
+        return true;
     }
 
     @Override

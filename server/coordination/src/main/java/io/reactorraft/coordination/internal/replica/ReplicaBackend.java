@@ -35,6 +35,7 @@ public final class ReplicaBackend implements Backend {
     private final SessionFeeds feeds;
     private final Views views;
     private final Workers workers;
+    private final RulesGate gate;
     private final ReplicaMaps maps;
     private final Attachment attachment;
     private final Sinks.Empty<Void> ready = Sinks.empty();
@@ -48,7 +49,8 @@ public final class ReplicaBackend implements Backend {
         this.feeds = new SessionFeeds(group, workers);
         this.views = new Views(group, workers);
         this.workers = workers;
-        this.maps = new ReplicaMaps(group, views, new MapFeeds(group, workers), new KeyRules(group, workers));
+        this.gate = new RulesGate(group, workers);
+        this.maps = new ReplicaMaps(group, views, new MapFeeds(group, workers), gate);
         // The owner is told first, so the views show a loss only after the owner knows of it.
         List<StateListener> listeners = Stream.concat(Stream.of(feeds, views, maps.feeds()), Stream.of(others))
                 .toList();
@@ -60,9 +62,8 @@ public final class ReplicaBackend implements Backend {
         attachment.start(ready::tryEmitEmpty, () -> {});
         keepExpiring(
                 maps.feeds()::firstDeadlineMillis,
-                maps.rules()
-                        .propose(KeyCommand.newBuilder().setExpire(Expire.getDefaultInstance()))
-                        .map(result -> result.getDeleted()));
+                gate.propose(KeyCommand.newBuilder().setExpire(Expire.getDefaultInstance()))
+                        .map(result -> result.getKeys().getDeleted()));
         return this;
     }
 
@@ -74,9 +75,9 @@ public final class ReplicaBackend implements Backend {
                         nothing -> {}, error -> LOG.error("{} no longer deletes the keys that are due", id(), error));
     }
 
-    /** As {@link KeyRules#agree}. */
+    /** As {@link RulesGate#agree}. */
     public Mono<Void> agreeOnTransactions() {
-        return maps.rules().agree();
+        return gate.agree();
     }
 
     /** Begins to listen now, for a request that does not wait until the node has caught up. */
@@ -116,7 +117,7 @@ public final class ReplicaBackend implements Backend {
 
     @Override
     public Mono<Result> propose(Command command) {
-        return group.propose(command);
+        return gate.propose(command);
     }
 
     @Override

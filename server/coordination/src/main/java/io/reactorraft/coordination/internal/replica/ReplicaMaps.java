@@ -18,7 +18,7 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /** The shared maps in the replica of this process. */
-record ReplicaMaps(Group group, Views views, MapFeeds feeds, KeyRules rules) implements MapStore {
+record ReplicaMaps(Group group, Views views, MapFeeds feeds, RulesGate gate) implements MapStore {
     @Override
     public Mono<Found> get(String key) {
         ByteString bytes = ByteString.copyFromUtf8(key);
@@ -44,7 +44,7 @@ record ReplicaMaps(Group group, Views views, MapFeeds feeds, KeyRules rules) imp
 
     @Override
     public Mono<Result> commit(KeyTransaction transaction) {
-        return rules.propose(KeyCommand.newBuilder().setTransaction(transaction));
+        return gate.propose(KeyCommand.newBuilder().setTransaction(transaction)).map(result -> result.getKeys());
     }
 
     @Override

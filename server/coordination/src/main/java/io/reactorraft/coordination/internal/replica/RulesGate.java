@@ -1,36 +1,161 @@
 package io.reactorraft.coordination.internal.replica;
 
+import io.reactorraft.Peer;
+import io.reactorraft.RaftException;
+import io.reactorraft.RaftStatus;
 import io.reactorraft.coordination.internal.rules.Rules;
 import io.reactorraft.coordination.internal.state.Commands;
 import io.reactorraft.coordination.internal.state.Results;
+import io.reactorraft.coordination.internal.threads.Workers;
 import io.reactorraft.coordination.proto.Command;
+import io.reactorraft.coordination.proto.KeyCommand;
 import io.reactorraft.coordination.proto.Result;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalInt;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
+import reactor.core.publisher.Sinks;
+import reactor.util.retry.Retry;
 
 /**
- * Keeps the commands of version 2 out of the log until that version is in force, since a member of version 1 would halt at them. It asks
- * with a heartbeat of session 0, which changes nothing under any version. Thread-safe.
+ * Keeps a command out of the log until the group uses the version of the {@link Rules} that the command needs, because a member of
+ * an earlier release would halt at it. The leader activates a version once all members know it. The version never decreases.
+ * Thread-safe.
+ *
+ * <p>An upgraded group activates version 5 only on request. The gate sends that request through the log, and only once all members
+ * know the version. Otherwise a rejected transaction would prevent a rollback as soon as the last member is upgraded.
  */
 public final class RulesGate {
-    private final Function<Command, Mono<Result>> log;
-    private volatile boolean isOpen; // the version never falls
+    private static final Duration PAUSE = Duration.ofMillis(100);
 
-    public RulesGate(Function<Command, Mono<Result>> log) {
-        this.log = log;
+    /** The retries last long enough to hear from a member that has just started, and end before the default request timeout. */
+    private static final int MAX_RETRIES = 20;
+
+    private static final String NEED =
+            "transactions, keys that end by themselves and compaction need release 0.6 or later on all members. ";
+
+    private final Group group;
+    private final Workers workers;
+    private final AtomicReference<Sinks.@Nullable Empty<Void>> underWay = new AtomicReference<>();
+    private volatile boolean hasSecondVersion;
+
+    public RulesGate(Group group, Workers workers) {
+        this.group = group;
+        this.workers = workers;
     }
 
-    /** Answers {@link Results#FIRST_RULES} for a command that it keeps out. */
+    /** Proposes the command, or returns {@link Results#FIRST_RULES} if the command needs version 2 and the group still uses version 1. */
     public Mono<Result> propose(Command command) {
-        if (isOpen || !(command.hasJob() || command.hasFree())) {
-            return log.apply(command);
+        if (hasSecondVersion || !(command.hasJob() || command.hasFree()) || !group.mayUseFirstRules()) {
+            return group.propose(command);
         }
-        return log.apply(Commands.beat(0)).flatMap(probe -> {
+        // A heartbeat of session 0 reports the version, and changes nothing under any version.
+        return group.propose(Commands.beat(0)).flatMap(probe -> {
             if (Rules.of(probe.getRules()) == Rules.FIRST) {
                 return Mono.just(Results.FIRST_RULES);
             }
-            isOpen = true;
-            return log.apply(command);
+            hasSecondVersion = true;
+            return group.propose(command);
         });
+    }
+
+    /** Proposes the command. If it had no effect because version 5 was not in effect, agrees on that version and proposes it again. */
+    Mono<Result> propose(KeyCommand.Builder command) {
+        return tryOnce(command)
+                .switchIfEmpty(Mono.defer(() -> agree().then(tryOnce(command))))
+                .switchIfEmpty(Mono.error(RulesGate::notAgreed));
+    }
+
+    /** Completes empty if version 5 is not in effect. */
+    private Mono<Result> tryOnce(KeyCommand.Builder command) {
+        return Mono.defer(() -> group.propose(Commands.keys(command))).filter(Result::hasKeys);
+    }
+
+    /** Completes once version 5 is in effect, or fails with {@code Rejected} if a member is too old. Callers share one attempt. */
+    Mono<Void> agree() {
+        return Mono.defer(() -> {
+            Sinks.Empty<Void> attempt = Sinks.empty();
+            Sinks.Empty<Void> running = underWay.compareAndExchange(null, attempt);
+            if (running != null) {
+                return running.asMono();
+            }
+            negotiate()
+                    .doOnTerminate(() -> underWay.set(null))
+                    .subscribe(nothing -> {}, attempt::tryEmitError, attempt::tryEmitEmpty);
+            return attempt.asMono();
+        });
+    }
+
+    private Mono<Void> negotiate() {
+        Mono<Result> request = Mono.defer(group::versionsOfPeers)
+                .doOnNext(RulesGate::requireKnownToAll)
+                .then(tryOnce(KeyCommand.newBuilder().setWanted(true)))
+                .switchIfEmpty(Mono.error(RulesGate::notAgreed))
+                .retryWhen(Retry.fixedDelay(MAX_RETRIES, PAUSE)
+                        .scheduler(workers.owner())
+                        .filter(RaftException.Overloaded.class::isInstance)
+                        .onRetryExhaustedThrow((spec, last) -> last.failure()));
+        // The version may be in effect although this replica lags, and although a member is unreachable.
+        return tryOnce(KeyCommand.newBuilder())
+                .switchIfEmpty(request)
+                // The caller's own command was not proposed, so its outcome is known.
+                .onErrorMap(
+                        RaftException.OutcomeUnknown.class,
+                        lost -> new RaftException.NotLeader(
+                                "the group did not say whether it knows transactions: " + lost.getMessage(), null))
+                .then();
+    }
+
+    private static void requireKnownToAll(Map<String, OptionalInt> versions) {
+        String earlier = members(versions, version -> version.orElse(Rules.FIFTH_VERSION) < Rules.FIFTH_VERSION);
+        if (!earlier.isEmpty()) {
+            throw new RaftException.Rejected(NEED + "These members run an earlier release: " + earlier);
+        }
+        String silent = members(versions, OptionalInt::isEmpty);
+        if (!silent.isEmpty()) {
+            throw notYet(NEED + "Their first use waits for these members, which have not answered: " + silent);
+        }
+    }
+
+    private static String members(Map<String, OptionalInt> versions, Predicate<OptionalInt> chosen) {
+        return versions.entrySet().stream()
+                .filter(member -> chosen.test(member.getValue()))
+                .map(Map.Entry::getKey)
+                .collect(Collectors.joining(", "));
+    }
+
+    /** See {@code ServedState.requireSecondVersion}. */
+    public static void requireSecondVersion(
+            RaftStatus.Part part, List<Peer> peers, String what, Function<String, RuntimeException> ifSilent) {
+        if (Rules.of(part.version()) != Rules.FIRST) {
+            return;
+        }
+        if (part.heldUpBy().isEmpty()) {
+            throw notYet("the members are about to agree on " + what);
+        }
+        String need = what + " need this release of raft-server on all members. These members ";
+        String earlier = peers.stream()
+                .filter(peer -> peer.standing() != null)
+                .filter(peer -> peer.contact() != null && peer.contact().reachable())
+                .map(peer -> peer.member().id())
+                .filter(part.heldUpBy()::contains)
+                .collect(Collectors.joining(", "));
+        throw earlier.isEmpty()
+                ? ifSilent.apply(need + "have not answered yet: " + String.join(", ", part.heldUpBy()))
+                : new RaftException.Rejected(need + "run an earlier release: " + earlier);
+    }
+
+    private static RaftException notAgreed() {
+        return notYet(NEED + "The members have not agreed on them yet");
+    }
+
+    private static RaftException notYet(String why) {
+        return new RaftException.Overloaded(why, Duration.ofSeconds(1));
     }
 }

@@ -3,7 +3,7 @@
  * {@code SessionFeeds} pass on what the apply thread does, and {@code SessionExpiry} ends the sessions of processes
  * that are gone. {@code KeyExpiry} ends keys.
  *
- * <p>{@code RulesGate} and {@code KeyRules} hold new kinds of commands back until all members know them.
+ * <p>{@code RulesGate} holds new kinds of commands back until all members know them.
  */
 @NullMarked
 package io.reactorraft.coordination.internal.replica;

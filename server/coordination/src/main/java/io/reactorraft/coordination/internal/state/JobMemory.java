@@ -53,9 +53,11 @@ public final class JobMemory {
      */
     public static final Duration MAX_SETBACK = Duration.ofDays(1);
 
+    /** A rejected late outcome requests version 4 only for this long, so an abandoned outcome cannot prevent a later rollback. */
+    private static final Duration VERSION_REQUEST_TIME = Duration.ofSeconds(10);
+
     private final Host host;
     private final FreedLocks freed = new FreedLocks();
-    private final WantedRules wanted = new WantedRules();
     private final NavigableMap<String, StoredJob> jobs = new TreeMap<>();
 
     /** The ids of the jobs with an open run, by the fencing token of the run's lock. */
@@ -68,6 +70,11 @@ public final class JobMemory {
 
     private long since;
     private boolean beginsAnew;
+
+    // Requests for a version are not replicated state, because a job asks again until the version is in effect.
+    private volatile boolean wantsThird;
+    private volatile boolean wantsFourth;
+    private long wantedFourthMillis;
 
     /** The jobs' view of the coordination's state, of which they are a part. */
     interface Host {
@@ -120,7 +127,7 @@ public final class JobMemory {
 
     /** Returns the version of the rules that the jobs have asked for. Any thread may call this. */
     int wantedVersion() {
-        return wanted.version();
+        return wantsFourth ? Rules.FOURTH_VERSION : wantsThird ? Rules.THIRD_VERSION : 2;
     }
 
     /**
@@ -130,7 +137,7 @@ public final class JobMemory {
     Result apply(JobCommand command, Rules rules) {
         String id = command.getId();
         if (id.isEmpty() && command.getRevision() == Rules.THIRD_VERSION) {
-            wanted.wantThird();
+            wantsThird = true;
         }
         Commands.requireLength("the id of a job, with its namespace,", lockOf(id));
         requireText("the id of an instance", command.getInstance(), Limits.MAX_NAME);
@@ -290,7 +297,8 @@ public final class JobMemory {
      */
     private boolean finishLate(StoredJob.Builder job, JobFinish finish, Rules rules) {
         if (!rules.include(Rules.FOURTH)) {
-            wanted.wantFourth(host.millis());
+            wantedFourthMillis = host.millis();
+            wantsFourth = true;
             return false;
         }
         JobRules.closeLate(job, finish, host.millis());
@@ -335,7 +343,9 @@ public final class JobMemory {
 
     /** Runs before every command. After a new beginning, it sets the time before which firings are unknown. */
     void beforeEntry() {
-        wanted.passTime(host.millis());
+        if (wantsFourth && Math.abs(host.millis() - wantedFourthMillis) > VERSION_REQUEST_TIME.toMillis()) {
+            wantsFourth = false; // also if the log's time was set back
+        }
         if (beginsAnew) {
             beginsAnew = false;
             since = Math.max(since, host.millis() + CLOCK_ERROR_MILLIS);

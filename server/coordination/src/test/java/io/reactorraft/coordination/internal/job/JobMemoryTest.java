@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.reactorraft.Committed;
+import io.reactorraft.Consistency;
+import io.reactorraft.coordination.FollowingGroup;
 import io.reactorraft.coordination.Job;
 import io.reactorraft.coordination.Schedule;
+import io.reactorraft.coordination.VirtualGroup;
 import io.reactorraft.coordination.Wiring;
 import io.reactorraft.coordination.internal.replica.RulesGate;
 import io.reactorraft.coordination.internal.rules.Limits;
@@ -36,6 +39,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.OptionalLong;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Mono;
 import reactor.test.StepVerifier;
@@ -164,10 +169,23 @@ class JobMemoryTest {
     void newCommandsStayOutOfTheLogUntilVersionTwoIsInForce() {
         version = 1;
         List<Command> log = new ArrayList<>();
-        RulesGate gate = new RulesGate(command -> Mono.fromSupplier(() -> {
-            log.add(command);
-            return apply(command);
-        }));
+        FollowingGroup group = new FollowingGroup() {
+            @Override
+            public Mono<Result> propose(Command command) {
+                return Mono.just(command).doOnNext(log::add).map(each -> apply(each));
+            }
+
+            @Override
+            public <T> Mono<T> read(Consistency consistency, Function<CoordinationState, ? extends @Nullable T> query) {
+                return Mono.fromSupplier(() -> query.apply(state));
+            }
+
+            @Override
+            public boolean mayUseFirstRules() {
+                return true;
+            }
+        };
+        RulesGate gate = new RulesGate(group, new VirtualGroup().workers());
         open();
         long hash = state.hash();
         Command job = Commands.job(JobCommand.getDefaultInstance());

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Mono;
 
-class KeyRulesTest {
+class RulesGateTest {
     private static final KeyCommand.Builder PUT = KeyCommand.newBuilder()
             .setTransaction(KeyTransaction.newBuilder()
                     .addSteps(Transactions.put(ByteString.copyFromUtf8("m\0a"), ByteString.EMPTY)));
@@ -37,7 +37,7 @@ class KeyRulesTest {
     private final CoordinationState state = new CoordinationState();
     private Map<String, OptionalInt> peers = Map.of("new", OptionalInt.of(5));
     private int version = 2;
-    private final KeyRules rules = new KeyRules(
+    private final RulesGate rules = new RulesGate(
             new FollowingGroup() {
                 @Override
                 public <T> Mono<T> read(
