@@ -22,11 +22,10 @@ import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 
 /**
- * Applies committed entries to the state machine, in order, on the node's apply thread, and answers reads of the state.
+ * Applies committed entries to the state machine, in order, on the node's apply thread. {@link HeldReads} answers reads in between.
  *
  * <pre>
  *   loop ─ apply(ApplyBatch) ─────────▶ [ entries, or a range read from the log ] ─▶ state machine ─▶ ApplyListener.applied
- *   loop ─ answer(ReadBatch) ────────▶ held until its index is applied ──────────▶ PendingRead.answer
  * </pre>
  *
  * <p>The state machine refuses a command by {@link RaftException.Rejected}. If it throws anything else, the applier halts in front of
@@ -47,7 +46,7 @@ public final class Applier<C, R> {
     private final NodeContext node;
     private final AppendedProposals<R> appended;
     private volatile @Nullable RaftException cutOff; // why the application is called no more
-    private final HeldReads reads = new HeldReads(() -> cutOff);
+    private final HeldReads reads;
     private final ArrayDeque<ApplierJob> jobs = new ArrayDeque<>();
     private final AtomicBoolean tickWaits = new AtomicBoolean();
     private final Machines<C, R> machines;
@@ -76,6 +75,7 @@ public final class Applier<C, R> {
         this.skipping = new Skipping(node, state, stages, rewind, new SkipSteps());
         this.haltedState = new HaltedState(node, state, stages, queue, rewind, new SkipSteps());
         this.restoration = new Restoration(node, state, commits, queue, this::restored, this::notRestored);
+        this.reads = new HeldReads(queue, state, stages, restoration, skipping, () -> cutOff);
     }
 
     /** The loop begins. From now on {@code toLoop} is told what was applied. */
@@ -95,26 +95,6 @@ public final class Applier<C, R> {
         });
     }
 
-    /** No read is answered before this index is applied, which the disk knows to be committed. */
-    public void answerFrom(long index) {
-        queue.post(() -> reads.answerFrom(index));
-        queue.post(this::answerReads);
-    }
-
-    /** Answers these reads as soon as their index is applied. */
-    public void answer(ReadBatch confirmed) {
-        reads.announced(confirmed);
-        queue.post(() -> {
-            reads.add(confirmed);
-            answerReads();
-        });
-    }
-
-    /** Reads that were handed over and are still held, answered or not. Any thread. */
-    public int readsHeld() {
-        return reads.count();
-    }
-
     /** Where it halted; null if it applies entries. Any thread. */
     public @Nullable ApplierHalt halt() {
         return skipping.halt();
@@ -127,6 +107,10 @@ public final class Applier<C, R> {
 
     public EntryApplication<R> application() {
         return application;
+    }
+
+    public HeldReads reads() {
+        return reads;
     }
 
     public HaltedState haltedState() {
@@ -214,7 +198,7 @@ public final class Applier<C, R> {
             jobs.poll();
             report(job, job.changes);
         }
-        answerReads();
+        reads.answerDue();
         commits.commitIfDue();
     }
 
@@ -358,7 +342,7 @@ public final class Applier<C, R> {
             haltedState.applyRest();
         } else if (stages.now() == ApplierStage.REWINDING) {
             long last = skipping.haltedIndex();
-            reads.answerFrom(last); // none sees the older state
+            reads.holdUntil(last); // none sees the older state
             jobs.addFirst(ApplierJob.again(snapshot.getIndex() + 1, last));
             resume();
         } else if (!hasEnded() && !rewind.isBegunWith(snapshot)) { // else a leader's snapshot is about to come
@@ -368,7 +352,7 @@ public final class Applier<C, R> {
                 stages.moveTo(ApplierStage.APPLYING);
             }
             listener().restored(snapshot, view.roster());
-            answerReads();
+            reads.answerDue();
             applyNext();
         }
     }
@@ -431,18 +415,6 @@ public final class Applier<C, R> {
         }
     }
 
-    private void answerReads() {
-        if (restoration.isUnderWay() || hasEnded()) {
-            return;
-        }
-        ApplierHalt at = halt();
-        if (at != null) {
-            reads.fail(at.refusal());
-        } else if (stages.now() != ApplierStage.HALTED) {
-            reads.answerUpTo(state.index());
-        }
-    }
-
     private boolean hasEnded() {
         return stages.now() == ApplierStage.ENDED;
     }
@@ -478,11 +450,6 @@ public final class Applier<C, R> {
             restoration.store().end();
             commits.end(false).subscribe(nothing -> {}, idle::error, idle::success);
         }));
-    }
-
-    /** Where the apply thread is now, as a stack trace. Any thread. */
-    public String whereabouts() {
-        return application.whereabouts();
     }
 
     /**

@@ -70,7 +70,7 @@ public final class EntryApplication<R> {
     }
 
     /** Where the apply thread is now, as a stack trace. Any thread. */
-    String whereabouts() {
+    public String whereabouts() {
         return watchdog.stack();
     }
 

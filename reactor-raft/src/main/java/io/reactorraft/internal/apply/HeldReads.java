@@ -1,44 +1,74 @@
 package io.reactorraft.internal.apply;
 
 import io.reactorraft.RaftException;
+import io.reactorraft.internal.state.ReplicatedState;
+import io.reactorraft.internal.threads.SerialQueue;
 import java.util.ArrayDeque;
 import java.util.Iterator;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Confirmed reads that wait until this node has applied their index. Apply thread, but for the count. */
-final class HeldReads {
+/** Answers confirmed reads on the apply thread, once their index is applied. Any thread may call the public methods. */
+public final class HeldReads {
     private final ArrayDeque<ReadBatch> waiting = new ArrayDeque<>();
     private final AtomicInteger count = new AtomicInteger();
+    private final SerialQueue queue;
+    private final ReplicatedState state;
+    private final ApplierStages stages;
+    private final Restoration restoration;
+    private final Skipping skipping;
     private final Supplier<@Nullable RaftException> refusal;
     private long first = Long.MAX_VALUE; // until the disk was read
 
     /** {@code refusal} says why no query may run any more, or gives null. */
-    HeldReads(Supplier<@Nullable RaftException> refusal) {
+    HeldReads(SerialQueue queue, ReplicatedState state, ApplierStages stages, Restoration restoration, Skipping skipping, Supplier<@Nullable RaftException> refusal) {
+        this.queue = queue;
+        this.state = state;
+        this.stages = stages;
+        this.restoration = restoration;
+        this.skipping = skipping;
         this.refusal = refusal;
     }
 
     /** Reads that were handed over and are still held, answered or not. Any thread. */
-    int count() {
+    public int count() {
         return count.get();
     }
 
-    /** Reads are on their way to the apply thread. Any thread. */
-    void announced(ReadBatch batch) {
-        count.addAndGet(batch.reads().size());
+    /** Answers these reads as soon as their index is applied. */
+    public void answer(ReadBatch confirmed) {
+        count.addAndGet(confirmed.reads().size());
+        queue.post(() -> {
+            waiting.add(confirmed);
+            answerDue();
+        });
     }
 
-    void add(ReadBatch announced) {
-        waiting.add(announced);
+    /** Starts to answer reads once this index is applied, which is the commit index on the disk. */
+    public void answerFrom(long index) {
+        queue.post(() -> holdUntil(index));
+        queue.post(this::answerDue);
     }
 
     /** No read is answered before this index is applied, nor before a higher one that was named earlier. */
-    void answerFrom(long index) {
+    void holdUntil(long index) {
         first = first == Long.MAX_VALUE ? index : Math.max(first, index);
     }
 
-    void answerUpTo(long applied) {
+    void answerDue() {
+        if (restoration.isUnderWay() || stages.now() == ApplierStage.ENDED) {
+            return;
+        }
+        ApplierHalt at = skipping.halt();
+        if (at != null) {
+            fail(at.refusal());
+        } else if (stages.now() != ApplierStage.HALTED) {
+            answerUpTo(state.index());
+        }
+    }
+
+    private void answerUpTo(long applied) {
         if (applied < first) {
             return;
         }

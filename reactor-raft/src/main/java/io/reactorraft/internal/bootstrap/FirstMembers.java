@@ -7,16 +7,13 @@ import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.context.NodeSettings;
 import io.reactorraft.internal.context.Searches;
 import io.reactorraft.internal.context.WarningTurns;
-import io.reactorraft.internal.directory.Advice;
 import io.reactorraft.internal.directory.Genesis;
 import io.reactorraft.internal.directory.PeerVerdict;
-import io.reactorraft.internal.peers.Refusals;
 import io.reactorraft.internal.proposal.KnownRules;
 import io.reactorraft.internal.proposal.PeerCalls;
 import io.reactorraft.internal.state.Program;
 import io.reactorraft.proto.Beginning;
 import io.reactorraft.proto.Entry;
-import io.reactorraft.proto.ForwardReply;
 import io.reactorraft.proto.ForwardRequest;
 import io.reactorraft.proto.Member;
 import io.reactorraft.proto.Standing;
@@ -24,13 +21,11 @@ import io.reactorraft.replicated.Roster;
 import io.reactorraft.spi.StartRefusedException;
 import io.reactorraft.spi.Transport;
 import io.reactorraft.spi.Transport.NotSentException;
-import io.reactorraft.spi.Transport.Refusal;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -38,7 +33,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -117,37 +111,6 @@ public final class FirstMembers {
                 .filter(each -> !each.id().equals(settings.id()))
                 .toList();
         this.patientRounds = 2 * settings.config().electionTimeout().toMillis() / PAUSE.toMillis();
-    }
-
-    /**
-     * The reply of another initial member, or the reason why there is none.
-     *
-     * @param reply null: it says nothing
-     * @param refusal of a group that takes this node for a removed member, or for one whose disk was lost; null: none
-     * @param trouble why this node cannot go on with it
-     */
-    private record Answer(
-            String name,
-            @Nullable ForwardReply reply,
-            @Nullable Refusal refusal,
-            String trouble) {
-
-        Beginning beginning() {
-            return reply == null ? Beginning.getDefaultInstance() : reply.getBeginning();
-        }
-
-        /** The member that answers, as it describes itself. */
-        Member self() {
-            return Objects.requireNonNull(reply).getMembers().getMembers(0);
-        }
-
-        boolean waits() {
-            return beginning().getWaits();
-        }
-
-        boolean hasGroup() {
-            return refusal != null || (reply != null && !waits());
-        }
     }
 
     /** Whether there is nobody to ask. */
@@ -262,15 +225,15 @@ public final class FirstMembers {
 
     private Mono<Optional<Entry>> round() {
         news = Sinks.empty();
-        Flux<Answer> ofSeeds = Flux.fromIterable(settings.seeds()).flatMap(seed -> ask(seedName(seed), "", seed));
-        Flux<Answer> ofOthers =
+        Flux<BootstrapReply> ofSeeds = Flux.fromIterable(settings.seeds()).flatMap(seed -> ask(seedName(seed), "", seed));
+        Flux<BootstrapReply> ofOthers =
                 Flux.fromIterable(others).flatMap(other -> ask(other.id(), other.id(), other.address()));
         return Mono.zip(ofSeeds.collectList(), ofOthers.collectList())
                 .flatMap(answers -> decide(answers.getT1(), answers.getT2()));
     }
 
     /** @param id of the member that is meant; empty: whoever answers */
-    private Mono<Answer> ask(String name, String id, String address) {
+    private Mono<BootstrapReply> ask(String name, String id, String address) {
         return PeerCalls.ping(node, address)
                 .timeout(
                         // A host that starts many groups answers late.
@@ -280,63 +243,45 @@ public final class FirstMembers {
                                 .minus(PAUSE),
                         Mono.error(() -> new NotSentException("no answer")),
                         timers)
-                .map(reply -> read(name, id, reply))
-                .onErrorResume(error -> Mono.just(failed(name, error)));
-    }
-
-    private static Answer read(String name, String id, ForwardReply reply) {
-        String answering = reply.getMembers().getMembers(0).getId();
-        Beginning beginning = reply.getBeginning();
-        if (beginning.getWaits() && beginning.getFoundersCount() == 0) {
-            return new Answer(name, null, null, "it asks to be let into a group; if that is gone, restart it");
-        }
-        return id.isEmpty() || id.equals(answering)
-                ? new Answer(name, reply, null, "it has yet to read who its members are")
-                : new Answer(name, null, null, "'" + answering + "' answers at its address");
-    }
-
-    private static Answer failed(String name, Throwable error) {
-        Refusal refusal = error instanceof NotSentException notSent ? notSent.refusal() : null;
-        boolean isOfAGroup = refusal != null && Refusals.kind(refusal) != StartRefusedException.Kind.FOREIGN;
-        String trouble = refusal == null ? String.valueOf(error.getMessage()) : refusal.reason();
-        return new Answer(name, null, isOfAGroup ? refusal : null, trouble);
+                .map(reply -> BootstrapReply.read(name, id, reply))
+                .onErrorResume(error -> Mono.just(BootstrapReply.failed(name, error)));
     }
 
     /** Empty: not yet. */
-    private Mono<Optional<Entry>> decide(List<Answer> ofSeeds, List<Answer> ofOthers) {
+    private Mono<Optional<Entry>> decide(List<BootstrapReply> ofSeeds, List<BootstrapReply> ofOthers) {
         rounds.incrementAndGet();
-        for (Answer answer : ofOthers) {
+        for (BootstrapReply answer : ofOthers) {
             Entry first = answer.beginning().getFirst();
             if (first.getIndex() == start.firstIndex() && first.getTerm() == Genesis.TERM && isNamedBy(first)) {
                 LOG.info("{} takes the group's first entry over from {}", settings.logPrefix(), answer.name());
                 return found(first);
             }
         }
-        List<Answer> all = Stream.concat(ofOthers.stream(), ofSeeds.stream()).toList();
-        for (Answer answer : all) {
-            String objection = own.hasState() ? objectionOf(answer) : "";
+        List<BootstrapReply> all = Stream.concat(ofOthers.stream(), ofSeeds.stream()).toList();
+        for (BootstrapReply answer : all) {
+            String objection = own.hasState() ? answer.objectionToRestored(settings, start.self()) : "";
             if (!objection.isEmpty()) {
                 return Mono.error(new StartRefusedException(StartRefusedException.Kind.WIPED, objection));
             }
         }
-        if (isCalledByItsGroup || all.stream().anyMatch(this::isToGoOnWith)) {
+        if (isCalledByItsGroup || all.stream().anyMatch(each -> each.hasGroupFor(own))) {
             return found(null);
         }
-        Predicate<Answer> isLost = each -> settings.foundWithout().contains(each.name());
-        List<Answer> waiting =
-                ofOthers.stream().filter(Answer::waits).filter(isLost.negate()).toList();
+        Predicate<BootstrapReply> isLost = each -> settings.foundWithout().contains(each.name());
+        List<BootstrapReply> waiting =
+                ofOthers.stream().filter(BootstrapReply::waits).filter(isLost.negate()).toList();
         List<String> reasons = new ArrayList<>();
         all.stream()
                 .filter(each -> !each.waits() && !isLost.test(each))
                 .forEach(each -> reasons.add(each.name() + " (" + each.trouble() + ")"));
         waiting.stream()
-                .filter(each -> !difference(each.beginning()).isEmpty())
-                .forEach(each -> reasons.add(each.name() + ", " + difference(each.beginning())));
+                .filter(each -> !each.differenceFrom(own).isEmpty())
+                .forEach(each -> reasons.add(each.name() + ", " + each.differenceFrom(own)));
         ofSeeds.stream()
                 .filter(each -> each.waits() && !rivalry(each, ofOthers).isEmpty())
                 .forEach(each -> reasons.add(each.name() + ", " + rivalry(each, ofOthers)));
         if (reasons.isEmpty()) {
-            isWriter = isToWrite(waiting.stream().map(Answer::name));
+            isWriter = isToWrite(waiting.stream().map(BootstrapReply::name));
             return isWriter ? found(first(waiting)) : Mono.empty();
         }
         tellWhoIsMissing(reasons);
@@ -344,18 +289,18 @@ public final class FirstMembers {
     }
 
     /** Why the node that waits at an address of {@code join} could bootstrap a second group; empty: it is one of the first members. */
-    private String rivalry(Answer seed, List<Answer> ofOthers) {
+    private String rivalry(BootstrapReply seed, List<BootstrapReply> ofOthers) {
         Member there = seed.self();
         if (settings.foundWithout().contains(there.getId())) {
             return "";
         }
-        String difference = difference(seed.beginning());
+        String difference = seed.differenceFrom(own);
         if (!difference.isEmpty()) {
             return difference + " (give all first members the same list)";
         }
         boolean isAnotherNode = Stream.concat(
                         Stream.of(start.self()),
-                        ofOthers.stream().filter(Answer::waits).map(Answer::self))
+                        ofOthers.stream().filter(BootstrapReply::waits).map(BootstrapReply::self))
                 .anyMatch(each -> each.getId().equals(there.getId())
                         && PeerVerdict.isAnother(each.getDataId(), there.getDataId()));
         if (isAnotherNode) {
@@ -372,63 +317,6 @@ public final class FirstMembers {
 
     private static String seedName(String address) {
         return "whoever is at " + address;
-    }
-
-    /** Whether there is a group. A restored directory needs one that knows it. Members of release 0.1 do not say whom they know. */
-    private boolean isToGoOnWith(Answer answer) {
-        ForwardReply reply = answer.reply();
-        return answer.hasGroup()
-                && (!own.hasState()
-                        || (reply != null
-                                && (!reply.hasBeginning() || answer.beginning().getFoundersCount() > 0)));
-    }
-
-    /**
-     * Why a group has no place for this directory, which was restored from a backup; empty: it has one, or this is no group. The state
-     * may be another one than the group's, so only a disk that the group knows goes on with it.
-     */
-    private String objectionOf(Answer answer) {
-        Refusal refusal = answer.refusal();
-        if (refusal != null) {
-            return refusal.isUnfounded() ? "" : refusal.reason();
-        }
-        List<Member> members = answer.beginning().getFoundersList();
-        boolean isKnown = members.isEmpty()
-                || members.stream()
-                        .anyMatch(each -> each.getId().equals(settings.id())
-                                && !PeerVerdict.isAnother(
-                                        each.getDataId(), start.self().getDataId()));
-        return answer.waits() || isKnown
-                ? ""
-                : "the group of " + answer.name()
-                        + " was bootstrapped without this directory, which was restored from a"
-                        + " backup. Nothing was changed. Keep " + settings.dataDir() + ", add '" + settings.id()
-                        + "' to the group (" + Advice.add(start.self()) + "), and start it with an empty one";
-    }
-
-    /** How another one differs that waits, too; empty: it was started for the same group. Else two might write a first entry each. */
-    private String difference(Beginning other) {
-        String theirs = describe(other);
-        String ours = describe(own);
-        if (!theirs.equals(ours)) {
-            return "which was started with the first members " + theirs + " instead of " + ours;
-        }
-        if (other.getState().equals(own.getState())) {
-            return "";
-        }
-        return other.hasState() && own.hasState()
-                ? "which was restored from another backup"
-                : "whose directory " + (other.hasState() ? "was restored from a backup" : "is empty")
-                        + ", while this one " + (own.hasState() ? "was restored from a backup" : "is empty");
-    }
-
-    private static String describe(Beginning of) {
-        String without = String.join(", ", new TreeSet<>(of.getWithoutList()));
-        String members = of.getFoundersList().stream()
-                .map(member -> member.getId() + (member.getLearner() ? " (learner)" : ""))
-                .sorted()
-                .collect(Collectors.joining(", "));
-        return members + (without.isEmpty() ? "" : " without " + without);
     }
 
     private Mono<Optional<Entry>> found(@Nullable Entry first) {
@@ -449,7 +337,7 @@ public final class FirstMembers {
     }
 
     /** Each member is where it says itself; the lists may differ in that. */
-    private Entry first(List<Answer> answers) {
+    private Entry first(List<BootstrapReply> answers) {
         Map<String, Member> said = new HashMap<>(Map.of(settings.id(), start.self()));
         answers.forEach(each -> said.put(each.name(), each.self()));
         List<Member> members = new ArrayList<>();
@@ -462,7 +350,7 @@ public final class FirstMembers {
                 members.add(there.toBuilder().setLearner(each.getLearner()).build());
             }
         }
-        int stateMachines = Stream.concat(Stream.of(own), answers.stream().map(Answer::beginning))
+        int stateMachines = Stream.concat(Stream.of(own), answers.stream().map(BootstrapReply::beginning))
                 .mapToInt(Beginning::getStateMachine)
                 .min()
                 .orElse(0);

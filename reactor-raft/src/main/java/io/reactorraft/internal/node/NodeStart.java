@@ -122,7 +122,7 @@ final class NodeStart<C, R> implements Disposable {
         }
         searches = true;
         if (recovery.committed() == 0) {
-            parts.applier().answerFrom(0); // it has no state to wait for
+            parts.applier().reads().answerFrom(0); // it has no state to wait for
         }
         parts.status().searches(others::alarms);
         running.add(others::leavePlace);
@@ -136,7 +136,7 @@ final class NodeStart<C, R> implements Disposable {
     private Mono<Void> restoreAndBegin() {
         return parts.snapshots()
                 .recover(recovery.snapshot())
-                .then(Mono.fromRunnable(() -> parts.applier().answerFrom(recovery.committed())))
+                .then(Mono.fromRunnable(() -> parts.applier().reads().answerFrom(recovery.committed())))
                 .then(Mono.<Void>fromRunnable(this::begin)
                         .subscribeOn(node.threads().loop()));
     }

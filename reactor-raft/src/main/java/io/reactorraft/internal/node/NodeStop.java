@@ -100,7 +100,7 @@ final class NodeStop {
         Runnable showCall = () -> LOG.warn(
                 "{} stops while this call runs: {}",
                 node.settings().logPrefix(),
-                parts.applier().whereabouts());
+                parts.applier().application().whereabouts());
         return Mono.when(
                 ended.timeout(patience, node.threads().timers()).onErrorComplete(), // a late loop tells those who wait
                 applied.timeout(

@@ -8,7 +8,6 @@ import io.reactorraft.core.RawNode;
 import io.reactorraft.core.StepOutcome;
 import io.reactorraft.internal.apply.AppendedProposals;
 import io.reactorraft.internal.apply.Applier;
-import io.reactorraft.internal.apply.ApplierHalt;
 import io.reactorraft.internal.apply.PendingProposal;
 import io.reactorraft.internal.apply.ProposalBudget;
 import io.reactorraft.internal.context.HostShare;
@@ -20,7 +19,6 @@ import io.reactorraft.spi.Metric;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Queue;
 import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
@@ -59,12 +57,9 @@ public final class PendingProposals<R> implements RunLoop.Turn {
     private final EntryLimit entryLimit;
     private final @Nullable LogPace pace; // of a temporary log
 
-    private final KnownRules rules;
-    private final SkipCheck skips;
-    private boolean letsCommandsStand;
+    private final ProposalAdmission admission;
     private boolean wasPending;
     private String followedId = "";
-    private final FirstCommands firstCommands;
     private final EarlyCommands earlyCommands;
     private final CommandGuard<R> guard;
     private final AppendedProposals<R> appended;
@@ -75,9 +70,6 @@ public final class PendingProposals<R> implements RunLoop.Turn {
 
     private volatile @Nullable RaftException refusal;
     private volatile boolean hasEnded;
-    private @Nullable ApplierHalt halt;
-    private ApplierHalt.@Nullable WayBack wayBack;
-    private long haltedNanos;
 
     /** {@code logBound}: see {@link LogPace}. */
     public PendingProposals(
@@ -91,9 +83,8 @@ public final class PendingProposals<R> implements RunLoop.Turn {
         this.forwarding = new Forwarding<>(node, members, applier.machines());
         this.outgoing = new OutgoingProposals<>(node, forwarding, this::park);
         this.entryLimit = new EntryLimit(node.settings(), node.services());
-        this.rules = new KnownRules(node, members, applier::view);
-        this.skips = new SkipCheck(node, members);
-        this.firstCommands = new FirstCommands(node, members, applier::view);
+        KnownRules rules = new KnownRules(node, members, applier::view);
+        this.admission = new ProposalAdmission(node, members, applier, budget, entryLimit, rules);
         this.earlyCommands = new EarlyCommands(node, applier::view, rules);
         this.guard = new CommandGuard<>(node, members, applier, incoming);
         this.appended = applier.appended();
@@ -162,7 +153,7 @@ public final class PendingProposals<R> implements RunLoop.Turn {
 
     @Override
     public boolean take(RawNode core) {
-        noticeHalt();
+        admission.detectHalt();
         outgoing.follow(core.leaderId(), incoming::add);
         RaftException ended = refusal;
         if (ended != null && !(core.role() == RaftRole.LEADER && servesOthersWhileStopping())) {
@@ -192,20 +183,6 @@ public final class PendingProposals<R> implements RunLoop.Turn {
         return guard.hasNext();
     }
 
-    /** While the applier is halted, a leader appends nothing but the entry that frees it. */
-    private void noticeHalt() {
-        ApplierHalt now = applier.halt();
-        ApplierHalt.WayBack known = applier.wayBack();
-        wayBack = known != null && known.from().equals(now) ? known : null;
-        if (!Objects.equals(now, halt)) {
-            halt = now;
-            haltedNanos = node.nanoTime();
-            if (now != null) {
-                appended.applierHalted(now);
-            }
-        }
-    }
-
     private void refuseWaiting(RaftException ended) {
         unpark();
         guard.releaseAll();
@@ -217,7 +194,7 @@ public final class PendingProposals<R> implements RunLoop.Turn {
 
     /** Bytes that this turn may append. Nothing waits that is going to be refused. */
     private long room(RawNode core) {
-        if (pace == null || halt != null) {
+        if (pace == null || admission.isHalted()) {
             return MAX_BATCH_BYTES;
         }
         long room = pace.room(core.term(), applier.view());
@@ -242,21 +219,21 @@ public final class PendingProposals<R> implements RunLoop.Turn {
         long bytes = 0;
         PendingProposal<R> proposal;
         while (entries.size() < MAX_BATCH && bytes < room && (proposal = guard.next()) != null) {
-            RaftException objection = objection(proposal, isFull);
+            RaftException objection = admission.objection(proposal, refusal, isFull);
             if (objection != null) {
                 refuse(proposal, objection);
             } else if (earlyCommands.isEarly(proposal.drafts(), node.settings().id())) {
                 awaitRules(proposal, node.settings().id());
-            } else if (wayBack == null && proposal.drafts().get(0).getKind() == Payload.Kind.SKIP) {
+            } else if (admission.delaysSkip(proposal)) {
                 parkOr(proposal, () -> budget.overloaded("the leader still reads its latest snapshot"));
             } else if (core.isTransferring()) {
                 parkOr(proposal, () -> budget.overloaded("the leader still hands its leadership over"));
-            } else if (halt == null && !node.lease().holds(core.term())) {
+            } else if (!admission.isHalted() && !node.lease().holds(core.term())) {
                 parkOr(proposal, () -> budget.overloaded(node.lease().whyNotHeld()));
             } else if (!guard.holds(proposal) && proposal.markAppended()) {
                 batch.add(proposal);
                 for (Payload draft : proposal.drafts()) {
-                    entries.add(stamp.on(completed(draft)));
+                    entries.add(stamp.on(admission.completed(draft)));
                     bytes += draft.getBody().size();
                 }
             }
@@ -268,21 +245,7 @@ public final class PendingProposals<R> implements RunLoop.Turn {
 
     /** Takes in which rules the members say they know. Loop only. */
     public void survey() {
-        letsCommandsStand = rules.letsCommandsStand();
-    }
-
-    private Payload completed(Payload proposed) {
-        Payload draft = proposed;
-        if (proposed.getKind() == Payload.Kind.SKIP && rules.undoes(proposed.getAbsentList())) {
-            draft = proposed.toBuilder()
-                    .setKind(Payload.Kind.UNDO)
-                    .clearHalted()
-                    .addAllHalted(skips.halted(proposed.getSkippedIndex()))
-                    .build();
-        } else if (proposed.getSessionId() > 0 && letsCommandsStand) {
-            draft = proposed.toBuilder().setStands(true).build();
-        }
-        return draft;
+        admission.survey();
     }
 
     private void append(RawNode core, List<PendingProposal<R>> batch, List<ByteString> entries) {
@@ -311,50 +274,6 @@ public final class PendingProposals<R> implements RunLoop.Turn {
         }
     }
 
-    /** Why a leader must not append this; null if it may. */
-    private @Nullable RaftException objection(PendingProposal<R> proposal, boolean isDiskFull) {
-        RaftException ended = refusal;
-        if (ended != null && !proposal.forwarded()) {
-            return ended;
-        }
-        Payload first = proposal.drafts().get(0);
-        ApplierHalt halted = halt;
-        if (first.getKind() == Payload.Kind.SKIP) {
-            return objectionToSkip(first);
-        }
-        if (halted != null) {
-            return halted.refusal();
-        }
-        RaftException early = tooEarly(first, node.settings().id());
-        if (early != null) {
-            return early;
-        }
-        for (Payload draft : proposal.drafts()) {
-            RaftException.Rejected tooLarge = entryLimit.objection(EntryLimit.bytes(draft));
-            if (tooLarge != null) {
-                return tooLarge;
-            }
-        }
-        return isDiskFull
-                ? budget.diskFull(node.settings().id(), node.services().log().whyFull())
-                : null;
-    }
-
-    private @Nullable RaftException objectionToSkip(Payload skip) {
-        RaftException objection = skips.objection(skip, halt, node.nanoTime() - haltedNanos);
-        return objection != null || wayBack == null || !rules.undoes(skip.getAbsentList())
-                ? objection
-                : skips.objectionToUndo(skip, wayBack);
-    }
-
-    private @Nullable RaftException tooEarly(Payload first, String leaderId) {
-        return switch (first.getKind()) {
-            case COMMAND -> firstCommands.objection(leaderId);
-            case SKIP -> skips.objectionToForwarding(first, leaderId);
-            default -> null;
-        };
-    }
-
     /** It is tried again at the next tick, unless the group has been without its part or its version for too long. */
     private void awaitRules(PendingProposal<R> proposal, String leaderId) {
         parkOr(proposal, () -> earlyCommands.refusal(proposal.drafts(), leaderId));
@@ -368,7 +287,7 @@ public final class PendingProposals<R> implements RunLoop.Turn {
         } else if (leader == null || leaderId.equals(id)) {
             park(proposal);
         } else if (!proposal.isDone()) {
-            RaftException early = tooEarly(proposal.drafts().get(0), leaderId);
+            RaftException early = admission.tooEarly(proposal.drafts().get(0), leaderId);
             if (early != null) {
                 refuse(proposal, early);
             } else if (earlyCommands.isEarly(proposal.drafts(), leaderId)) {
@@ -424,7 +343,7 @@ public final class PendingProposals<R> implements RunLoop.Turn {
 
     /** Once a tick: parked proposals are tried again, late ones told. */
     public void tick() {
-        firstCommands.listen();
+        admission.tick();
         long now = node.nanoTime();
         appended.tick(now);
         outgoing.tick(now);

@@ -128,7 +128,7 @@ public final class PendingReads implements RunLoop.Turn {
 
     /** Takes a read of the local state, whatever it is worth, with the same limits as the others. */
     void submitLocal(PendingRead read, long leastIndex) {
-        if (applier.readsHeld() >= node.config().maxPendingReads()) {
+        if (applier.reads().count() >= node.config().maxPendingReads()) {
             read.fail(overloaded());
             return;
         }
@@ -138,7 +138,7 @@ public final class PendingReads implements RunLoop.Turn {
         if (ended != null) {
             read.fail(ended); // the loop may have told the others by now
         } else {
-            applier.answer(alone);
+            applier.reads().answer(alone);
         }
     }
 
@@ -183,7 +183,7 @@ public final class PendingReads implements RunLoop.Turn {
         if (round != null && round.isForgotten(core)) {
             askAgain(round);
         }
-        boolean room = applier.readsHeld() < node.config().maxPendingReads();
+        boolean room = applier.reads().count() < node.config().maxPendingReads();
         if (round == null && room && !isKeptApart && !waiting.isEmpty() && hasServingLeader(core)) {
             ask(core, new ArrayList<>(waiting));
         }
@@ -269,7 +269,7 @@ public final class PendingReads implements RunLoop.Turn {
             handedOver.poll();
         }
         handedOver.add(confirmed);
-        applier.answer(confirmed);
+        applier.reads().answer(confirmed);
     }
 
     /** Forgets the local reads that are answered, and returns whether others wait. Local reads do not wake the loop. Any thread. */

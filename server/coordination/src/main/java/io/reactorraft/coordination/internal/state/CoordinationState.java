@@ -12,13 +12,11 @@ import io.reactorraft.StateMachine;
 import io.reactorraft.coordination.internal.rules.Limits;
 import io.reactorraft.coordination.internal.rules.Rules;
 import io.reactorraft.coordination.internal.state.LockTable.Request;
-import io.reactorraft.coordination.proto.Acquire;
 import io.reactorraft.coordination.proto.Command;
 import io.reactorraft.coordination.proto.End;
 import io.reactorraft.coordination.proto.Free;
 import io.reactorraft.coordination.proto.Kind;
 import io.reactorraft.coordination.proto.Open;
-import io.reactorraft.coordination.proto.Release;
 import io.reactorraft.coordination.proto.Result;
 import io.reactorraft.coordination.proto.Result.Outcome;
 import io.reactorraft.coordination.proto.Result.Reason;
@@ -59,10 +57,10 @@ public final class CoordinationState implements StateMachine<Command, Result>, C
     private final Host host = new Host();
     private final LockTable locks = new LockTable(false, host);
     private final LockTable leaderships = new LockTable(true, host);
-    private final RequestNumbers requestNumbers = new RequestNumbers(this::names);
     private final JobMemory jobs = new JobMemory(host);
     private final JobClaims jobClaims = new JobClaims(jobs);
     private final CopyOnWriteArrayList<StateListener> listeners = new CopyOnWriteArrayList<>();
+    private final LockRequests requests = new LockRequests(sessions, this::names, listeners);
     private final Owners owners = new LiveOwners(sessions, locks, leaderships);
     private final MapTable map = new MapTable(fences, host::nextNumber, owners, listeners);
     private final int firstVersion;
@@ -256,8 +254,8 @@ public final class CoordinationState implements StateMachine<Command, Result>, C
             case OPEN -> open(command.getOpen());
             case BEAT -> beat(command.getBeat().getSession());
             case END -> end(command.getEnd());
-            case ACQUIRE -> acquire(command.getAcquire());
-            case RELEASE -> release(command.getRelease());
+            case ACQUIRE -> requests.acquire(command.getAcquire(), host.rules);
+            case RELEASE -> requests.release(command.getRelease(), host.rules);
             case PUT -> map.put(command.getPut());
             case JOB -> host.rules == Rules.FIRST ? Results.FIRST_RULES : jobs.apply(command.getJob(), host.rules);
             case FREE -> host.rules == Rules.FIRST ? Results.FIRST_RULES : free(command.getFree());
@@ -333,54 +331,6 @@ public final class CoordinationState implements StateMachine<Command, Result>, C
         listeners.forEach(each -> each.ended(id));
         changed();
         return done(session.beat());
-    }
-
-    private Result acquire(Acquire acquire) {
-        Commands.requireLength("the name of a " + word(acquire.getKind()), acquire.getName());
-        OwnerSession session = sessions.get(acquire.getSession());
-        if (session == null || session.isRevoked()) {
-            return answer(Outcome.NO_SESSION, 0);
-        }
-        if (session.closed().contains(acquire.getRequest())) {
-            return refused(Reason.OVER, host.rules);
-        }
-        LockTable names = names(acquire.getKind());
-        Request request = new Request(session.id(), acquire.getRequest());
-        String mistake = requestNumbers.whyNotAcquire(session, acquire, host.rules);
-        if (mistake != null) {
-            return Results.mistake(mistake);
-        }
-        long fence = names.acquire(request, acquire.getName(), !acquire.getIfFree());
-        requestNumbers.markUsed(session, request.number(), host.rules);
-        if (fence != 0) {
-            changed(acquire.getKind());
-            return done(fence);
-        }
-        if (acquire.getIfFree()) {
-            names.release(request, acquire.getName()); // it may have waited before
-            requestNumbers.close(session, request.number(), host.rules);
-            listeners.forEach(each -> each.closed(request)); // it may still wait on another member
-            return refused(Reason.TAKEN, host.rules);
-        }
-        changed(acquire.getKind()); // the owner of a job may move it to this session
-        return answer(Outcome.WAITING, 0);
-    }
-
-    private Result release(Release release) {
-        OwnerSession session = sessions.get(release.getSession());
-        if (session == null) {
-            return answer(Outcome.NO_SESSION, 0);
-        }
-        String mistake = requestNumbers.whyNotRelease(release, host.rules);
-        if (mistake != null) {
-            return Results.mistake(mistake);
-        }
-        requestNumbers.close(session, release.getRequest(), host.rules); // first, since version 1 may refuse
-        Request request = new Request(session.id(), release.getRequest());
-        names(release.getKind()).release(request, release.getName());
-        listeners.forEach(each -> each.closed(request));
-        changed(release.getKind());
-        return done(0);
     }
 
     /**
@@ -479,18 +429,7 @@ public final class CoordinationState implements StateMachine<Command, Result>, C
         return takesBatches;
     }
 
-    /** Locks change too often to tell everybody, and nobody asks who has one. */
-    private void changed(Kind kind) {
-        if (kind == Kind.LEADERSHIP) {
-            changed();
-        }
-    }
-
     private void changed() {
         listeners.forEach(StateListener::changed);
-    }
-
-    static String word(Kind kind) {
-        return kind == Kind.LEADERSHIP ? "leadership" : "lock";
     }
 }

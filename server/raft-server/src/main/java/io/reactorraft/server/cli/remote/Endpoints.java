@@ -13,7 +13,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.ConnectException;
 import java.net.URI;
-import java.net.UnknownHostException;
 import java.net.http.HttpClient;
 import java.net.http.HttpConnectTimeoutException;
 import java.net.http.HttpRequest;
@@ -23,7 +22,6 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandler;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.net.http.HttpTimeoutException;
-import java.nio.channels.UnresolvedAddressException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -228,21 +226,21 @@ public final class Endpoints {
                     return answer;
                 }
                 byte[] why = body.bytes().apply(answer.body());
-                last = refusedBy(request, member, answer.statusCode(), why, unknown == null);
+                last = Failures.refusedBy(request, member, answer.statusCode(), why, unknown == null);
                 refusal = longer(refusal, MARGIN.plusNanos((System.nanoTime() - begun) * 5 / 4));
             } catch (RequestFailedException silent) {
                 last = silent;
             } catch (ConnectException | HttpConnectTimeoutException unreachable) {
-                last = unreachable(member, unreachable);
+                last = Failures.unreachable(member, unreachable);
             } catch (IOException lost) {
                 boolean isCutShort = lost instanceof HttpTimeoutException && deadline - begun < PAUSE.toNanos();
-                last = clearer(last, lost(request, member, lost), isCutShort);
+                last = clearer(last, Failures.lost(request, member, lost), isCutShort);
                 strangers += ClientSecurity.refusal(lost) == null ? 0 : 1;
                 if (strangers == members.size()) { // none of them will change its mind
                     throw new RequestFailedException(ExitCode.REFUSED, String.valueOf(last.getMessage()));
                 }
             } catch (InterruptedException interrupted) {
-                throw interrupted(request);
+                throw Failures.interrupted(request);
             }
             if (!mayTryAgain(request, last)) {
                 throw last;
@@ -276,16 +274,6 @@ public final class Endpoints {
 
     private static Duration left(long deadline) {
         return longer(LEAST, Duration.ofNanos(deadline - System.nanoTime()));
-    }
-
-    private static RequestFailedException unreachable(URI member, IOException unreachable) {
-        String why = "";
-        for (Throwable each = unreachable; each != null; each = each.getCause()) {
-            if (each instanceof UnresolvedAddressException || each instanceof UnknownHostException) {
-                why = ": this machine knows no such host";
-            }
-        }
-        return new RequestFailedException(ExitCode.NOT_APPLIED, member + " cannot be reached" + why);
     }
 
     private <T> HttpResponse<T> answer(Request request, URI member, Duration within, Body<T> body)
@@ -325,7 +313,7 @@ public final class Endpoints {
             if (ClientSecurity.refusal(lost) != null) {
                 throw lost;
             }
-            why = reason(lost);
+            why = Failures.reason(lost);
         }
         throw new RequestFailedException(ExitCode.NOT_APPLIED, member + " does not say that it lives: " + why);
     }
@@ -356,26 +344,6 @@ public final class Endpoints {
 
     private static Duration shorter(Duration one, Duration other) {
         return one.compareTo(other) < 0 ? one : other;
-    }
-
-    private static String reason(IOException lost) {
-        return lost.getMessage() == null ? lost.getClass().getSimpleName() : lost.getMessage();
-    }
-
-    private static RequestFailedException lost(Request request, URI member, IOException lost) {
-        String stranger = ClientSecurity.refusal(lost);
-        if (stranger != null) {
-            return new RequestFailedException(ExitCode.NOT_APPLIED, "no TLS with " + member + ": " + stranger);
-        }
-        String why = reason(lost) + (speaksTlsPerhaps(member, lost) ? "; if it speaks TLS, write https://" : "");
-        return request.changes()
-                ? new RequestFailedException(ExitCode.UNKNOWN, member + " did not answer: " + why + MAY_HAVE_BEEN_MADE)
-                : new RequestFailedException(ExitCode.NOT_APPLIED, member + " did not answer: " + why);
-    }
-
-    /** So Java says that a connection was closed without an answer. */
-    private static boolean speaksTlsPerhaps(URI member, IOException lost) {
-        return member.getScheme().equals("http") && reason(lost).contains("received no bytes");
     }
 
     private static boolean mayTryAgain(Request request, RequestFailedException failed) {
@@ -428,56 +396,20 @@ public final class Endpoints {
             if (answer.statusCode() == 200) {
                 return Json.parse(answer.body());
             }
-            RequestFailedException said = refusedBy(get, member, answer.statusCode(), answer.body(), true);
+            RequestFailedException said = Failures.refusedBy(get, member, answer.statusCode(), answer.body(), true);
             refused = said.exitCode() == ExitCode.REFUSED;
             silence = String.valueOf(said.getMessage());
             return null;
         } catch (ConnectException | HttpConnectTimeoutException unreachable) {
-            why = unreachable(member, unreachable);
+            why = Failures.unreachable(member, unreachable);
         } catch (IOException none) {
-            why = lost(get, member, none);
+            why = Failures.lost(get, member, none);
         } catch (InterruptedException interrupted) {
-            why = interrupted(get);
+            why = Failures.interrupted(get);
         }
         if (!refused) { // a member that refused says more than one that cannot be reached
             silence = String.valueOf(why.getMessage());
         }
         return null;
-    }
-
-    private static RequestFailedException interrupted(Request request) {
-        Thread.currentThread().interrupt();
-        return new RequestFailedException(request.changes() ? ExitCode.UNKNOWN : ExitCode.NOT_APPLIED, "interrupted");
-    }
-
-    /** The refusal of a member, as an exit code and a line. */
-    private static RequestFailedException refusedBy(
-            Request request, URI member, int status, byte[] body, boolean first) {
-        JsonNode problem;
-        try {
-            problem = Json.parse(body);
-        } catch (IOException notAProblem) {
-            problem = Json.object(); // a proxy's page, and nothing of it helps
-        }
-        String type = problem.path("type").asText("");
-        String name = type.substring(type.lastIndexOf(':') + 1);
-        String field = problem.path("field").asText("");
-        String detail = problem.path("detail").asText(member + " answered " + status);
-        String line = (field.isEmpty() ? "" : field + ": ")
-                + detail
-                + (name.isEmpty() ? "" : " (" + name + ")")
-                + (status == 401 ? "; --token-file or --profile gives it" : "");
-        int code = code(status, name, problem.path("applied").asText(request.changes() ? "" : "no"));
-        boolean over = code == ExitCode.UNKNOWN && status < 500;
-        return new RequestFailedException(code, line, name, first ? field : "", over);
-    }
-
-    private static int code(int status, String name, String applied) {
-        if (applied.equals("unknown") || (status >= 500 && applied.isEmpty())) {
-            return ExitCode.UNKNOWN;
-        }
-        // A leader whose disk is full hands over: another one takes what it refused.
-        boolean passing = status == 502 || status == 503 || status == 504 || name.equals("disk-full");
-        return passing ? ExitCode.NOT_APPLIED : ExitCode.REFUSED;
     }
 }
