@@ -35,13 +35,13 @@ import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
 
 /**
- * Puts a {@link RaftNode} together; made by {@link RaftNode#builder}.
+ * Builds a {@link RaftNode}. Get a builder from {@link RaftNode#builder}.
  *
- * <p>Only {@link #dataDir} and {@link #members} are needed, and with a {@link Discovery} not even these: transport and log are found on the class path. Nothing is
- * opened before {@link RaftNode#start}.
+ * <p>A node with fixed members needs only {@link #dataDir} and {@link #members}, and a node with a {@link Discovery} needs neither.
+ * The transport and the log are found on the class path. No file or port is opened before {@link RaftNode#start}.
  */
 public final class RaftNodeBuilder<C, R> {
-    /** Parts that a group may have beside the application's own state. */
+    /** The maximum number of parts, not counting the application's own state machine. */
     static final int MAX_PARTS = 100;
 
     private final String id;
@@ -94,7 +94,7 @@ public final class RaftNodeBuilder<C, R> {
         return this;
     }
 
-    /** A node with fixed members is made by this maker, which chooses its threads. */
+    /** Sets the factory that creates a node with fixed members and chooses its threads. */
     RaftNodeBuilder<C, R> hostedBy(NodeFactory.Maker maker) {
         this.maker = maker;
         this.isHosted = true;
@@ -102,8 +102,8 @@ public final class RaftNodeBuilder<C, R> {
     }
 
     /**
-     * With a {@link Discovery}: how long an instance without a group waits before it agrees to a bootstrap. Take the age of the oldest
-     * answer that the list may give, plus 5 s. 40 s unless set; below 30 s only for development.
+     * Sets how long an instance with a {@link Discovery} searches for a group before it agrees to bootstrap one. Use the time by which
+     * the list of instances can be out of date, plus 5 s. The default is 40 s. Use less than 30 s only for development.
      */
     public RaftNodeBuilder<C, R> settle(Duration settle) {
         if (settle.compareTo(Duration.ofSeconds(1)) < 0 || settle.compareTo(Duration.ofHours(1)) > 0) {
@@ -113,7 +113,7 @@ public final class RaftNodeBuilder<C, R> {
         return this;
     }
 
-    /** With a {@link Discovery}: the number of voters in a large group, 3 or 5. 5 unless set. */
+    /** Sets the maximum number of voters in a group with a {@link Discovery}: 3 or 5. The default is 5. */
     public RaftNodeBuilder<C, R> maxVoters(int maxVoters) {
         if (maxVoters != 3 && maxVoters != 5) {
             throw BuilderChecks.refusal("maxVoters", "must be 3 or 5, got " + maxVoters);
@@ -123,38 +123,38 @@ public final class RaftNodeBuilder<C, R> {
     }
 
     /**
-     * With a {@link Discovery}: accepts that the state is lost with the last instance, and its latest writes with a majority of the voters.
-     * A state machine or a {@link #part} needs this, unless it {@linkplain StateMachine#acceptsLoss accepts the loss} itself.
+     * Accepts that a group with a {@link Discovery} loses its state with its last instance, and its latest writes with a majority of its
+     * voters. This is required unless the state machine and each {@link #part} {@linkplain StateMachine#acceptsLoss accept the loss}.
      */
     public RaftNodeBuilder<C, R> stateMayBeLost() {
         this.stateMayBeLost = true;
         return this;
     }
 
-    /** With a {@link Discovery}, instead of the transport on the class path: makes one for each membership. The node closes each. */
+    /** Supplies a new transport each time a node with a {@link Discovery} becomes a member. The node closes each transport. */
     public RaftNodeBuilder<C, R> transports(Supplier<? extends Transport> transports) {
         this.transports = transports;
         return this;
     }
 
-    /** The same for the log. Its directory is never opened a second time, so it needs no fsync. */
+    /** Like {@link #transports}, for the log. The log's directory is never reopened, so the log needs no fsync. */
     public RaftNodeBuilder<C, R> logStores(Supplier<? extends LogStore> logStores) {
         this.logStores = logStores;
         return this;
     }
 
-    /** The same for the snapshots. */
+    /** Like {@link #transports}, for the snapshot store. */
     public RaftNodeBuilder<C, R> snapshotStores(Supplier<? extends SnapshotStore> snapshotStores) {
         this.snapshotStores = snapshotStores;
         return this;
     }
 
     /**
-     * Where log and snapshots lie. Belongs to this node alone, for ever; if groups of one process share a {@link #logStore}, to all
-     * nodes of that process, which have one id and one cluster id.
+     * Sets the directory for the log and the snapshots. No other node may ever use it, except that groups which share a {@link
+     * #logStore} in one process also share the directory. Their nodes must have the same node id and cluster id.
      *
-     * <p>With a {@link Discovery}, each membership makes a temporary directory in this one, and removes it at its end. {@code
-     * java.io.tmpdir} unless set.
+     * <p>A node with a {@link Discovery} creates a temporary subdirectory for each membership, and deletes it when the membership ends.
+     * For such a node, the default is {@code java.io.tmpdir}.
      */
     public RaftNodeBuilder<C, R> dataDir(Path dataDir) {
         this.dataDir = dataDir;
@@ -162,24 +162,24 @@ public final class RaftNodeBuilder<C, R> {
     }
 
     /**
-     * The members that found the group, each {@code id=host:port}, the same ids on every one of them. With an empty data directory
-     * the node waits until each of them has answered: then they bootstrap the group together, or it joins the one that somebody
-     * belongs to. Afterwards the log knows the members, and these are further places to look for them.
+     * Sets the initial members, each as {@code id=host:port}. All members must list the same ids. A node with an empty data directory
+     * joins the group if a listed member already belongs to one. Otherwise the members bootstrap the group once all have responded.
+     * After that, the log stores the membership, and this list only provides more addresses to try.
      */
     public RaftNodeBuilder<C, R> members(String... members) {
         return members(java.util.Arrays.stream(members).map(Member::parse).toList());
     }
 
-    /** As {@link #members(String...)}. */
+    /** Sets the initial members. See {@link #members(String...)}. */
     public RaftNodeBuilder<C, R> members(List<Member> members) {
         this.members = List.copyOf(members);
         return this;
     }
 
     /**
-     * Ids of {@link #members} that are lost before the bootstrap: the others bootstrap the group without them. Only for members
-     * that certainly hold no data. They may join later, with empty directories. If the group begins with a state ({@link #found}), have
-     * them added first ({@link Membership#add}).
+     * Bootstraps the group without the {@link #members} that have these ids. Use this only for lost members that certainly hold no data.
+     * They can join later with empty data directories. If the group has an initial state ({@link #found}), first add them with {@link
+     * Membership#add}.
      */
     public RaftNodeBuilder<C, R> foundWithout(String... ids) {
         this.foundWithout = Set.copyOf(List.of(ids));
@@ -187,8 +187,8 @@ public final class RaftNodeBuilder<C, R> {
     }
 
     /**
-     * Members to ask to be let in, each {@code host:port}, where this node is none of those that start the group. Needs
-     * {@link #address}. Counts for an empty data directory only; it is a voter once it has caught up.
+     * Joins an existing group through these members, each given as {@code host:port}. This requires {@link #address}, and has an effect
+     * only if the data directory is empty. The node becomes a voter once it has caught up.
      */
     public RaftNodeBuilder<C, R> join(String... seeds) {
         this.seeds = List.of(seeds);
@@ -196,7 +196,7 @@ public final class RaftNodeBuilder<C, R> {
         return this;
     }
 
-    /** As {@link #join}, and stays without a vote. */
+    /** Like {@link #join}, but the node remains a learner, which does not vote. */
     public RaftNodeBuilder<C, R> joinAsLearner(String... seeds) {
         this.seeds = List.of(seeds);
         this.joinsAsLearner = true;
@@ -204,61 +204,65 @@ public final class RaftNodeBuilder<C, R> {
     }
 
     /**
-     * The last resort, where a majority of the members is lost for good: this node goes on alone, as the group's only member,
-     * with all that its log holds. What only others had is lost, which is why the one whose log is furthest is to be taken;
-     * and the others, should they still run, are left behind: nobody of the group talks to them again.
+     * Makes this node the only member of its group, as a last resort after a majority is permanently lost. Entries that only other
+     * members had are lost, so choose the node with the most recent log. The group rejects former members that are still running.
      *
-     * <p>Happens once: where this node's log ends at {@code lastIndex}. Anywhere else, and at every later start, it does
-     * nothing but warn. New members then join as ever.
+     * <p>This takes effect once, and only if this node's log ends at {@code lastIndex}. Otherwise, and at every later start, the node
+     * only logs a warning. New members can then join as usual.
      *
-     * @param nodeId this node's id; that of another one does nothing here
-     * @param report is told in a few lines what was done; on threads of the node's own, and must be quick
+     * @param nodeId the id of the node that continues. The call has no effect on any other node
+     * @param report receives a few lines that describe what was done. It runs on the node's threads, and must return quickly
      */
     public RaftNodeBuilder<C, R> forceNewCluster(String nodeId, long lastIndex, Consumer<String> report) {
         this.force = new NodeSettings.Force(nodeId, lastIndex, report);
         return this;
     }
 
-    /** Where peers reach this node, {@code host:port}; unless set, what {@link #members} says of it, or the address
-     * that the {@link Discovery} lists for this machine. */
+    /** Sets the {@code host:port} at which peers reach this node. By default it comes from {@link #members} or the {@link Discovery}. */
     public RaftNodeBuilder<C, R> address(String address) {
         this.address = address;
         return this;
     }
 
-    /** Where this node listens, {@code host:port}; unless set, at its address. With a store and no address, port 0 takes a free port. */
+    /**
+     * Sets the {@code host:port} to bind, by default the node's address. With discovery through a store and no {@link #address}, port 0
+     * selects a free port.
+     */
     public RaftNodeBuilder<C, R> listen(String listen) {
         this.listen = listen;
         return this;
     }
 
-    /** Something all members may know of this one, for instance {@code http} and a URL. */
+    /** Adds metadata about this node that all members can read, for example the key {@code http} with a URL. */
     public RaftNodeBuilder<C, R> tag(String key, String value) {
         tags.put(key, value);
         return this;
     }
 
-    /** Keeps clusters apart: members of another one are refused. Unless set, the first of {@link Discovery#serviceNames}, or {@code default}. */
+    /**
+     * Sets the cluster id. Peers with another cluster id are rejected. The default is the first of {@link Discovery#serviceNames}, or
+     * else {@code default}.
+     */
     public RaftNodeBuilder<C, R> clusterId(String clusterId) {
         this.clusterId = clusterId;
         return this;
     }
 
-    /** Keeps the groups of one cluster apart. {@code default} unless set. */
+    /** Sets the id that distinguishes this group from the other groups of the cluster. The default is {@code default}. */
     public RaftNodeBuilder<C, R> groupId(String groupId) {
         this.groupId = groupId;
         return this;
     }
 
     /**
-     * Adds a part to the group's state: a state machine beside the application's own, with its own commands, results and version. {@link
-     * RaftNode#part} gives access to it. All share one leader, one log and one snapshot.
+     * Adds a part: an additional state machine with its own commands, results and version. Access it through {@link RaftNode#part}. All
+     * state machines of a group share one leader, one log and one snapshot.
      *
-     * <p>The group begins with the part once all members know it. After that no member starts without it, and none goes back to a
-     * release that knows no parts.
+     * <p>The group activates the part once all members have it. After that, no member can start without the part, or roll back to a
+     * release that does not support parts.
      *
-     * @param name the same on all members, and for ever
-     * @throws IllegalArgumentException if there is a part of this name already, or too many
+     * @param name must be the same on all members, and must never change
+     * @throws IllegalArgumentException if the name is already in use, or if there are too many parts
      */
     public RaftNodeBuilder<C, R> part(String name, StateMachine<?, ?> part) {
         requireName("the name of a part", name);
@@ -276,68 +280,68 @@ public final class RaftNodeBuilder<C, R> {
     }
 
     /**
-     * A leader hands over to a fit voter with a higher priority, once its running jobs have ended. The highest priority campaigns
-     * first in a new group, but every voter may lead. 0 unless set; may be negative.
+     * Sets this node's priority, which is 0 by default and may be negative. A leader hands over to a healthy voter with a higher
+     * priority once its running jobs have ended. In a new group, the highest priority campaigns first, but any voter may lead.
      */
     public RaftNodeBuilder<C, R> leaderPriority(int priority) {
         this.leaderPriority = priority;
         return this;
     }
 
-    /** Times and limits. */
+    /** Sets the timeouts and limits. */
     public RaftNodeBuilder<C, R> config(RaftConfig config) {
         this.config = config;
         return this;
     }
 
-    /** Instead of the transport on the class path; its maker closes it. */
+    /** Uses this transport instead of the one on the class path. The caller must close it. */
     public RaftNodeBuilder<C, R> transport(Transport transport) {
         this.transport = transport;
         return this;
     }
 
-    /** Instead of the log on the class path; its maker closes it. */
+    /** Uses this log store instead of the one on the class path. The caller must close it. */
     public RaftNodeBuilder<C, R> logStore(LogStore logStore) {
         this.logStore = logStore;
         this.ownsLogStore = false;
         return this;
     }
 
-    /** Instead of the log on the class path; the node closes it, so it is for one alone. */
+    /** Like {@link #logStore}, but the node closes the log store, so no other node may share it. */
     public RaftNodeBuilder<C, R> ownLogStore(LogStore logStore) {
         this.logStore = logStore;
         this.ownsLogStore = true;
         return this;
     }
 
-    /** Instead of the snapshots on the class path; its maker closes it. */
+    /** Uses this snapshot store instead of the one on the class path. The caller must close it. */
     public RaftNodeBuilder<C, R> snapshotStore(SnapshotStore snapshotStore) {
         this.snapshotStore = snapshotStore;
         return this;
     }
 
-    /** Where measurements go. Nowhere unless set. */
+    /** Sets where the node records its metrics. By default, no metrics are recorded. */
     public RaftNodeBuilder<C, R> metrics(RaftMetrics metrics) {
         this.metrics = metrics;
         return this;
     }
 
-    /** Who follows proposals across members. Nobody unless set. */
+    /** Sets how proposals are traced across members. By default, tracing is off. */
     public RaftNodeBuilder<C, R> tracing(Tracing tracing) {
         this.tracing = tracing;
         return this;
     }
 
-    /** Where publishers signal, through one worker. Unless set, on threads of the node's own, which must not be blocked. */
+    /** Emits the node's signals on one worker of this scheduler. The default is the node's own threads, which you must not block. */
     public RaftNodeBuilder<C, R> signalOn(Scheduler scheduler) {
         this.signals = scheduler;
         return this;
     }
 
     /**
-     * The node, not yet started.
+     * Creates the node without starting it.
      *
-     * @throws IllegalArgumentException where something is missing or contradictory, naming it
+     * @throws IllegalArgumentException if a setting is missing or contradicts another. The message names the setting
      */
     public RaftNode<C, R> build() {
         RaftVersion.log(groupId);
@@ -360,25 +364,24 @@ public final class RaftNodeBuilder<C, R> {
     }
 
     /**
-     * Instead of {@link #build}: makes an empty data directory that of a member of a new group, which begins with this state
-     * and not with none. Do it with the same state, byte for byte, for each of {@link #members}, before any of them starts. Then build
-     * and start them as usual. The group begins once all of them have answered, or those without {@link #foundWithout}. Completes once
-     * the state is durable, on the snapshot store's thread.
+     * Writes the initial state of a new group into an empty data directory. Call this with exactly the same bytes for each of the {@link
+     * #members}, before any of them starts. Then build and start the nodes as usual. The group bootstraps once all members have
+     * responded, except those in {@link #foundWithout}. Completes on the snapshot store's thread once the state is durable.
      *
-     * <p>Errors: {@link io.reactorraft.spi.StartRefusedException} where the directory is not empty, or cannot be used; that
-     * of {@code state}. What was begun then is not to be used: empty the directory, and do it again.
+     * <p>Fails with {@link io.reactorraft.spi.StartRefusedException} if the directory is not empty or not usable, or with the error of
+     * {@code state}. Do not use a partly written directory: empty it, and try again.
      *
-     * @param state as {@link StateMachine#snapshot} emits it
-     * @throws IllegalArgumentException as {@link #build}
+     * @param state the bytes that {@link StateMachine#snapshot} has emitted
+     * @throws IllegalArgumentException in the same cases as {@link #build}
      */
     public Mono<Void> found(Flux<ByteBuffer> state) {
         return found(state, Map.of());
     }
 
     /**
-     * The same, if the group begins with a state of its parts, too.
+     * Like {@link #found(Flux)}, with initial states for the parts as well.
      *
-     * @param ofParts by the name of each {@link #part}, what its state machine emitted; parts that are not named begin anew
+     * @param ofParts the snapshot of each {@link #part}, by its name. A part that is not listed starts empty
      */
     public Mono<Void> found(Flux<ByteBuffer> state, Map<String, Flux<ByteBuffer>> ofParts) {
         NodeSettings settings = settings();
