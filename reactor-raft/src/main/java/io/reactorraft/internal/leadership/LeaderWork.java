@@ -42,7 +42,7 @@ public final class LeaderWork {
         this.members = members;
         // One value for each leadership. A later term is another leadership, even if the loss in between was not seen.
         this.terms = broadcaster
-                .ahead()
+                .leaderWorkFlux()
                 .distinctUntilChanged(seen -> seen.leading() ? (Long) seen.term() : (Long) NOT_LEADING);
     }
 

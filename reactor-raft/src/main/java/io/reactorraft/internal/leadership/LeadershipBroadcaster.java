@@ -7,21 +7,20 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Sinks;
 
 /**
- * The hot stream of {@link Leadership}. The loop shows changes, and the signal thread emits them, so that a subscriber
- * that blocks delays only other subscribers.
+ * The hot stream of {@link Leadership}. The run loop publishes each change, and the node's signal thread emits it. So a subscriber
+ * that blocks delays other subscribers, but never Raft.
  *
- * <p>Every change goes to {@link #ahead} first and to {@link #flux} after it: leader-only work has been cancelled
- * before anybody is shown the loss.
+ * <p>Every change goes to {@link #leaderWorkFlux} first, and then to {@link #flux}. So leader-only work is cancelled before any
+ * other subscriber learns that the leadership was lost.
  *
- * <p>The sinks replay their latest value. {@code onBackpressureLatest} in front of each public subscriber keeps one
- * value for it. Subscriptions happen on the signal thread, too, so the first value and later ones cannot overtake each
- * other.
+ * <p>A new subscriber receives the latest value. For a slow subscriber, {@code onBackpressureLatest} keeps only the newest value.
+ * Subscribing also happens on the signal thread, so the first value and later values always arrive in order.
  */
 public final class LeadershipBroadcaster {
     private final SerialQueue signals;
     private final Sinks.Many<Leadership> leaderWork;
     private final Sinks.Many<Leadership> sink;
-    private final Flux<Leadership> ahead;
+    private final Flux<Leadership> leaderWorkFlux;
     private final Flux<Leadership> flux;
     private volatile Leadership latest;
     private volatile boolean hasWorkEnded;
@@ -31,8 +30,8 @@ public final class LeadershipBroadcaster {
         this.latest = new Leadership(groupId, 0, Role.FOLLOWER, null);
         this.leaderWork = Sinks.many().replay().latestOrDefault(latest);
         this.sink = Sinks.many().replay().latestOrDefault(latest);
-        this.ahead = leaderWork.asFlux().subscribeOn(signals);
-        // Behind onBackpressureLatest, so that requests are served on the signal thread as well.
+        this.leaderWorkFlux = leaderWork.asFlux().subscribeOn(signals);
+        // subscribeOn comes last, so that requests are served on the signal thread as well.
         Flux<Leadership> onWorker = sink.asFlux().onBackpressureLatest().subscribeOn(signals);
         this.flux = Flux.defer(() -> signals.ended() ? Flux.just(latest) : onWorker);
     }
@@ -42,11 +41,11 @@ public final class LeadershipBroadcaster {
     }
 
     /**
-     * The same changes, each before anybody sees it in {@link #flux}. For subscribers with unlimited demand that return
-     * at once. Completes when leader-only work ends.
+     * Emits each change before {@link #flux} does. Subscribers must request unbounded demand, and must return quickly. Completes when
+     * leader-only work ends permanently.
      */
-    Flux<Leadership> ahead() {
-        return ahead;
+    Flux<Leadership> leaderWorkFlux() {
+        return leaderWorkFlux;
     }
 
     SerialQueue signals() {
@@ -57,17 +56,17 @@ public final class LeadershipBroadcaster {
         return latest;
     }
 
-    /** Shows a change. A value that was shown is not shown again. Loop only. */
-    public void show(Leadership leadership) {
+    /** Publishes the leadership if it differs from the latest value. Only the run loop may call this. */
+    public void publish(Leadership leadership) {
         if (!leadership.equals(latest)) {
             latest = leadership;
-            // Two tasks: if cancelling somebody's work fails, the loss is shown all the same.
+            // Two tasks: the loss is published even if cancelling the work throws.
             signals.post(() -> leaderWork.tryEmitNext(leadership)); // no effect once leader-only work has ended
             signals.post(() -> sink.tryEmitNext(leadership).orThrow());
         }
     }
 
-    /** Cancels leader-only work for good. {@code cancelled} runs once every cancel has returned. */
+    /** Cancels leader-only work permanently. {@code cancelled} runs after all cancellations have returned. */
     public void endLeaderWork(Runnable cancelled) {
         hasWorkEnded = true;
         cancelLeaderWork();
@@ -75,19 +74,19 @@ public final class LeadershipBroadcaster {
         signals.post(cancelled);
     }
 
-    /** Cancels leader-only work until the next change, or {@link #resumeLeaderWork}. {@code cancelled} is as in {@link #endLeaderWork}. */
+    /** Cancels leader-only work until the next change or {@link #resumeLeaderWork}, and then runs {@code cancelled}. */
     void pauseLeaderWork(Runnable cancelled) {
         cancelLeaderWork();
         signals.post(cancelled);
     }
 
-    /** Begins leader-only work again, if this node still leads. Loop only. */
+    /** Restarts leader-only work if this node is still the leader. Only the run loop may call this. */
     void resumeLeaderWork() {
-        signals.post(resumption());
+        signals.post(resumeTask());
     }
 
-    /** The same, as a task that the loop posts to the signal thread at once. Loop only. */
-    Runnable resumption() {
+    /** Returns the task that restarts leader-only work. The run loop must post the task to the signal thread immediately. */
+    Runnable resumeTask() {
         Leadership now = latest;
         return () -> {
             if (!hasWorkEnded) {
@@ -96,7 +95,7 @@ public final class LeadershipBroadcaster {
         };
     }
 
-    /** As {@link #pauseLeaderWork}, with no other signal in between. Signal thread only. */
+    /** Like {@link #pauseLeaderWork}, but cancels the work before any other signal runs. Only the signal thread may call this. */
     void pauseLeaderWorkNow() {
         cancelLeaderWork(latest);
     }
@@ -110,10 +109,10 @@ public final class LeadershipBroadcaster {
         leaderWork.tryEmitNext(new Leadership(last.groupId(), last.term(), Role.FOLLOWER, null));
     }
 
-    /** Shows a last change, to no leader, and completes all subscribers. */
+    /** Publishes a final value without a leader, and completes all subscribers. */
     public void end(long term) {
         endLeaderWork(() -> {});
-        show(new Leadership(latest.groupId(), Math.max(term, latest.term()), Role.FOLLOWER, null));
+        publish(new Leadership(latest.groupId(), Math.max(term, latest.term()), Role.FOLLOWER, null));
         signals.post(() -> sink.tryEmitComplete().orThrow());
     }
 }

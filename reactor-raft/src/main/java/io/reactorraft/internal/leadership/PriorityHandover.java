@@ -113,7 +113,7 @@ final class PriorityHandover {
     /** @param leads whether this node still leads, so that its work begins again */
     void end(boolean leads) {
         isOver = true;
-        Runnable resume = leadership.resumption();
+        Runnable resume = leadership.resumeTask();
         node.signals().post(() -> {
             if (hasPausedWork && leads) {
                 resume.run();

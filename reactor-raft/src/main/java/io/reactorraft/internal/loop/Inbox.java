@@ -32,18 +32,15 @@ public final class Inbox {
     /** An action that is run on the core, on the loop's thread. */
     @FunctionalInterface
     public interface Event {
-        void happenTo(RawNode core);
+        void runOn(RawNode core);
     }
 
-    /** Takes an event of this node's own. */
+    /** Queues a local event. */
     void offer(Event event) {
         events.add(event);
     }
 
-    /**
-     * Takes a message from a peer, and has {@code event} happen in its turn. False if too many wait, and it was
-     * dropped.
-     */
+    /** Queues the event that handles a peer's message. Returns false if the inbox is full and the message was dropped. */
     boolean offerMessage(Message message, Event event) {
         int size = message.getSerializedSize();
         if (messages.incrementAndGet() > MAX_MESSAGES) {
@@ -56,7 +53,7 @@ public final class Inbox {
         }
         events.add(core -> {
             release(size);
-            event.happenTo(core);
+            event.runOn(core);
         });
         return true;
     }

@@ -23,7 +23,7 @@ import reactor.core.publisher.Operators;
 import reactor.core.scheduler.Scheduler;
 
 /**
- * The loop that owns the core. All other parts of a node reach the core through it.
+ * The event loop that owns the Raft core. All other components of a node access the core through this loop.
  *
  * <pre>
  *   any thread ── post ──▶ Inbox ──▶ drain all ──▶ core ──▶ Ready ──▶ {@code ReadyPipeline}
@@ -31,83 +31,82 @@ import reactor.core.scheduler.Scheduler;
  *                                     └────────── request(1) ◀────────────┘
  * </pre>
  *
- * <p>The loop is there as long as its node. It runs from {@link #begin}, when the log is recovered, until its subscriber
- * cancels. Events that are posted before or after that are forgotten.
+ * <p>The loop runs from {@link #begin}, when the log has been recovered, until its subscriber cancels. Events that are posted before
+ * or after that are dropped.
  *
- * <p>A turn takes all events that wait and lets the core see them. Each {@link Turn} then adds what it has gathered, and one
- * {@link Ready} is emitted for all of it. So one sync, and one message to each peer, carry many proposals. {@code request(1)}
- * says only "handed on, give me the next": the core learns from the responses of the log and of the applier what is durable
- * and what is applied.
+ * <p>One iteration of the loop is called a turn. A turn runs all queued events on the core, lets each {@link Turn} add its pending
+ * work, and emits one {@link Ready} for the whole batch. So one fsync, and one message to each peer, carry many proposals. {@code
+ * request(1)} only asks for the next Ready. The log and the applier report separately what is durable and what is applied.
  *
- * <p>Each turn is a task of its own, so that other loops and timers run between two turns. A turn is taken only for an event, for a
- * {@link #wake}, or for demand that comes after a Ready was handed on.
+ * <p>Each turn is a separate task, so other loops and timers can run between two turns. A turn is scheduled only for an event, for a
+ * {@link #wake}, or for demand that arrives after a Ready was emitted.
  *
- * <p><b>Threads.</b> Any thread may post, receive and wake. Everything else runs on one worker. An exception from the core is
- * a broken invariant: it ends the Flux with that error, and with it the node.
+ * <p><b>Threads.</b> Any thread may post, receive and wake. Everything else runs on one worker. An exception from the core means
+ * that an invariant is broken. It terminates the Flux, which stops the node.
  */
 public final class RunLoop {
     private final Inbox inbox = new Inbox();
 
-    /** Whether a turn runs, or has been handed to the worker. */
-    private final AtomicBoolean hasTurn = new AtomicBoolean();
+    /** Whether a turn is running, or is scheduled on the worker. */
+    private final AtomicBoolean isTurnScheduled = new AtomicBoolean();
 
     private final AtomicLong requested = new AtomicLong();
     private final Scheduler.Worker worker;
     private final LongSupplier nanoTime;
-    private final Flux<Ready> readies = new Readies();
-    private final Runnable turn = this::takeTurn;
-    private final Runnable wakeForEvents = this::turnIfNeeded;
-    private Turn[] turns = {};
-    private long toldNanos;
+    private final Flux<Ready> readies = new ReadyFlux();
+    private final Runnable turn = this::runTurn;
+    private final Runnable wakeForEvents = this::scheduleTurnIfNeeded;
+    private Turn[] participants = {};
+    private long clockNanos;
     private volatile @Nullable RawNode core;
     private @Nullable CoreSubscriber<? super Ready> subscriber;
     private volatile boolean ended;
-    private volatile boolean isWoken;
+    private volatile boolean isWakeRequested;
     private volatile boolean isEmitting;
-    private volatile @Nullable Calm calm;
-    private volatile boolean heartbeatWaits;
+    private volatile @Nullable IdleState idleState;
+    private volatile boolean hasDeferredHeartbeat;
 
-    /** A part of the node that takes part in each turn of the loop. */
+    /** A component of the node that the loop calls in every turn. */
     public interface Turn {
-        /** Before the events. */
+        /** Runs before the queued events. */
         default void beforeEvents(RawNode core) {}
 
-        /** Between the events and the Ready. Returns whether more waits than one turn takes: another turn follows at once. */
+        /** Passes pending work to the core, after the events. Returns true if work remains, so that another turn follows. */
         default boolean take(RawNode core) {
             return false;
         }
     }
 
-    /** A leader is known, and all that this node has of the log is committed. */
-    private record Calm(long term, long committed) {}
+    /** The term and commit index of an idle node: one that knows its leader, and whose whole log is committed. */
+    private record IdleState(long term, long committed) {}
 
     public RunLoop(Scheduler.Worker worker, LongSupplier nanoTime) {
         this.worker = worker;
         this.nanoTime = nanoTime;
     }
 
-    /** The log is recovered: events happen to this core from now on. The parts have their turns in this order. */
+    /** Starts the loop with the core that was recovered from the log. Every turn calls the components in the given order. */
     public void begin(RawNode recovered, Turn... parts) {
-        turns = parts;
-        toldNanos = nanoTime.getAsLong();
+        participants = parts;
+        clockNanos = nanoTime.getAsLong();
         core = recovered;
     }
 
-    /** Lets the event happen to the core, soon, on the loop's thread. Never blocks. False if the loop does not run yet. */
+    /** Queues an event to run on the loop's thread. Never blocks. Returns false if the loop has not started yet. */
     public boolean post(Inbox.Event event) {
         if (core == null) {
             return false;
         }
         if (!ended) {
             inbox.offer(event);
-            turnSoon();
+            scheduleTurn();
         }
         return true;
     }
 
     /**
-     * Like {@link #post}, for an event that is not urgent. A thread of the crew wakes the loop only at the end of its round, and not at all
-     * if another turn has taken the event by then.
+     * Like {@link #post}, for an event that is not urgent. If the caller is a thread of the {@link NodeCrew}, it wakes the loop only
+     * after its current batch of tasks, and only if no other turn has run the event by then.
      */
     public void postAfterRound(Inbox.Event event) {
         if (core != null && !ended) {
@@ -116,82 +115,82 @@ public final class RunLoop {
         }
     }
 
-    /** Puts a question to the core, on the loop's thread, and emits its answer. An error if the loop does not run yet. */
-    public Mono<Void> ask(BiConsumer<RawNode, MonoSink<Void>> question) {
+    /** Runs a request on the loop's thread. The request completes the returned Mono. Fails if the loop has not started yet. */
+    public Mono<Void> ask(BiConsumer<RawNode, MonoSink<Void>> request) {
         return Mono.create(sink -> {
-            if (!post(own -> question.accept(own, sink))) {
+            if (!post(raft -> request.accept(raft, sink))) {
                 sink.error(new RaftException.NotLeader("this node is still starting", null));
             }
         });
     }
 
-    /** Lets the event happen to the core after a while; never if the node ends before. */
-    public void postLater(Duration wait, Inbox.Event event) {
-        worker.schedule(() -> post(event), wait.toNanos(), TimeUnit.NANOSECONDS);
+    /** Posts the event after a delay. The event is dropped if the node stops first. */
+    public void postLater(Duration delay, Inbox.Event event) {
+        worker.schedule(() -> post(event), delay.toNanos(), TimeUnit.NANOSECONDS);
     }
 
-    /** A message from a peer. False if too many wait, and this one was dropped. */
+    /** Queues a message from a peer. Returns false if the message was dropped, because the inbox is full or the loop has ended. */
     public boolean receive(Message message) {
-        return receive(message, own -> {});
+        return receive(message, raft -> {});
     }
 
-    /** The same; {@code afterwards} happens right after the core has seen the message. */
+    /** Like {@link #receive(Message)}, and runs {@code afterwards} right after the core has processed the message. */
     public boolean receive(Message message, Inbox.Event afterwards) {
-        boolean taken = !ended
-                && inbox.offerMessage(message, own -> {
-                    tellTime(own);
-                    own.step(message);
-                    afterwards.happenTo(own);
+        boolean accepted = !ended
+                && inbox.offerMessage(message, raft -> {
+                    advanceClock(raft);
+                    raft.step(message);
+                    afterwards.runOn(raft);
                 });
-        if (taken && !canWait(message)) {
-            turnSoon();
+        if (accepted && !canDefer(message)) {
+            scheduleTurn();
         }
-        return taken;
+        return accepted;
     }
 
-    /** Tells the core how much time has passed. Loop only. */
-    public void tellTime(RawNode own) {
+    /** Advances the core's clock by the time that has elapsed. Call this only on the loop's thread. */
+    public void advanceClock(RawNode raft) {
         long now = nanoTime.getAsLong();
-        own.passNanos(now - toldNanos);
-        toldNanos = now;
+        raft.passNanos(now - clockNanos);
+        clockNanos = now;
     }
 
     /**
-     * Returns whether the message can wait for the next tick, which saves an idle node a wake-up. That holds for a
-     * heartbeat that brings no news, and for its answer: both only show that the sender is alive.
+     * Returns whether the message can wait for the next tick, which saves an idle node a wake-up. A heartbeat with no new term or commit
+     * index can wait, and so can its response: both only show that the sender is alive.
      *
-     * <p>A message that confirms a read or a lease is handled at once. So is a leader's second heartbeat while the
-     * first still waits: that leader is busy, and resends lost entries only after an answer.
+     * <p>A message that confirms a read or a lease is handled immediately. So is a leader's second heartbeat while the first is still
+     * queued: that leader is busy, and resends lost entries only after a response.
      */
-    private boolean canWait(Message message) {
-        Calm now = calm;
-        boolean ofLeader = message.getType() == MessageType.MSG_HEARTBEAT;
-        boolean canWait = (ofLeader || message.getType() == MessageType.MSG_HEARTBEAT_RESPONSE)
+    private boolean canDefer(Message message) {
+        IdleState now = idleState;
+        boolean isFromLeader = message.getType() == MessageType.MSG_HEARTBEAT;
+        boolean canDefer = (isFromLeader || message.getType() == MessageType.MSG_HEARTBEAT_RESPONSE)
                 && now != null
                 && message.getTerm() == now.term
                 && message.getCommit() <= now.committed
                 && message.getContext().isEmpty()
                 && message.getHeartbeatRound() == 0
-                && !(ofLeader && heartbeatWaits);
-        heartbeatWaits |= ofLeader && canWait;
-        return canWait;
+                && !(isFromLeader && hasDeferredHeartbeat);
+        hasDeferredHeartbeat |= isFromLeader && canDefer;
+        return canDefer;
     }
 
-    /** Takes a turn soon, even if no event came. Does nothing before the loop runs. */
+    /** Schedules a turn even if no event is queued. No turn is scheduled before the loop has started. */
     public void wake() {
-        isWoken = true;
-        turnSoon();
+        isWakeRequested = true;
+        scheduleTurn();
     }
 
-    private void turnIfNeeded() {
-        if (isWoken || !inbox.isEmpty()) {
-            turnSoon();
+    private void scheduleTurnIfNeeded() {
+        if (isWakeRequested || !inbox.isEmpty()) {
+            scheduleTurn();
         }
     }
 
-    /** The reason for the turn is noted first, so that a turn which ends at this moment finds it. */
-    private void turnSoon() {
-        if (core != null && !ended && !hasTurn.get() && hasTurn.compareAndSet(false, true)) {
+    /** Callers first queue their event or set their flag, so that a turn which is just ending cannot miss the work. */
+    private void scheduleTurn() {
+        if (core != null && !ended && !isTurnScheduled.get() && isTurnScheduled.compareAndSet(false, true)) {
             try {
                 worker.schedule(turn);
             } catch (RejectedExecutionException disposed) {
@@ -200,17 +199,17 @@ public final class RunLoop {
         }
     }
 
-    /** The loop's thread, for timers. */
+    /** Returns the loop's worker, on which timers can be scheduled. */
     public Scheduler.Worker worker() {
         return worker;
     }
 
-    /** What the core wants done. It has one subscriber: a Ready that nobody carries out would be lost. */
+    /** Returns the batches of work that the core produces. Only one subscriber is allowed, and it must process every batch. */
     public Flux<Ready> readies() {
         return readies;
     }
 
-    private final class Readies extends Flux<Ready> implements Subscription {
+    private final class ReadyFlux extends Flux<Ready> implements Subscription {
         @Override
         public void subscribe(CoreSubscriber<? super Ready> actual) {
             if (subscriber != null) {
@@ -225,7 +224,7 @@ public final class RunLoop {
         public void request(long n) {
             if (Operators.validate(n)) {
                 requested.updateAndGet(before -> Operators.addCap(before, n));
-                if (!isEmitting) { // else the turn looks at the demand again
+                if (!isEmitting) { // otherwise the running turn checks the demand again
                     wake();
                 }
             }
@@ -237,61 +236,61 @@ public final class RunLoop {
         }
     }
 
-    private void takeTurn() {
-        RawNode own = core;
+    private void runTurn() {
+        RawNode raft = core;
         CoreSubscriber<? super Ready> actual = subscriber;
-        if (own == null || actual == null) {
+        if (raft == null || actual == null) {
             throw new IllegalStateException("the run loop was woken before it was subscribed");
         }
         if (ended) {
             return;
         }
         try {
-            isWoken = false;
-            turnOnce(own, actual);
-            hasTurn.set(false);
-            turnIfNeeded();
-        } catch (RuntimeException | Error broken) {
+            isWakeRequested = false;
+            processEvents(raft, actual);
+            isTurnScheduled.set(false);
+            scheduleTurnIfNeeded();
+        } catch (RuntimeException | Error failure) {
             ended = true;
-            actual.onError(broken);
+            actual.onError(failure);
         }
     }
 
-    private void turnOnce(RawNode own, CoreSubscriber<? super Ready> actual) {
-        heartbeatWaits = false;
-        tellTime(own);
-        for (Turn each : turns) {
-            each.beforeEvents(own);
+    private void processEvents(RawNode raft, CoreSubscriber<? super Ready> actual) {
+        hasDeferredHeartbeat = false;
+        advanceClock(raft);
+        for (Turn each : participants) {
+            each.beforeEvents(raft);
         }
         Inbox.Event event;
         while (!ended && (event = inbox.poll()) != null) {
-            event.happenTo(own);
+            event.runOn(raft);
         }
         if (ended) {
             return;
         }
-        boolean moreWaits = false;
-        for (Turn each : turns) {
-            moreWaits |= each.take(own);
+        boolean hasMoreWork = false;
+        for (Turn each : participants) {
+            hasMoreWork |= each.take(raft);
         }
-        if (moreWaits) {
+        if (hasMoreWork) {
             wake();
         }
-        while (!ended && requested.get() > 0 && own.hasReady()) {
+        while (!ended && requested.get() > 0 && raft.hasReady()) {
             requested.decrementAndGet();
             isEmitting = true;
-            actual.onNext(own.ready());
+            actual.onNext(raft.ready());
             isEmitting = false;
         }
-        calm = calmOf(own, calm);
+        idleState = idleStateOf(raft, idleState);
     }
 
-    private static @Nullable Calm calmOf(RawNode core, @Nullable Calm before) {
+    private static @Nullable IdleState idleStateOf(RawNode core, @Nullable IdleState before) {
         long committed = core.commitIndex();
         if (committed != core.lastIndex() || core.leaderId().isEmpty()) {
             return null;
         }
         boolean same = before != null && before.term == core.term() && before.committed == committed;
-        return same ? before : new Calm(core.term(), committed);
+        return same ? before : new IdleState(core.term(), committed);
     }
 }

@@ -63,7 +63,7 @@ final class AppliedWork implements ApplyListener {
         Configurations configurations = parts.configurations();
         return core -> {
             configurations.apply(core, changes, roster);
-            then.happenTo(core);
+            then.runOn(core);
             boolean hadNoLeases = leases.update(core);
             if (hadNoLeases || !changes.isEmpty()) {
                 configurations.recognise(core);

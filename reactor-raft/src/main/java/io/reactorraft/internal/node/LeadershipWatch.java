@@ -61,7 +61,7 @@ final class LeadershipWatch implements RunLoop.Turn {
         node.lease().elected(role == RaftRole.LEADER && core.appliedIndex() >= caughtUpAt ? term : 0);
         boolean hasLostLease = shown == Role.LEADER && !node.lease().holds(term);
         if (isChanged || hasOtherVote || hasLostLease || shown == Role.CANDIDATE) {
-            parts.leadership().show(leadership(core));
+            parts.leadership().publish(leadership(core));
         }
         if (isLost) {
             parts.proposals().leadershipLost(core.role() == RaftRole.LEADER ? core.term() : Long.MAX_VALUE);

@@ -105,7 +105,7 @@ public final class LeaseKeeping {
             isWakeAwaited = true;
             node.loop().postLater(Duration.ofNanos(Math.min(left, core.promiseNanos())), later -> {
                 isWakeAwaited = false;
-                node.loop().tellTime(later);
+                node.loop().advanceClock(later);
             });
         }
     }

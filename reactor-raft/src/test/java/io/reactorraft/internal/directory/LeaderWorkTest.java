@@ -217,7 +217,7 @@ class LeaderWorkTest {
         members.membersChanged(Roster.EMPTY.after(Genesis.entry(List.of(Member.voter("n2", "host2:7000")))));
         members.met(MemberProtos.toProto(
                 new Member("n2", "host2:7000", false, java.util.Map.of("http", "http://host2:8080"))));
-        broadcaster.show(new Leadership("default", 3, Role.FOLLOWER, "n2"));
+        broadcaster.publish(new Leadership("default", 3, Role.FOLLOWER, "n2"));
         AtomicInteger begun = new AtomicInteger();
         StepVerifier.create(work.leaderOnly(leadership -> Mono.fromSupplier(begun::incrementAndGet)))
                 .expectErrorSatisfies(error -> assertThat(error)
@@ -289,7 +289,7 @@ class LeaderWorkTest {
     }
 
     private void show(long term, Role role) {
-        broadcaster.show(new Leadership("default", term, role, role == Role.LEADER ? "n1" : null));
+        broadcaster.publish(new Leadership("default", term, role, role == Role.LEADER ? "n1" : null));
     }
 
     /** Everything that was posted so far has happened. */

@@ -31,7 +31,7 @@ class LeadershipBroadcasterTest {
 
     @Test
     void theCurrentValueComesFirst() {
-        broadcaster.show(follower(3));
+        broadcaster.publish(follower(3));
         StepVerifier.create(broadcaster.flux().take(1))
                 .expectNext(follower(3))
                 .expectComplete()
@@ -42,7 +42,7 @@ class LeadershipBroadcasterTest {
     void aSubscriberWithDemandSeesEveryChangeInOrder() {
         StepVerifier.create(broadcaster.flux().map(Leadership::term))
                 .expectNext(0L)
-                .then(() -> LongStream.rangeClosed(1, 500).forEach(term -> broadcaster.show(follower(term))))
+                .then(() -> LongStream.rangeClosed(1, 500).forEach(term -> broadcaster.publish(follower(term))))
                 .expectNextSequence(LongStream.rangeClosed(1, 500).boxed().toList())
                 .then(() -> broadcaster.end(0))
                 .expectComplete()
@@ -55,7 +55,7 @@ class LeadershipBroadcasterTest {
         StepVerifier.create(broadcaster.flux(), 1)
                 .expectNext(follower(0))
                 .then(() -> {
-                    LongStream.rangeClosed(1, 500).forEach(term -> broadcaster.show(follower(term)));
+                    LongStream.rangeClosed(1, 500).forEach(term -> broadcaster.publish(follower(term)));
                     signals.post(shown::countDown);
                     await(shown);
                 })
@@ -70,8 +70,8 @@ class LeadershipBroadcasterTest {
         StepVerifier.create(broadcaster.flux())
                 .expectNext(follower(0))
                 .then(() -> {
-                    broadcaster.show(follower(1));
-                    broadcaster.show(follower(1));
+                    broadcaster.publish(follower(1));
+                    broadcaster.publish(follower(1));
                     broadcaster.end(0);
                 })
                 .expectNext(follower(1))
@@ -88,8 +88,8 @@ class LeadershipBroadcasterTest {
                 await(release);
             }
         });
-        broadcaster.show(follower(1)); // returns at once although the signal worker is blocked
-        broadcaster.show(follower(2));
+        broadcaster.publish(follower(1)); // returns at once although the signal worker is blocked
+        broadcaster.publish(follower(2));
         assertThat(broadcaster.latest()).isEqualTo(follower(2));
         release.countDown();
         StepVerifier.create(broadcaster.flux().take(1))
@@ -100,7 +100,7 @@ class LeadershipBroadcasterTest {
 
     @Test
     void aSubscriberAfterTheEndGetsTheLastValueAndCompletes() {
-        broadcaster.show(follower(7));
+        broadcaster.publish(follower(7));
         broadcaster.end(0);
         signals.end(() -> {});
         StepVerifier.create(broadcaster.flux())
