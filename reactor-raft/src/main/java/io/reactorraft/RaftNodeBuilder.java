@@ -1,29 +1,17 @@
 package io.reactorraft;
 
-import static io.reactorraft.BuilderChecks.makerOf;
-import static io.reactorraft.BuilderChecks.refuse;
 import static io.reactorraft.BuilderChecks.requireName;
-import static io.reactorraft.BuilderChecks.theOne;
 
-import io.reactorraft.internal.bootstrap.Founding;
-import io.reactorraft.internal.context.NodeServices;
 import io.reactorraft.internal.context.NodeSettings;
-import io.reactorraft.internal.context.TypedAddresses;
-import io.reactorraft.internal.discovery.InstanceServices;
-import io.reactorraft.internal.discovery.InstanceSettings;
-import io.reactorraft.internal.discovery.TemporaryDirectories;
-import io.reactorraft.internal.discovery.node.SelfManagedNode;
 import io.reactorraft.internal.node.NodeFactory;
 import io.reactorraft.spi.LogStore;
 import io.reactorraft.spi.RaftMetrics;
-import io.reactorraft.spi.SettingRefusedException;
 import io.reactorraft.spi.SnapshotStore;
 import io.reactorraft.spi.Tracing;
 import io.reactorraft.spi.Transport;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -44,43 +32,10 @@ public final class RaftNodeBuilder<C, R> {
     /** The maximum number of parts, not counting the application's own state machine. */
     static final int MAX_PARTS = 100;
 
-    private final String id;
-    private final StateMachine<C, R> stateMachine;
-    private final Map<String, StateMachine<?, ?>> parts = new LinkedHashMap<>();
-    private final Map<String, String> tags = new LinkedHashMap<>();
-    private List<Member> members = List.of();
-    private Set<String> foundWithout = Set.of();
-    private @Nullable String clusterId;
-    private String groupId = "default";
-    private RaftConfig config = RaftConfig.defaults();
-    private RaftMetrics metrics = RaftMetrics.NONE;
-    private @Nullable List<String> seeds;
-    private boolean joinsAsLearner;
-    private NodeSettings.@Nullable Force force;
-    private Tracing tracing = Tracing.NONE;
-    private @Nullable Path dataDir;
-    private @Nullable String address;
-    private @Nullable String listen;
-    private @Nullable Transport transport;
-    private @Nullable LogStore logStore;
-    private boolean ownsLogStore = true;
-    private @Nullable SnapshotStore snapshotStore;
-    private @Nullable Scheduler signals;
-    private int leaderPriority;
-    private NodeFactory.Maker maker = NodeFactory::create;
-    private boolean isHosted;
-    private boolean isSelfManaged;
-    private @Nullable Discovery discovery;
-    private @Nullable Duration settle;
-    private int maxVoters;
-    private boolean stateMayBeLost;
-    private @Nullable Supplier<? extends Transport> transports;
-    private @Nullable Supplier<? extends LogStore> logStores;
-    private @Nullable Supplier<? extends SnapshotStore> snapshotStores;
+    private final NodePlan<C, R> plan;
 
     RaftNodeBuilder(String id, StateMachine<C, R> stateMachine) {
-        this.id = id;
-        this.stateMachine = stateMachine;
+        this.plan = new NodePlan<>(id, stateMachine);
     }
 
     static RaftNodeBuilder<Void, Void> withoutStateMachine(String id) {
@@ -89,15 +44,15 @@ public final class RaftNodeBuilder<C, R> {
 
     /** Without a discovery, the node is standalone. */
     RaftNodeBuilder<C, R> selfManaged(@Nullable Discovery discovery) {
-        this.isSelfManaged = true;
-        this.discovery = discovery;
+        plan.isSelfManaged = true;
+        plan.discovery = discovery;
         return this;
     }
 
     /** Sets the factory that creates a node with fixed members and chooses its threads. */
     RaftNodeBuilder<C, R> hostedBy(NodeFactory.Maker maker) {
-        this.maker = maker;
-        this.isHosted = true;
+        plan.maker = maker;
+        plan.isHosted = true;
         return this;
     }
 
@@ -109,7 +64,7 @@ public final class RaftNodeBuilder<C, R> {
         if (settle.compareTo(Duration.ofSeconds(1)) < 0 || settle.compareTo(Duration.ofHours(1)) > 0) {
             throw BuilderChecks.refusal("settle", "must be between 1 s and 1 h, got " + settle);
         }
-        this.settle = settle;
+        plan.settle = settle;
         return this;
     }
 
@@ -118,7 +73,7 @@ public final class RaftNodeBuilder<C, R> {
         if (maxVoters != 3 && maxVoters != 5) {
             throw BuilderChecks.refusal("maxVoters", "must be 3 or 5, got " + maxVoters);
         }
-        this.maxVoters = maxVoters;
+        plan.maxVoters = maxVoters;
         return this;
     }
 
@@ -127,25 +82,25 @@ public final class RaftNodeBuilder<C, R> {
      * voters. This is required unless the state machine and each {@link #part} {@linkplain StateMachine#acceptsLoss accept the loss}.
      */
     public RaftNodeBuilder<C, R> stateMayBeLost() {
-        this.stateMayBeLost = true;
+        plan.stateMayBeLost = true;
         return this;
     }
 
     /** Supplies a new transport each time a node with a {@link Discovery} becomes a member. The node closes each transport. */
     public RaftNodeBuilder<C, R> transports(Supplier<? extends Transport> transports) {
-        this.transports = transports;
+        plan.transports = transports;
         return this;
     }
 
     /** Like {@link #transports}, for the log. The log's directory is never reopened, so the log needs no fsync. */
     public RaftNodeBuilder<C, R> logStores(Supplier<? extends LogStore> logStores) {
-        this.logStores = logStores;
+        plan.logStores = logStores;
         return this;
     }
 
     /** Like {@link #transports}, for the snapshot store. */
     public RaftNodeBuilder<C, R> snapshotStores(Supplier<? extends SnapshotStore> snapshotStores) {
-        this.snapshotStores = snapshotStores;
+        plan.snapshotStores = snapshotStores;
         return this;
     }
 
@@ -157,7 +112,7 @@ public final class RaftNodeBuilder<C, R> {
      * For such a node, the default is {@code java.io.tmpdir}.
      */
     public RaftNodeBuilder<C, R> dataDir(Path dataDir) {
-        this.dataDir = dataDir;
+        plan.dataDir = dataDir;
         return this;
     }
 
@@ -172,7 +127,7 @@ public final class RaftNodeBuilder<C, R> {
 
     /** Sets the initial members. See {@link #members(String...)}. */
     public RaftNodeBuilder<C, R> members(List<Member> members) {
-        this.members = List.copyOf(members);
+        plan.members = List.copyOf(members);
         return this;
     }
 
@@ -182,7 +137,7 @@ public final class RaftNodeBuilder<C, R> {
      * Membership#add}.
      */
     public RaftNodeBuilder<C, R> foundWithout(String... ids) {
-        this.foundWithout = Set.copyOf(List.of(ids));
+        plan.foundWithout = Set.copyOf(List.of(ids));
         return this;
     }
 
@@ -191,15 +146,15 @@ public final class RaftNodeBuilder<C, R> {
      * only if the data directory is empty. The node becomes a voter once it has caught up.
      */
     public RaftNodeBuilder<C, R> join(String... seeds) {
-        this.seeds = List.of(seeds);
-        this.joinsAsLearner = false;
+        plan.seeds = List.of(seeds);
+        plan.joinsAsLearner = false;
         return this;
     }
 
     /** Like {@link #join}, but the node remains a learner, which does not vote. */
     public RaftNodeBuilder<C, R> joinAsLearner(String... seeds) {
-        this.seeds = List.of(seeds);
-        this.joinsAsLearner = true;
+        plan.seeds = List.of(seeds);
+        plan.joinsAsLearner = true;
         return this;
     }
 
@@ -214,13 +169,13 @@ public final class RaftNodeBuilder<C, R> {
      * @param report receives a few lines that describe what was done. It runs on the node's threads, and must return quickly
      */
     public RaftNodeBuilder<C, R> forceNewCluster(String nodeId, long lastIndex, Consumer<String> report) {
-        this.force = new NodeSettings.Force(nodeId, lastIndex, report);
+        plan.force = new NodeSettings.Force(nodeId, lastIndex, report);
         return this;
     }
 
     /** Sets the {@code host:port} at which peers reach this node. By default it comes from {@link #members} or the {@link Discovery}. */
     public RaftNodeBuilder<C, R> address(String address) {
-        this.address = address;
+        plan.address = address;
         return this;
     }
 
@@ -229,13 +184,13 @@ public final class RaftNodeBuilder<C, R> {
      * selects a free port.
      */
     public RaftNodeBuilder<C, R> listen(String listen) {
-        this.listen = listen;
+        plan.listen = listen;
         return this;
     }
 
     /** Adds metadata about this node that all members can read, for example the key {@code http} with a URL. */
     public RaftNodeBuilder<C, R> tag(String key, String value) {
-        tags.put(key, value);
+        plan.tags.put(key, value);
         return this;
     }
 
@@ -244,13 +199,13 @@ public final class RaftNodeBuilder<C, R> {
      * else {@code default}.
      */
     public RaftNodeBuilder<C, R> clusterId(String clusterId) {
-        this.clusterId = clusterId;
+        plan.clusterId = clusterId;
         return this;
     }
 
     /** Sets the id that distinguishes this group from the other groups of the cluster. The default is {@code default}. */
     public RaftNodeBuilder<C, R> groupId(String groupId) {
-        this.groupId = groupId;
+        plan.groupId = groupId;
         return this;
     }
 
@@ -266,14 +221,14 @@ public final class RaftNodeBuilder<C, R> {
      */
     public RaftNodeBuilder<C, R> part(String name, StateMachine<?, ?> part) {
         requireName("the name of a part", name);
-        if (parts.size() == MAX_PARTS) {
+        if (plan.parts.size() == MAX_PARTS) {
             throw new IllegalArgumentException(
                     "a group has at most " + MAX_PARTS + " parts, and '" + name + "' is one more");
         }
-        if (part == stateMachine || parts.values().stream().anyMatch(other -> other == part)) {
+        if (part == plan.stateMachine || plan.parts.values().stream().anyMatch(other -> other == part)) {
             throw new IllegalArgumentException("the part '" + name + "' needs a state machine object of its own");
         }
-        if (parts.putIfAbsent(name, part) != null) {
+        if (plan.parts.putIfAbsent(name, part) != null) {
             throw new IllegalArgumentException("there are two parts of the name '" + name + "'");
         }
         return this;
@@ -284,57 +239,57 @@ public final class RaftNodeBuilder<C, R> {
      * priority once its running jobs have ended. In a new group, the highest priority campaigns first, but any voter may lead.
      */
     public RaftNodeBuilder<C, R> leaderPriority(int priority) {
-        this.leaderPriority = priority;
+        plan.leaderPriority = priority;
         return this;
     }
 
     /** Sets the timeouts and limits. */
     public RaftNodeBuilder<C, R> config(RaftConfig config) {
-        this.config = config;
+        plan.config = config;
         return this;
     }
 
     /** Uses this transport instead of the one on the class path. The caller must close it. */
     public RaftNodeBuilder<C, R> transport(Transport transport) {
-        this.transport = transport;
+        plan.transport = transport;
         return this;
     }
 
     /** Uses this log store instead of the one on the class path. The caller must close it. */
     public RaftNodeBuilder<C, R> logStore(LogStore logStore) {
-        this.logStore = logStore;
-        this.ownsLogStore = false;
+        plan.logStore = logStore;
+        plan.ownsLogStore = false;
         return this;
     }
 
     /** Like {@link #logStore}, but the node closes the log store, so no other node may share it. */
     public RaftNodeBuilder<C, R> ownLogStore(LogStore logStore) {
-        this.logStore = logStore;
-        this.ownsLogStore = true;
+        plan.logStore = logStore;
+        plan.ownsLogStore = true;
         return this;
     }
 
     /** Uses this snapshot store instead of the one on the class path. The caller must close it. */
     public RaftNodeBuilder<C, R> snapshotStore(SnapshotStore snapshotStore) {
-        this.snapshotStore = snapshotStore;
+        plan.snapshotStore = snapshotStore;
         return this;
     }
 
     /** Sets where the node records its metrics. By default, no metrics are recorded. */
     public RaftNodeBuilder<C, R> metrics(RaftMetrics metrics) {
-        this.metrics = metrics;
+        plan.metrics = metrics;
         return this;
     }
 
     /** Sets how proposals are traced across members. By default, tracing is off. */
     public RaftNodeBuilder<C, R> tracing(Tracing tracing) {
-        this.tracing = tracing;
+        plan.tracing = tracing;
         return this;
     }
 
     /** Emits the node's signals on one worker of this scheduler. The default is the node's own threads, which you must not block. */
     public RaftNodeBuilder<C, R> signalOn(Scheduler scheduler) {
-        this.signals = scheduler;
+        plan.signals = scheduler;
         return this;
     }
 
@@ -344,23 +299,7 @@ public final class RaftNodeBuilder<C, R> {
      * @throws IllegalArgumentException if a setting is missing or contradicts another. The message names the setting
      */
     public RaftNode<C, R> build() {
-        RaftVersion.log(groupId);
-        if (isSelfManaged) {
-            return buildSelfManaged();
-        }
-        NodeSettings settings = settings();
-        NodeServices services = new NodeServices(
-                transport == null ? theOne(Transport.class) : transport,
-                transport == null,
-                logStore == null ? theOne(LogStore.class) : logStore,
-                ownsLogStore,
-                snapshotStore == null ? theOne(SnapshotStore.class) : snapshotStore,
-                snapshotStore == null,
-                metrics,
-                tracing);
-        TypedAddresses.check(settings, services.transport());
-        BuilderChecks.requireFsync(stateMachine, services.log());
-        return maker.create(settings, services, stateMachine, parts, signals);
+        return plan.build();
     }
 
     /**
@@ -384,115 +323,6 @@ public final class RaftNodeBuilder<C, R> {
      * @param ofParts the snapshot of each {@link #part}, by its name. A part that is not listed starts empty
      */
     public Mono<Void> found(Flux<ByteBuffer> state, Map<String, Flux<ByteBuffer>> ofParts) {
-        NodeSettings settings = settings();
-        ofParts.keySet().stream().filter(name -> !parts.containsKey(name)).forEach(name -> {
-            throw new IllegalArgumentException("node '" + id + "' has no part '" + name + "': add it with part(...)");
-        });
-        if (!settings.isFounder()) {
-            throw new SettingRefusedException(
-                    "members", "node '" + id + "' is not among members(...), which start the group");
-        }
-        BuilderChecks.transportIfAny(transport).ifPresent(peers -> TypedAddresses.check(settings, peers, () -> false));
-        return new Founding(settings, stateMachine.version(), ofParts)
-                .write(
-                        logStore == null ? theOne(LogStore.class) : logStore,
-                        ownsLogStore,
-                        snapshotStore == null ? theOne(SnapshotStore.class) : snapshotStore,
-                        snapshotStore == null,
-                        state);
-    }
-
-    private RaftNode<C, R> buildSelfManaged() {
-        String fixed = "is for groups with fixed members, and this node "
-                + (discovery == null ? "is standalone" : "has a Discovery");
-        refuse(!members.isEmpty(), "members(...)", fixed);
-        refuse(seeds != null, "join(...)", fixed);
-        refuse(!foundWithout.isEmpty(), "foundWithout(...)", fixed);
-        refuse(force != null, "forceNewCluster(...)", fixed);
-        refuse(transport != null, "transport(...)", fixed + ": use transports(...)");
-        refuse(logStore != null, "logStore(...)", fixed + ": use logStores(...)");
-        refuse(snapshotStore != null, "snapshotStore(...)", fixed + ": use snapshotStores(...)");
-        refuse(
-                settle != null && discovery instanceof StoreDiscovery,
-                "settle(...)",
-                "is for a list of instances, and this node has a store");
-        if (discovery != null) {
-            BuilderChecks.requireFitForDiscovery(stateMachine, parts, stateMayBeLost);
-        }
-        List<String> names = discovery == null ? List.of() : discovery.serviceNames();
-        String cluster = clusterId != null ? clusterId : names.isEmpty() ? "default" : names.get(0);
-        requireName("clusterId", cluster);
-        requireName("groupId", groupId);
-        if (discovery == null) {
-            InstanceSettings alone = InstanceSettings.standalone(cluster, groupId, tags, config);
-            return SelfManagedNode.create(
-                    alone,
-                    InstanceServices.inMemory(stateMachine, dataDir, metrics, tracing),
-                    stateMachine,
-                    parts,
-                    signals);
-        }
-        InstanceSettings settings = new InstanceSettings(
-                cluster,
-                groupId,
-                discovery,
-                address,
-                listen,
-                tags,
-                logStores == null ? config.forTemporaryLog() : config,
-                settle == null ? InstanceSettings.DEFAULT_SETTLE : settle,
-                maxVoters == 0 ? InstanceSettings.DEFAULT_MAX_VOTERS : maxVoters,
-                false,
-                leaderPriority);
-        return SelfManagedNode.create(settings, servicesOfEachMembership(settings), stateMachine, parts, signals);
-    }
-
-    private InstanceServices servicesOfEachMembership(InstanceSettings settings) {
-        Supplier<? extends Transport> network = TypedAddresses.check(
-                settings.address(), listen, transports == null ? makerOf(Transport.class) : transports);
-        Supplier<? extends LogStore> logs = logStores == null ? makerOf(LogStore.class) : logStores;
-        Supplier<? extends SnapshotStore> snapshots =
-                snapshotStores == null ? makerOf(SnapshotStore.class) : snapshotStores;
-        boolean isOwnLog = logStores != null;
-        long largestEntry = config.maxProposalBytes() * 9 / 8; // an entry has more than its command
-        return new InstanceServices(
-                member -> network.get(),
-                member -> isOwnLog ? logs.get() : logs.get().temporary(largestEntry),
-                member -> snapshots.get(),
-                new TemporaryDirectories(dataDir),
-                metrics,
-                tracing);
-    }
-
-    private NodeSettings settings() {
-        refuse(isSelfManaged, "found(...)", "is for groups with fixed members");
-        refuse(
-                settle != null || maxVoters > 0 || transports != null || logStores != null || snapshotStores != null,
-                "settle, maxVoters, transports, logStores and snapshotStores",
-                "need a Discovery: see RaftNode.builder(Discovery)");
-        String clusterId = this.clusterId == null ? "default" : this.clusterId;
-        // A host's directory may know the members. If it does not, the start is refused.
-        boolean mayBeUnlisted = seeds != null || (isHosted && address != null);
-        Member listed = BuilderChecks.listed(id, members, mayBeUnlisted);
-        Member self = BuilderChecks.self(id, listed, address, joinsAsLearner, tags);
-        Path directory = dataDir;
-        if (directory == null) {
-            throw new SettingRefusedException("dataDir", "node '" + id + "' needs a dataDir(...)");
-        }
-        requireName("clusterId", clusterId);
-        requireName("groupId", groupId);
-        return new NodeSettings(
-                clusterId,
-                groupId,
-                self,
-                listen == null ? self.address() : listen,
-                members,
-                foundWithout,
-                directory,
-                config,
-                seeds == null ? List.of() : seeds,
-                force,
-                0,
-                leaderPriority);
+        return plan.found(state, ofParts);
     }
 }

@@ -52,8 +52,9 @@ final class Layers {
             "discovery.record",
             "discovery.node");
 
-    /** The builder and the host make nodes. BlockHound finds the other class by its released name. */
+    /** The builder, its plan and the host make nodes. BlockHound finds the other class by its released name. */
     private static final DescribedPredicate<JavaClass> ENTRY_POINTS = JavaClass.Predicates.simpleName("RaftNodeBuilder")
+            .or(JavaClass.Predicates.simpleName("NodePlan"))
             .or(JavaClass.Predicates.simpleName("LocalHost"))
             .or(JavaClass.Predicates.simpleName("BlockHoundRules"));
 

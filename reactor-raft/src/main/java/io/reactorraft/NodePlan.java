@@ -1,0 +1,209 @@
+package io.reactorraft;
+
+import static io.reactorraft.BuilderChecks.makerOf;
+import static io.reactorraft.BuilderChecks.refuse;
+import static io.reactorraft.BuilderChecks.requireName;
+import static io.reactorraft.BuilderChecks.theOne;
+
+import io.reactorraft.internal.bootstrap.Founding;
+import io.reactorraft.internal.context.NodeServices;
+import io.reactorraft.internal.context.NodeSettings;
+import io.reactorraft.internal.context.TypedAddresses;
+import io.reactorraft.internal.discovery.InstanceServices;
+import io.reactorraft.internal.discovery.InstanceSettings;
+import io.reactorraft.internal.discovery.TemporaryDirectories;
+import io.reactorraft.internal.discovery.node.SelfManagedNode;
+import io.reactorraft.internal.node.NodeFactory;
+import io.reactorraft.spi.LogStore;
+import io.reactorraft.spi.RaftMetrics;
+import io.reactorraft.spi.SettingRefusedException;
+import io.reactorraft.spi.SnapshotStore;
+import io.reactorraft.spi.Tracing;
+import io.reactorraft.spi.Transport;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Scheduler;
+
+/** The settings that a {@link RaftNodeBuilder} has collected. Checks that they fit together, and assembles the node from them. */
+final class NodePlan<C, R> {
+    final String id;
+    final StateMachine<C, R> stateMachine;
+    final Map<String, StateMachine<?, ?>> parts = new LinkedHashMap<>();
+    final Map<String, String> tags = new LinkedHashMap<>();
+    List<Member> members = List.of();
+    Set<String> foundWithout = Set.of();
+    @Nullable String clusterId;
+    String groupId = "default";
+    RaftConfig config = RaftConfig.defaults();
+    RaftMetrics metrics = RaftMetrics.NONE;
+    @Nullable List<String> seeds;
+    boolean joinsAsLearner;
+    NodeSettings.@Nullable Force force;
+    Tracing tracing = Tracing.NONE;
+    @Nullable Path dataDir;
+    @Nullable String address;
+    @Nullable String listen;
+    @Nullable Transport transport;
+    @Nullable LogStore logStore;
+    boolean ownsLogStore = true;
+    @Nullable SnapshotStore snapshotStore;
+    @Nullable Scheduler signals;
+    int leaderPriority;
+    NodeFactory.Maker maker = NodeFactory::create;
+    boolean isHosted;
+    boolean isSelfManaged;
+    @Nullable Discovery discovery;
+    @Nullable Duration settle;
+    int maxVoters;
+    boolean stateMayBeLost;
+    @Nullable Supplier<? extends Transport> transports;
+    @Nullable Supplier<? extends LogStore> logStores;
+    @Nullable Supplier<? extends SnapshotStore> snapshotStores;
+
+    NodePlan(String id, StateMachine<C, R> stateMachine) {
+        this.id = id;
+        this.stateMachine = stateMachine;
+    }
+
+    RaftNode<C, R> build() {
+        RaftVersion.log(groupId);
+        if (isSelfManaged) {
+            return buildSelfManaged();
+        }
+        NodeSettings settings = settings();
+        NodeServices services = new NodeServices(
+                transport == null ? theOne(Transport.class) : transport,
+                transport == null,
+                logStore == null ? theOne(LogStore.class) : logStore,
+                ownsLogStore,
+                snapshotStore == null ? theOne(SnapshotStore.class) : snapshotStore,
+                snapshotStore == null,
+                metrics,
+                tracing);
+        TypedAddresses.check(settings, services.transport());
+        BuilderChecks.requireFsync(stateMachine, services.log());
+        return maker.create(settings, services, stateMachine, parts, signals);
+    }
+
+    Mono<Void> found(Flux<ByteBuffer> state, Map<String, Flux<ByteBuffer>> ofParts) {
+        NodeSettings settings = settings();
+        ofParts.keySet().stream().filter(name -> !parts.containsKey(name)).forEach(name -> {
+            throw new IllegalArgumentException("node '" + id + "' has no part '" + name + "': add it with part(...)");
+        });
+        if (!settings.isFounder()) {
+            throw new SettingRefusedException(
+                    "members", "node '" + id + "' is not among members(...), which start the group");
+        }
+        BuilderChecks.transportIfAny(transport).ifPresent(peers -> TypedAddresses.check(settings, peers, () -> false));
+        return new Founding(settings, stateMachine.version(), ofParts)
+                .write(
+                        logStore == null ? theOne(LogStore.class) : logStore,
+                        ownsLogStore,
+                        snapshotStore == null ? theOne(SnapshotStore.class) : snapshotStore,
+                        snapshotStore == null,
+                        state);
+    }
+
+    private RaftNode<C, R> buildSelfManaged() {
+        String fixed = "is for groups with fixed members, and this node "
+                + (discovery == null ? "is standalone" : "has a Discovery");
+        refuse(!members.isEmpty(), "members(...)", fixed);
+        refuse(seeds != null, "join(...)", fixed);
+        refuse(!foundWithout.isEmpty(), "foundWithout(...)", fixed);
+        refuse(force != null, "forceNewCluster(...)", fixed);
+        refuse(transport != null, "transport(...)", fixed + ": use transports(...)");
+        refuse(logStore != null, "logStore(...)", fixed + ": use logStores(...)");
+        refuse(snapshotStore != null, "snapshotStore(...)", fixed + ": use snapshotStores(...)");
+        refuse(
+                settle != null && discovery instanceof StoreDiscovery,
+                "settle(...)",
+                "is for a list of instances, and this node has a store");
+        if (discovery != null) {
+            BuilderChecks.requireFitForDiscovery(stateMachine, parts, stateMayBeLost);
+        }
+        List<String> names = discovery == null ? List.of() : discovery.serviceNames();
+        String cluster = clusterId != null ? clusterId : names.isEmpty() ? "default" : names.get(0);
+        requireName("clusterId", cluster);
+        requireName("groupId", groupId);
+        if (discovery == null) {
+            InstanceSettings alone = InstanceSettings.standalone(cluster, groupId, tags, config);
+            return SelfManagedNode.create(
+                    alone,
+                    InstanceServices.inMemory(stateMachine, dataDir, metrics, tracing),
+                    stateMachine,
+                    parts,
+                    signals);
+        }
+        InstanceSettings settings = new InstanceSettings(
+                cluster,
+                groupId,
+                discovery,
+                address,
+                listen,
+                tags,
+                logStores == null ? config.forTemporaryLog() : config,
+                settle == null ? InstanceSettings.DEFAULT_SETTLE : settle,
+                maxVoters == 0 ? InstanceSettings.DEFAULT_MAX_VOTERS : maxVoters,
+                false,
+                leaderPriority);
+        return SelfManagedNode.create(settings, servicesOfEachMembership(settings), stateMachine, parts, signals);
+    }
+
+    private InstanceServices servicesOfEachMembership(InstanceSettings settings) {
+        Supplier<? extends Transport> network = TypedAddresses.check(
+                settings.address(), listen, transports == null ? makerOf(Transport.class) : transports);
+        Supplier<? extends LogStore> logs = logStores == null ? makerOf(LogStore.class) : logStores;
+        Supplier<? extends SnapshotStore> snapshots =
+                snapshotStores == null ? makerOf(SnapshotStore.class) : snapshotStores;
+        boolean isOwnLog = logStores != null;
+        long largestEntry = config.maxProposalBytes() * 9 / 8; // an entry has more than its command
+        return new InstanceServices(
+                member -> network.get(),
+                member -> isOwnLog ? logs.get() : logs.get().temporary(largestEntry),
+                member -> snapshots.get(),
+                new TemporaryDirectories(dataDir),
+                metrics,
+                tracing);
+    }
+
+    private NodeSettings settings() {
+        refuse(isSelfManaged, "found(...)", "is for groups with fixed members");
+        refuse(
+                settle != null || maxVoters > 0 || transports != null || logStores != null || snapshotStores != null,
+                "settle, maxVoters, transports, logStores and snapshotStores",
+                "need a Discovery: see RaftNode.builder(Discovery)");
+        String clusterId = this.clusterId == null ? "default" : this.clusterId;
+        // A host's directory may know the members. If it does not, the start is refused.
+        boolean mayBeUnlisted = seeds != null || (isHosted && address != null);
+        Member listed = BuilderChecks.listed(id, members, mayBeUnlisted);
+        Member self = BuilderChecks.self(id, listed, address, joinsAsLearner, tags);
+        Path directory = dataDir;
+        if (directory == null) {
+            throw new SettingRefusedException("dataDir", "node '" + id + "' needs a dataDir(...)");
+        }
+        requireName("clusterId", clusterId);
+        requireName("groupId", groupId);
+        return new NodeSettings(
+                clusterId,
+                groupId,
+                self,
+                listen == null ? self.address() : listen,
+                members,
+                foundWithout,
+                directory,
+                config,
+                seeds == null ? List.of() : seeds,
+                force,
+                0,
+                leaderPriority);
+    }
+}
