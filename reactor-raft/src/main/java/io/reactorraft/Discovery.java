@@ -67,22 +67,22 @@ public interface Discovery {
 
     /** The same list with another {@link #readiness}. */
     default Discovery withReadiness(ReadinessConfig readiness) {
-record ConfiguredDiscovery(Discovery list, ReadinessConfig readiness) implements Discovery {
-    @Override
-    public Mono<Set<String>> addresses() {
-        return list.addresses();
-    }
+        record ConfiguredDiscovery(Discovery list, ReadinessConfig readiness) implements Discovery {
+            @Override
+            public Mono<Set<String>> addresses() {
+                return list.addresses();
+            }
 
-    @Override
-    public List<String> serviceNames() {
-        return list.serviceNames();
-    }
+            @Override
+            public List<String> serviceNames() {
+                return list.serviceNames();
+            }
 
-    @Override
-    public String toString() {
-        return list.toString();
-    }
-}
+            @Override
+            public String toString() {
+                return list.toString();
+            }
+        }
         return new ConfiguredDiscovery(this, readiness);
     }
 }

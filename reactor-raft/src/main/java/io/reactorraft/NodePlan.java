@@ -41,33 +41,66 @@ final class NodePlan<C, R> {
     final Map<String, String> tags = new LinkedHashMap<>();
     List<Member> members = List.of();
     Set<String> foundWithout = Set.of();
-    @Nullable String clusterId;
+
+    @Nullable
+    String clusterId;
+
     String groupId = "default";
     RaftConfig config = RaftConfig.defaults();
     RaftMetrics metrics = RaftMetrics.NONE;
-    @Nullable List<String> seeds;
+
+    @Nullable
+    List<String> seeds;
+
     boolean joinsAsLearner;
     NodeSettings.@Nullable Force force;
     Tracing tracing = Tracing.NONE;
-    @Nullable Path dataDir;
-    @Nullable String address;
-    @Nullable String listen;
-    @Nullable Transport transport;
-    @Nullable LogStore logStore;
+
+    @Nullable
+    Path dataDir;
+
+    @Nullable
+    String address;
+
+    @Nullable
+    String listen;
+
+    @Nullable
+    Transport transport;
+
+    @Nullable
+    LogStore logStore;
+
     boolean ownsLogStore = true;
-    @Nullable SnapshotStore snapshotStore;
-    @Nullable Scheduler signals;
+
+    @Nullable
+    SnapshotStore snapshotStore;
+
+    @Nullable
+    Scheduler signals;
+
     int leaderPriority;
     NodeFactory.Maker maker = NodeFactory::create;
     boolean isHosted;
     boolean isSelfManaged;
-    @Nullable Discovery discovery;
-    @Nullable Duration settle;
+
+    @Nullable
+    Discovery discovery;
+
+    @Nullable
+    Duration settle;
+
     int maxVoters;
     boolean stateMayBeLost;
-    @Nullable Supplier<? extends Transport> transports;
-    @Nullable Supplier<? extends LogStore> logStores;
-    @Nullable Supplier<? extends SnapshotStore> snapshotStores;
+
+    @Nullable
+    Supplier<? extends Transport> transports;
+
+    @Nullable
+    Supplier<? extends LogStore> logStores;
+
+    @Nullable
+    Supplier<? extends SnapshotStore> snapshotStores;
 
     NodePlan(String id, StateMachine<C, R> stateMachine) {
         this.id = id;

@@ -22,7 +22,13 @@ public final class HeldReads {
     private long first = Long.MAX_VALUE; // until the disk was read
 
     /** {@code refusal} says why no query may run any more, or gives null. */
-    HeldReads(SerialQueue queue, ReplicatedState state, ApplierStages stages, Restoration restoration, Skipping skipping, Supplier<@Nullable RaftException> refusal) {
+    HeldReads(
+            SerialQueue queue,
+            ReplicatedState state,
+            ApplierStages stages,
+            Restoration restoration,
+            Skipping skipping,
+            Supplier<@Nullable RaftException> refusal) {
         this.queue = queue;
         this.state = state;
         this.stages = stages;

@@ -1,5 +1,6 @@
 package io.reactorraft.internal.bootstrap;
 
+import io.reactorraft.internal.context.NodeSettings;
 import io.reactorraft.internal.directory.Advice;
 import io.reactorraft.internal.directory.PeerVerdict;
 import io.reactorraft.internal.peers.Refusals;
@@ -23,10 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param trouble the reason to report while this node waits for the other node
  */
 record BootstrapReply(
-        String name,
-        @Nullable ForwardReply reply,
-        @Nullable Refusal refusal,
-        String trouble) {
+        String name, @Nullable ForwardReply reply, @Nullable Refusal refusal, String trouble) {
 
     Beginning beginning() {
         return reply == null ? Beginning.getDefaultInstance() : reply.getBeginning();
@@ -83,8 +81,7 @@ record BootstrapReply(
         boolean isKnown = members.isEmpty()
                 || members.stream()
                         .anyMatch(each -> each.getId().equals(settings.id())
-                                && !PeerVerdict.isAnother(
-                                        each.getDataId(), restored.getDataId()));
+                                && !PeerVerdict.isAnother(each.getDataId(), restored.getDataId()));
         return waits() || isKnown
                 ? ""
                 : "the group of " + name

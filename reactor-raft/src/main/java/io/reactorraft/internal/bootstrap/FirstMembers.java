@@ -225,7 +225,8 @@ public final class FirstMembers {
 
     private Mono<Optional<Entry>> round() {
         news = Sinks.empty();
-        Flux<BootstrapReply> ofSeeds = Flux.fromIterable(settings.seeds()).flatMap(seed -> ask(seedName(seed), "", seed));
+        Flux<BootstrapReply> ofSeeds =
+                Flux.fromIterable(settings.seeds()).flatMap(seed -> ask(seedName(seed), "", seed));
         Flux<BootstrapReply> ofOthers =
                 Flux.fromIterable(others).flatMap(other -> ask(other.id(), other.id(), other.address()));
         return Mono.zip(ofSeeds.collectList(), ofOthers.collectList())
@@ -257,7 +258,8 @@ public final class FirstMembers {
                 return found(first);
             }
         }
-        List<BootstrapReply> all = Stream.concat(ofOthers.stream(), ofSeeds.stream()).toList();
+        List<BootstrapReply> all =
+                Stream.concat(ofOthers.stream(), ofSeeds.stream()).toList();
         for (BootstrapReply answer : all) {
             String objection = own.hasState() ? answer.objectionToRestored(settings, start.self()) : "";
             if (!objection.isEmpty()) {
@@ -268,8 +270,10 @@ public final class FirstMembers {
             return found(null);
         }
         Predicate<BootstrapReply> isLost = each -> settings.foundWithout().contains(each.name());
-        List<BootstrapReply> waiting =
-                ofOthers.stream().filter(BootstrapReply::waits).filter(isLost.negate()).toList();
+        List<BootstrapReply> waiting = ofOthers.stream()
+                .filter(BootstrapReply::waits)
+                .filter(isLost.negate())
+                .toList();
         List<String> reasons = new ArrayList<>();
         all.stream()
                 .filter(each -> !each.waits() && !isLost.test(each))

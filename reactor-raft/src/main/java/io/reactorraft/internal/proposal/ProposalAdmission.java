@@ -25,7 +25,13 @@ final class ProposalAdmission {
     private ApplierHalt.@Nullable WayBack wayBack;
     private long haltedNanos;
 
-    ProposalAdmission(NodeContext node, MemberDirectory members, Applier<?, ?> applier, ProposalBudget budget, EntryLimit entryLimit, KnownRules rules) {
+    ProposalAdmission(
+            NodeContext node,
+            MemberDirectory members,
+            Applier<?, ?> applier,
+            ProposalBudget budget,
+            EntryLimit entryLimit,
+            KnownRules rules) {
         this.node = node;
         this.applier = applier;
         this.budget = budget;
@@ -67,7 +73,8 @@ final class ProposalAdmission {
     }
 
     /** Returns why a leader must not append the proposal, or null. {@code ended} is set once the node is stopping. */
-    @Nullable RaftException objection(PendingProposal<?> proposal, @Nullable RaftException ended, boolean isDiskFull) {
+    @Nullable
+    RaftException objection(PendingProposal<?> proposal, @Nullable RaftException ended, boolean isDiskFull) {
         if (ended != null && !proposal.forwarded()) {
             return ended;
         }
@@ -101,7 +108,8 @@ final class ProposalAdmission {
                 : skips.objectionToUndo(skip, wayBack);
     }
 
-    @Nullable RaftException tooEarly(Payload first, String leaderId) {
+    @Nullable
+    RaftException tooEarly(Payload first, String leaderId) {
         return switch (first.getKind()) {
             case COMMAND -> firstCommands.objection(leaderId);
             case SKIP -> skips.objectionToForwarding(first, leaderId);

@@ -55,7 +55,10 @@ public final class RegisteredKey {
         isDue = hasOtherEnded || undoesDeletes;
         isGivenUp = !isDue;
         String what = switch (how) {
-            case ENDED -> owner > 0 ? "has ended with another session" : owner == 0 ? "has expired" : "has expired or has ended with a session";
+            case ENDED ->
+                owner > 0
+                        ? "has ended with another session"
+                        : owner == 0 ? "has expired" : "has expired or has ended with a session";
             case DELETED -> hasOtherEnded ? "was deleted while another session had it" : "was deleted";
             default -> "was removed while its changes could not be followed";
         };

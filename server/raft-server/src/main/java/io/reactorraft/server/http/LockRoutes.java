@@ -87,7 +87,8 @@ record LockRoutes(RequestGate gate, PortAccess portAccess) {
         long caller = permit.caller().id();
         // The first version of the rules does not remember who has opened a session.
         Mono<Void> remembersCaller = permit.writesByPrefix()
-                ? replica.requireClientCommands("sessions of callers with prefixes", ProblemType.NOT_READY, exchange.remaining())
+                ? replica.requireClientCommands(
+                        "sessions of callers with prefixes", ProblemType.NOT_READY, exchange.remaining())
                 : Mono.empty();
         return SessionParameters.read(exchange)
                 .doOnNext(asked -> permit.require(Need.ofClientName(asked.client())))

@@ -4,7 +4,6 @@ import static io.reactorraft.coordination.internal.state.Results.answer;
 import static io.reactorraft.coordination.internal.state.Results.done;
 import static io.reactorraft.coordination.internal.state.Results.refused;
 
-import io.reactorraft.RaftException;
 import io.reactorraft.coordination.internal.rules.Rules;
 import io.reactorraft.coordination.internal.state.LockTable.Request;
 import io.reactorraft.coordination.proto.Acquire;
@@ -128,8 +127,8 @@ final class LockRequests {
         for (Kind each : KINDS) {
             String other = tables.apply(each).nameOf(request);
             if (other != null && !tables.apply(kind).has(request, name)) {
-                return "request " + request.number() + " of the session is for the " + word(each)
-                        + " '" + other + "', not for the " + word(kind) + " '" + name + "'";
+                return "request " + request.number() + " of the session is for the " + word(each) + " '" + other
+                        + "', not for the " + word(kind) + " '" + name + "'";
             }
         }
         return null;

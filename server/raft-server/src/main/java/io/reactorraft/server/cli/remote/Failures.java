@@ -52,8 +52,7 @@ final class Failures {
     }
 
     /** Translates a member's error response. */
-    static RequestFailedException refusedBy(
-            Request request, URI member, int status, byte[] body, boolean first) {
+    static RequestFailedException refusedBy(Request request, URI member, int status, byte[] body, boolean first) {
         JsonNode problem;
         try {
             problem = Json.parse(body);
