@@ -190,8 +190,7 @@ final class SnapshotIntake {
                     .onErrorResume(error -> !(error instanceof ApplicationErrorException), error -> Flux.empty())
                     .takeUntilOther(ended.asMono())
                     .transform(credits::ahead)
-                    .takeUntilOther(
-                            stored.asMono().onErrorComplete()) // frees the credits if the group never cancels
+                    .takeUntilOther(stored.asMono().onErrorComplete()) // frees the credits if the group never cancels
                     .concatMapIterable(SnapshotIntake.this::take, 1)
                     .doOnComplete(this::giveUpUnlessContinued);
         }

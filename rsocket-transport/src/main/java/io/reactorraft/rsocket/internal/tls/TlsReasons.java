@@ -43,8 +43,7 @@ public final class TlsReasons {
         if (message.matches("(?s).*(valid certification path|trust anchor|[Ss]ignature check failed).*")) {
             return "no authority that we trust has issued its certificate";
         }
-        if (message.startsWith(
-                "Insufficient buffer remaining for AEAD")) { // the peer sent an unencrypted alert
+        if (message.startsWith("Insufficient buffer remaining for AEAD")) { // the peer sent an unencrypted alert
             return "it ended the handshake";
         }
         if (message.matches("Empty \\w+ certificate chain")) {
