@@ -10,7 +10,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The data ids that one handshake announced for groups that have rejoined. A data id identifies a member's stored data. Immutable.
+ * The data ids that one handshake announced for groups that have rejoined as new members. A data id identifies a member's stored data.
+ * Immutable.
  *
  * <p>A connection can outlive a group's node, and a repeated handshake can overtake messages. So each message carries the sender's data id
  * and the data id that the sender has accepted for the recipient. The recipient drops the message unless both are still current. A group
@@ -28,7 +29,7 @@ record DataIds(Map<String, ByteString> byGroup) {
         return new DataIds(ids);
     }
 
-    /** Returns the peer's data ids for the groups that took part in the handshake and that neither side rejected. */
+    /** Returns the ids of the peer's stored data for the groups that took part in the handshake and that neither side rejected. */
     static DataIds accepted(Introduction sent, Introduction answerer, Set<String> refused) {
         DataIds ids = of(answerer.hello());
         if (!ids.byGroup.isEmpty()) {

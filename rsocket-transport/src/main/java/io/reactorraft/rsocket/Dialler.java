@@ -71,7 +71,8 @@ final class Dialler {
     }
 
     /**
-     * Opens a new connection for each subscription. Signals on the connection's event loop, or on the control loop after a timeout.
+     * Opens a new connection for each subscription. Signals on the connection's event loop, or on the transport's control loop after a
+     * timeout.
      *
      * @param addressee the id of the expected member, or empty to accept any member
      * @param groupId the group that needs the connection, or null for all groups
@@ -163,10 +164,10 @@ final class Dialler {
     }
 
     /**
-     * Repeats the handshake on an open connection, after groups have started, stopped or changed their verdict. The peer must support
-     * {@linkplain Hello#getByGroup a verdict for each group}.
+     * Repeats the handshake on an open connection, after groups have started, stopped or changed whether they accept the peer. The peer
+     * must support {@linkplain Hello#getByGroup a separate decision for each group}.
      *
-     * @param isEstablished whether the connection is already in use. If so, it stays open while a group's verdict is pending
+     * @param isEstablished whether the connection is already in use. If so, it stays open while a group cannot decide yet
      */
     Mono<Handshake.Result> greet(
             OutboundSession session, String addressee, @Nullable String groupId, boolean isEstablished) {
@@ -184,7 +185,7 @@ final class Dialler {
                 : new KeepAlive(connection, config.unprobedInterval(), config.unprobedTimeout());
     }
 
-    /** Requires the peer's certificate to name its member id, the service, or the host that was dialled. */
+    /** Requires the peer's certificate to name its member id, the cluster's DNS name, or the host that was dialled. */
     private void checkCertificate(FrameConnection connection, String id, String address) {
         if (tls != null && !tls.proves(connection, id, List.of(address))) {
             throw new HostilePeerException(
@@ -193,7 +194,7 @@ final class Dialler {
         }
     }
 
-    /** Asks whether the peer accepts this member. If {@code again} is null, the peer checks the Hello from the SETUP frame. */
+    /** Asks whether the peer accepts this member. If {@code again} is null, the peer checks the identity sent in the SETUP frame. */
     private static Mono<HelloReply> askForVerdict(RSocket socket, @Nullable Hello again) {
         ByteBuffer body = again == null ? ByteBuffer.allocate(0) : ByteBuffer.wrap(again.toByteArray());
         return socket.requestResponse(RequestRoute.HELLO.payload(body))

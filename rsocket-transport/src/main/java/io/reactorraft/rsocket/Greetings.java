@@ -8,10 +8,11 @@ import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Repeats the handshake with a connected peer, so that one group can start, stop or change its verdict while other groups keep using the
- * connection. That happens after a local group has changed, at the peer's request, and with backoff while a group is rejected.
+ * Repeats the handshake with a connected peer, so that one group can start, stop, or change whether it accepts the peer, while other groups
+ * keep using the connection. That happens after a local group has changed, at the peer's request, and with backoff while a group is
+ * rejected.
  *
- * <p>Runs on the control loop. Only one handshake is in progress at a time.
+ * <p>Runs on the transport's control loop (a single thread). Only one handshake is in progress at a time.
  */
 final class Greetings {
 
@@ -125,7 +126,10 @@ final class Greetings {
         }
     }
 
-    /** Closes the connection if all groups were rejected, and the next dial reports why. Other errors, such as timeouts, cause a retry. */
+    /**
+     * Closes the connection if all groups were rejected, and the next attempt to connect reports why. Other errors, such as timeouts, cause
+     * a retry.
+     */
     private void failed(PeerConnection current, Throwable error) {
         if (active != current) {
             return;

@@ -16,11 +16,11 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks which groups accept messages from one inbound connection. Each group has its own verdict, which can change. Thread-safe.
+ * Tracks which groups accept messages from one inbound connection. Each group decides separately, and may decide again. Thread-safe.
  *
  * <p>Once a group rejects the caller, the caller's acknowledgements are dropped immediately. Another data directory may now have the same
- * member id, and they would be credited to it. Other messages are delivered during a grace period, because they may be the last messages of
- * a removed leader.
+ * member id, and they would otherwise be credited to it. Other messages are delivered during a grace period, because they may be the last
+ * messages of a removed leader.
  */
 final class GroupAccess {
 
@@ -36,7 +36,7 @@ final class GroupAccess {
     /** The group that last needed the connection. It is checked first, which usually avoids a scan of all groups after each change. */
     private volatile String usefulFor = "";
 
-    /** A group's verdict. After {@code closesNanos}, all messages from a rejected caller are dropped. */
+    /** Whether a group accepts the connecting peer. After {@code closesNanos}, all messages from a rejected peer are dropped. */
     private record Access(@Nullable Refusal refusal, long closesNanos) {}
 
     GroupAccess(Wiring wiring, Purpose purpose, Introduction caller) {
@@ -46,7 +46,7 @@ final class GroupAccess {
         this.dataIds = DataIds.of(caller.hello());
     }
 
-    /** Records the caller's latest handshake and the response that it was sent. */
+    /** Records the connecting peer's latest handshake and the response that it was sent. */
     synchronized void told(Introduction again, HelloReply reply) {
         caller = again;
         dataIds = DataIds.of(again.hello());
@@ -67,7 +67,7 @@ final class GroupAccess {
                         && access.closesNanos() - System.nanoTime() > 0);
     }
 
-    /** Returns why the group rejects the caller's requests, or null if the group accepts them. */
+    /** Returns why the group rejects the connecting peer's requests, or null if the group accepts them. */
     @Nullable
     Refusal refusalOf(String groupId) {
         Refusal older = wiring.handshake().refusalOfOlderRelease(groupId, caller.hello());
@@ -83,7 +83,10 @@ final class GroupAccess {
         return known == null || isDueAgain(known) ? judge(groupId) : known;
     }
 
-    /** Whether to check a pending verdict again. Members up to release 0.2 do not repeat the handshake for a single group. */
+    /**
+     * Whether a group that could not yet decide to accept the peer should try again. Members up to release 0.2 do not repeat the handshake
+     * for a single group.
+     */
     private boolean isDueAgain(Access known) {
         return known.refusal() != null
                 && known.refusal().isNotYet()
@@ -102,7 +105,10 @@ final class GroupAccess {
         return access;
     }
 
-    /** Checks the caller again after the group has started, stopped or changed members. Returns whether the caller must be notified. */
+    /**
+     * Decides again whether the group accepts the connecting peer, after the group has started, stopped or changed members. Returns whether
+     * the peer must be notified.
+     */
     synchronized boolean judgeAgain(String groupId) {
         boolean isHere = wiring.groups().find(groupId) != null;
         Refusal refusal = isHere ? wiring.handshake().refusalOf(groupId, caller) : null;
@@ -128,7 +134,7 @@ final class GroupAccess {
         return wiring.groups().find(groupId) == null || (access != null && access.refusal() != null);
     }
 
-    /** Whether none of the caller's groups accepts the caller or has a verdict pending. */
+    /** Whether the connection is useless, because none of the connecting peer's groups accepts that peer here or has yet to decide. */
     boolean isOfNoUse() {
         Set<String> concerned = wiring.handshake().concerned(caller, purpose);
         String last = usefulFor;
@@ -150,7 +156,10 @@ final class GroupAccess {
         return wiring.groups().find(groupId) != null && (refusal == null || refusal.isNotYet());
     }
 
-    /** Returns the caller's run id for each group that both sides accept. A caller up to release 0.2 represents all groups. */
+    /**
+     * Returns the connecting peer's run id, which changes at each restart, for each group that both sides accept. A caller up to release
+     * 0.2 represents all groups.
+     */
     Map<String, ByteString> open() {
         Map<String, ByteString> open = new HashMap<>();
         Introduction now = caller;

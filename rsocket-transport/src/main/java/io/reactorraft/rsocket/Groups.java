@@ -26,7 +26,7 @@ import reactor.core.Disposable;
 import reactor.core.Disposables;
 
 /**
- * The groups that share this transport, each with its receiver. Thread-safe.
+ * The groups that share this transport, each with its receiver (the callback for inbound traffic). Thread-safe.
  *
  * <p>A receiver must not throw. If it does, the exception is logged, and the connection and the other groups are not affected.
  */
@@ -36,7 +36,10 @@ final class Groups {
 
     private final Map<String, Receiver> receivers = new ConcurrentHashMap<>();
 
-    /** The data ids of rejoined groups. An id is kept until the group gets a new receiver, because a stopped node may still send. */
+    /**
+     * The ids of the stored data of groups that have rejoined as new members. An id is kept until the group gets a new receiver, because a
+     * stopped node may still send.
+     */
     private final Map<String, ByteString> dataIds = new ConcurrentHashMap<>();
 
     private final OwnStandings standings = new OwnStandings();
@@ -61,7 +64,7 @@ final class Groups {
         }
     }
 
-    /** Returns the data id that the group got when it rejoined, or an empty id if the group uses the id of the data directory. */
+    /** Returns the id that the group's data got when it rejoined as a new member, or an empty id if it uses the data directory's id. */
     ByteString dataId(String groupId) {
         return dataIds.getOrDefault(groupId, ByteString.EMPTY);
     }

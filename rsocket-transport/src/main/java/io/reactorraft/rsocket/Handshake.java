@@ -43,11 +43,11 @@ final class Handshake {
     }
 
     /**
-     * Builds the Hello that identifies this member.
+     * Builds the handshake message that identifies this member.
      *
      * @param addressee the id of the expected member, or empty to accept any member
      * @param groupId the group to include, or null for all registered groups
-     * @param answerer the peer's Hello, if known. The result then lists the local groups that reject the peer
+     * @param answerer the peer's handshake message, if known. The result then lists the local groups that reject the peer
      */
     Hello hello(String addressee, @Nullable String groupId, @Nullable Introduction answerer) {
         return helloOf(groupId == null ? groups.joined() : Set.of(groupId), addressee, answerer);
@@ -98,8 +98,8 @@ final class Handshake {
     }
 
     /**
-     * Whether the handshake already described the group's current run. A node that was still searching for its group had no role and could
-     * not show which group it belongs to, so the peer must check it again.
+     * Whether the handshake already described the group as it has run since its last start. A node that was still searching for its group
+     * had no role and could not show which group it belongs to, so the peer must check it again.
      */
     boolean hasTold(Result last, String groupId) {
         Standing told = last.sent().standing(groupId);
@@ -152,7 +152,10 @@ final class Handshake {
                         .build();
     }
 
-    /** Returns the local groups to describe in the response. A connection for a request or a snapshot needs only the caller's groups. */
+    /**
+     * Returns the local groups to describe in the response. A connection for a request or a snapshot needs only the connecting peer's
+     * groups.
+     */
     private Set<String> answering(Introduction caller, Purpose purpose) {
         Set<String> named = caller.groups();
         boolean needsNoOthers = purpose != Purpose.MESSAGES
@@ -162,7 +165,7 @@ final class Handshake {
         return needsNoOthers ? named : groups.joined();
     }
 
-    /** Returns the groups whose verdicts decide whether the caller's connection stays open. */
+    /** Returns the groups of which at least one must accept the connecting peer for its connection to stay open. */
     Set<String> concerned(Introduction caller, Purpose purpose) {
         Set<String> named = caller.groups();
         return caller.hello().getByGroup() && !named.isEmpty()
@@ -171,8 +174,8 @@ final class Handshake {
     }
 
     /**
-     * Combines the rejections of several groups into the least harmful one, because an older member applies a single verdict to all its
-     * groups. The known log index is capped at 1, because the caller cannot tell which group's log it refers to.
+     * Combines the rejections of several groups into the least harmful one, because an older member applies a single handshake result to
+     * all its groups. The known log index is capped at 1, because the caller cannot tell which group's log it refers to.
      */
     private static Refusal mildest(Collection<Refusal> refusals) {
         Refusal first = refusals.iterator().next();
@@ -202,8 +205,8 @@ final class Handshake {
     }
 
     /**
-     * Rejects a peer whose release ignores the data id of a rejoined group, because that peer could count this node as the voter that it
-     * was before. Returns null if the group has not rejoined, or if the peer supports rejoining.
+     * Rejects a peer whose release ignores the new identity of a group that has rejoined, because that peer could otherwise count this node
+     * as the voter that it was before. Returns null if the group has not rejoined, or if the peer supports rejoining.
      */
     @Nullable
     Refusal refusalOfOlderRelease(String groupId, Hello other) {
@@ -219,8 +222,8 @@ final class Handshake {
     }
 
     /**
-     * Like {@link #refusalOf}, for the peer of an outbound connection. A peer on which the group is not running has not sent the group's
-     * data id. The id of its directory may differ from that id, so the peer must not be rejected as wiped.
+     * Like {@link #refusalOf}, for the peer of an outbound connection. A peer on which the group is not running has not sent the id of the
+     * group's stored data. The id of its directory may differ from that id, so the peer must not be rejected for having lost its data.
      */
     @Nullable
     Refusal refusalOfAnswerer(String groupId, OutboundSession session) {
@@ -236,7 +239,10 @@ final class Handshake {
                 : new Refusal(Verdict.NOT_YET, "it has yet to say whether group '" + groupId + "' runs there");
     }
 
-    /** Rejects a peer that runs too old a release, or belongs to an earlier generation of the cluster. This overrides the peer's verdict. */
+    /**
+     * Rejects a peer that runs too old a release, or belongs to an earlier generation of the cluster. The generation increases when an
+     * operator forces a new cluster from a member's data. This rejection takes precedence over a rejection by the peer.
+     */
     private @Nullable Refusal refusalOfEarlier(String groupId, Introduction other) {
         Refusal older = refusalOfOlderRelease(groupId, other.hello());
         if (older != null) {
@@ -264,7 +270,10 @@ final class Handshake {
                         + " back with an empty one and --join, and without itself in --initial-cluster");
     }
 
-    /** Returns the group's status with its generation. A group that has not started, while other groups have, gets no generation. */
+    /**
+     * Returns the group's status with its generation, which counts how often an operator has forced a new cluster. A group that has not
+     * started, while other groups have, gets no generation.
+     */
     private Standing standing(String groupId) {
         Standing standing = groups.standing(groupId);
         long others = groups.hasJoined() && groups.find(groupId) == null ? NO_GENERATION : identity.generation();
@@ -276,8 +285,8 @@ final class Handshake {
     /**
      * Checks the handshake response on an outbound connection.
      *
-     * @param hello the Hello that this member sent
-     * @param isEstablished whether the connection is already in use. If so, it stays open while a group's verdict is pending
+     * @param hello the handshake request that this member sent
+     * @param isEstablished whether the connection is already in use. If so, it stays open while a group cannot decide yet
      * @throws RefusedException if all groups are rejected, or if the wrong member responded
      */
     Result accept(HelloReply reply, Hello hello, String address, boolean isEstablished) {
@@ -351,7 +360,7 @@ final class Handshake {
         return theirs;
     }
 
-    /** Whether the verdict can stop a node or keep it out of elections. Only the member that was dialled may send such a verdict. */
+    /** Whether this handshake result can stop a node or keep it out of elections. It is accepted only from the expected member. */
     private static boolean speaksForAGroup(Verdict verdict) {
         return switch (verdict) {
             case REMOVED, WIPED, WRONG_GENERATION, NOT_YET -> true;
@@ -387,9 +396,9 @@ final class Handshake {
     /**
      * The result of a handshake after which the connection stays open.
      *
-     * @param sent the Hello that this member sent
+     * @param sent the handshake request that this member sent
      * @param objections the rejections by either side, keyed by group
-     * @param ownDataIds the data ids that this member announced
+     * @param ownDataIds the ids of its groups' stored data that this member announced
      * @param peerDataIds the peer's data ids that the local groups have accepted
      */
     record Result(

@@ -46,7 +46,10 @@ final class Inbound implements SocketAcceptor, RSocket {
     private volatile boolean welcome;
     private final AtomicBoolean met = new AtomicBoolean();
 
-    /** The caller's run id for each group that both sides have accepted. Used only on the event loop. */
+    /**
+     * The connecting peer's run id, which changes at each restart, for each group that both sides have accepted. Used only on the event
+     * loop.
+     */
     private Map<String, ByteString> open = Map.of();
 
     Inbound(FrameConnection connection, Wiring wiring, PeerLinks links, Listener listener) {
@@ -57,7 +60,7 @@ final class Inbound implements SocketAcceptor, RSocket {
         this.traffic = new InboundTraffic(connection, wiring);
     }
 
-    /** Returns the caller's member id, or null before its SETUP frame has arrived. */
+    /** Returns the connecting peer's member id, or null before its SETUP frame has arrived. */
     @Nullable
     String peerId() {
         Caller known = caller;
@@ -65,8 +68,8 @@ final class Inbound implements SocketAcceptor, RSocket {
     }
 
     /**
-     * Checks the caller again after the group has started, stopped or changed members, and requests a new handshake if the verdict has
-     * changed. Returns true if no group needs the connection any more.
+     * Decides again whether the group accepts the connecting peer, after the group has started, stopped or changed members, and requests a
+     * new handshake if the decision has changed. Returns true if no group needs the connection any more.
      */
     boolean judgeAgain(String groupId) {
         Caller known = caller;
@@ -129,8 +132,8 @@ final class Inbound implements SocketAcceptor, RSocket {
     }
 
     /**
-     * Whether the caller's certificate names its member id, the service, or one of its configured hosts. The addresses that the caller
-     * claims are used only if no local group has an address for it.
+     * Whether the connecting peer's certificate names its member id, the cluster's DNS name, or one of its configured hosts. The addresses
+     * that the caller claims are used only if no local group has an address for it.
      */
     private boolean certified(Member self) {
         Tls tls = wiring.tls();
@@ -232,7 +235,7 @@ final class Inbound implements SocketAcceptor, RSocket {
         }));
     }
 
-    /** Notifies the local groups whose nodes have started or stopped at the caller, and repeats the outbound handshake. */
+    /** Notifies the local groups whose nodes have started or stopped on the connecting peer, and repeats the outbound handshake. */
     private void groupsChanged(Caller known) {
         Map<String, ByteString> before = open;
         Map<String, ByteString> now = known.access().open();
@@ -260,7 +263,7 @@ final class Inbound implements SocketAcceptor, RSocket {
         });
     }
 
-    /** Reports the caller to the groups at its first traffic. That traffic shows that the caller has accepted this member too. */
+    /** Reports the connecting peer to the groups at its first traffic, which shows that the peer has accepted this member too. */
     private void met(Caller known) {
         if (met.compareAndSet(false, true)) {
             Set<String> groups = Set.copyOf(open.keySet());

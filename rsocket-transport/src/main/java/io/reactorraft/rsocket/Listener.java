@@ -222,7 +222,7 @@ final class Listener {
         });
     }
 
-    /** Logs a rejection once for each caller and verdict, until that caller is accepted. */
+    /** Logs a rejection once for each connecting peer and kind of rejection, until that peer is accepted. */
     void refused(Hello caller, HelloReply reply) {
         if (reply.getVerdict() == HelloReply.Verdict.NOT_YET) {
             return; // the caller retries soon

@@ -9,13 +9,16 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** Translates the single verdict that members up to release 0.2 send into a verdict for each group. */
+/**
+ * Adapts the handshake to members up to release 0.2. Such a member accepts or rejects a connection as a whole, whereas later releases
+ * decide separately for each Raft group that shares the connection.
+ */
 final class OlderPeers {
 
     private OlderPeers() {}
 
     /**
-     * Returns the groups whose verdicts are combined into the single verdict for such a caller.
+     * Returns the groups that together decide whether to accept a connecting member of release 0.2 or earlier.
      *
      * @param named the groups that the caller listed. Members of release 0.1 list none
      * @param here the local groups
@@ -28,8 +31,8 @@ final class OlderPeers {
     }
 
     /**
-     * Derives a rejection for each local group from the single verdict of such a member. The member rejects a data directory if any of its
-     * groups does, without naming that group. So if several groups could be meant, they all wait.
+     * Derives a rejection for each local group from the single handshake rejection by a member up to release 0.2. The member rejects a data
+     * directory if any of its groups does, without naming that group. So if several groups could be meant, they all wait.
      */
     static Map<String, Refusal> refusals(Hello answerer, Refusal told, Set<String> speaking) {
         Set<String> common = new LinkedHashSet<>(new Introduction(answerer).groups());

@@ -26,7 +26,7 @@ record OutboundSession(
         return withHandshake(new Handshake.Result(handshake.sent(), answerer(), now));
     }
 
-    /** Returns the peer's Hello from the latest handshake. */
+    /** Returns the identity and group statuses that the peer sent in the latest handshake. */
     Hello remote() {
         return answerer().hello();
     }
@@ -35,7 +35,7 @@ record OutboundSession(
         return handshake.answerer();
     }
 
-    /** Whether the handshake told the peer this data id for the group. If not, the peer's verdict applies to different data. */
+    /** Whether the handshake told the peer this id of the group's stored data. If not, the peer accepted or rejected different data. */
     boolean peerKnowsDataId(String groupId, ByteString dataId) {
         return handshake.ownDataIds().get(groupId).equals(dataId) && (dataId.isEmpty() || remote().getKnowsRejoin());
     }

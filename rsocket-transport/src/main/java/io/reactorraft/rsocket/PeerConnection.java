@@ -70,7 +70,10 @@ final class PeerConnection {
         return session.peerKnowsDataId(groupId, dataId);
     }
 
-    /** Queues a message from any thread. Returns false if its queue is full or closed, or if the peer does not know the group's data id. */
+    /**
+     * Queues a message from any thread. Returns false if its queue is full or closed, or if the handshake has not told the peer
+     * {@code dataId}, the id of the group's stored data.
+     */
     boolean offer(String groupId, ByteString dataId, Message message) {
         OutboundSession current = session;
         return current.peerKnowsDataId(groupId, dataId)

@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * connections. Each group is notified only of its own rejections.
  *
  * <p><b>Threads.</b> Any thread may call {@link #named}, {@link #objectionTo}, {@link #awaitedStart} and {@link #reportIsDue}. Everything
- * else runs on the control loop.
+ * else runs on the transport's control loop (a single thread).
  */
 final class PeerGroups {
 
@@ -40,7 +40,7 @@ final class PeerGroups {
     private final Map<String, ByteString> met = new HashMap<>();
     private volatile Map<String, Objection> objections = new ConcurrentHashMap<>();
 
-    /** The last rejection reported for one group, and the timer for its pending verdict. */
+    /** The last rejection reported for one group, and a timer for how long the group's handshake has been undecided. */
     private static final class Told {
         final VerdictTimeout undecided;
 
@@ -88,19 +88,19 @@ final class PeerGroups {
         return !joined.isEmpty() && objections.keySet().containsAll(joined);
     }
 
-    /** Whether any group that lists the peer is blocked, by a rejection or by a pending verdict. */
+    /** Whether any group that lists the peer is blocked, by a rejection or by a handshake that is still undecided. */
     boolean isAnyRefused() {
         return named.stream().anyMatch(objections::containsKey);
     }
 
-    /** Whether any group that lists the peer has a pending verdict. */
+    /** Whether any group that lists the peer is waiting for one side to decide whether it accepts the other. */
     boolean isAnyUndecided() {
         return named.stream()
                 .map(objections::get)
                 .anyMatch(each -> each != null && each.refusal().isNotYet());
     }
 
-    /** Limits the "unreachable" reports to a blocked group to one per minimum redial delay. */
+    /** Whether to tell a group with a rejected handshake that the peer is unreachable: at most once per minimum reconnect delay. */
     boolean reportIsDue(String groupId) {
         long now = System.nanoTime();
         long pause = wiring.config().minRedialDelay().toNanos();
@@ -173,7 +173,7 @@ final class PeerGroups {
         lines.forEach(this::warn);
     }
 
-    /** Reports a final rejection only if it is new or has changed, because every redial gets the same verdict until the cause is fixed. */
+    /** Reports a final rejection only if it is new or has changed, because every reconnect gets the same one until the cause is fixed. */
     private void tell(String groupId, Objection objection, String address, Map<Line, Set<String>> lines) {
         Refusal refusal = objection.refusal();
         Told before = told.computeIfAbsent(
@@ -182,7 +182,7 @@ final class PeerGroups {
         String line = Handshake.RefusedException.describe(objection, address);
         if (refusal.isNotYet()) {
             before.last = null;
-            // Warn only about listed peers, because any unknown caller could leave its verdict pending forever.
+            // Warn only about listed peers, because any unknown caller could leave its handshake undecided forever.
             if (!groupId.isEmpty() && before.undecided.isToBeSaid(System.nanoTime())) {
                 lines.computeIfAbsent(undecided(before.undecided, line), text -> new TreeSet<>())
                         .add(groupId);

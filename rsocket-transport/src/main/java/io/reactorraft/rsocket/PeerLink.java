@@ -23,17 +23,17 @@ import reactor.core.publisher.Sinks;
 import reactor.util.context.Context;
 
 /**
- * The outbound link to one peer. It dials the peer, and redials after each lost connection, until it is released. At most one attempt is in
- * progress at a time.
+ * The outbound link to one peer. It connects to the peer, and reconnects after each lost connection, until it is released. At most one
+ * attempt is in progress at a time.
  *
  * <p>Messages are dropped while there is no connection. They would be stale when the peer returns, and Raft then sends current ones.
  *
  * <p><b>Threads.</b> Any thread may call {@link #send} and the methods that only read, such as {@link #session} and {@link #status}.
- * Everything else runs on the control loop, including the calls to the receivers.
+ * Everything else runs on the transport's control loop (a single thread), including the calls to the receivers.
  */
 final class PeerLink {
 
-    /** A connection that lasted this many times the minimum redial delay is redialled immediately when it is lost. */
+    /** A connection that lasted this many times the minimum reconnect delay is reopened immediately when it is lost. */
     private static final int STABLE_AFTER_DELAYS = 5;
 
     private final String peerId;
@@ -84,16 +84,16 @@ final class PeerLink {
     }
 
     /**
-     * Whether one side rejects the other for this group. The link then retries rarely, so the verdict may be stale. A request therefore
-     * opens its own connection to get a current verdict.
+     * Whether one side rejects the other for this group. The link then retries rarely, so the rejection may be stale. A request therefore
+     * opens its own connection to get a current decision.
      */
     boolean isRefused(String groupId) {
         return active == null ? refused : groups.objectionTo(groupId) != null;
     }
 
     /**
-     * Returns why the group's verdict is still pending, if several groups share this link and the link will get the verdict without a
-     * separate connection. Otherwise returns null.
+     * Returns why the handshake has neither accepted nor rejected the group yet, if several groups share this link and the link will get
+     * the decision without a separate connection. Otherwise returns null.
      */
     @Nullable
     Refusal awaitedStart(String groupId) {
@@ -154,7 +154,7 @@ final class PeerLink {
         }
     }
 
-    /** Checks the peer again after the group's members have changed. Returns true if all groups are now blocked. */
+    /** Decides again whether the group accepts the peer, after a membership change. Returns true if all groups are now blocked. */
     boolean judgeAgain(String groupId) {
         PeerConnection current = active;
         if (current == null || wiring.groups().find(groupId) == null) {
@@ -202,7 +202,7 @@ final class PeerLink {
         dialNow();
     }
 
-    /** Closes the connection gracefully. The link then redials. */
+    /** Closes the connection gracefully. The link then reconnects. */
     void hangUp() {
         PeerConnection current = active;
         if (current != null) {
@@ -382,7 +382,7 @@ final class PeerLink {
         }
     }
 
-    /** Stops redialling, and sends the queued messages within the grace period. Completes when the connection is closed. */
+    /** Stops reconnecting, and sends the queued messages within the grace period. Completes when the connection is closed. */
     Mono<Void> release() {
         if (!released) {
             released = true;

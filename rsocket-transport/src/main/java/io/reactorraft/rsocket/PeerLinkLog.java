@@ -5,7 +5,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Logs the connections and failures of a {@link PeerLink}, at a limited rate if the link is flapping. Runs on the control loop. */
+/**
+ * Logs the connections and failures of a {@link PeerLink}, at a limited rate if the link is flapping. Runs on the transport's control loop
+ * (a single thread).
+ */
 final class PeerLinkLog {
     private static final Logger LOG = LoggerFactory.getLogger(PeerLink.class);
 

@@ -20,7 +20,7 @@ import reactor.core.publisher.Mono;
  * <p>A link exists while a group lists the peer, or while the peer is connected to this member. The local member list may be outdated, so
  * responses to an unknown member go to the address from its handshake.
  *
- * <p>Any thread may call {@link #find}, {@link #at} and {@link #status}. Changes run on the control loop.
+ * <p>Any thread may call {@link #find}, {@link #at} and {@link #status}. Changes run on the transport's control loop (a single thread).
  */
 final class PeerLinks {
 

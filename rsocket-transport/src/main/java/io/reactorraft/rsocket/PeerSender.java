@@ -52,7 +52,10 @@ final class PeerSender {
         }
     }
 
-    /** Limits the "unreachable" reports to one per minimum redial delay, because the groups keep sending while a peer is down. */
+    /**
+     * Whether to report the peer as unreachable again. The groups keep sending while a peer is down, so they get at most one report per
+     * minimum reconnect delay (100 ms by default).
+     */
     private boolean reportIsDue() {
         long due = nextReportNanos.get();
         long now = System.nanoTime();

@@ -23,13 +23,13 @@ import reactor.core.publisher.Mono;
  */
 final class Prober {
 
-    /** A larger clock skew is logged as a warning, because leases and the comparison of log files depend on accurate clocks. */
+    /** If a peer's wall clock differs from the local one by more than this, a warning asks the operator to synchronise them. */
     static final Duration MAX_SKEW = Duration.ofSeconds(1);
 
-    /** The metrics of idle groups are updated once in this many responses. */
+    /** The metrics of idle groups are updated once in this many probe responses. */
     static final int ANSWERS_A_MEASUREMENT = 8;
 
-    /** The metrics of all groups are updated immediately if the skew has changed by this much. */
+    /** The metrics of all groups are updated immediately if the peer's clock skew has changed by this much. */
     private static final Duration SKEW_STEP = Duration.ofMillis(50);
 
     private final String peerId;
@@ -37,7 +37,7 @@ final class Prober {
     private final PeerHealth health;
     private final Set<String> groups;
 
-    // Only the control loop uses these three fields.
+    // Only the transport's control loop (a single thread) uses these three fields.
     private final SweepPause pause = new SweepPause();
     private @Nullable OutboundSession asked;
     private int waitingGroups;
@@ -118,7 +118,10 @@ final class Prober {
         }
     }
 
-    /** Selects the groups whose metrics to update. Among many groups, unchanged ones are updated only periodically or if the skew changes. */
+    /**
+     * Selects the groups whose metrics to update. Among many groups, unchanged ones are updated only periodically or if the clock skew
+     * changes.
+     */
     private synchronized Collection<String> toBeMeasured(ProbeReply reply, Duration skew) {
         boolean areAllDue = !reply.getIsPartial()
                 || groups.size() <= SweepPause.FEW_GROUPS

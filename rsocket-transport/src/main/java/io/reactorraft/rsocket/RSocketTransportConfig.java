@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The settings of the transport. The class is immutable: each {@code with} method returns a changed copy, and rejects an invalid value
- * immediately.
+ * immediately with an {@link IllegalArgumentException}.
  *
  * <p>All members of a cluster should use the same {@link #maxMessageBytes}, because it limits both sent and received messages.
  */
@@ -29,7 +29,7 @@ public final class RSocketTransportConfig {
         return DEFAULTS;
     }
 
-    /** The number of I/O threads. An additional thread accepts and dials. Defaults to 2, or to 1 on fewer than four cores. */
+    /** The number of I/O threads. An additional thread accepts and opens connections. Defaults to 2, or to 1 on fewer than four cores. */
     public int ioThreads() {
         return values.ioThreads;
     }
@@ -91,7 +91,7 @@ public final class RSocketTransportConfig {
     }
 
     /**
-     * How long a probe may remain unanswered before the connection is closed and redialled. This is checked when the next probe is due, so
+     * How long a probe may remain unanswered before the connection is closed and reopened. This is checked when the next probe is due, so
      * by default a silent peer is detected after 4 to 8 s. Connections for requests and snapshots time out similarly. Increase the value if
      * data in flight can delay a response for longer. Defaults to 4 s.
      */
@@ -99,17 +99,23 @@ public final class RSocketTransportConfig {
         return values.keepAliveTimeout;
     }
 
-    /** The keepalive interval without a {@link Prober}. It is halved because the timeout is checked only when a keepalive is due. */
+    /**
+     * The keepalive interval of connections that no {@link Prober} monitors. It is halved because the timeout is checked only when a
+     * keepalive is due.
+     */
     Duration unprobedInterval() {
         return values.keepAliveInterval.dividedBy(2);
     }
 
-    /** The keepalive timeout without a {@link Prober}. It expires between two checks, so that a small delay does not change the result. */
+    /**
+     * The keepalive timeout of connections that no {@link Prober} monitors. It expires between two checks, so that a small delay does not
+     * change the result.
+     */
     Duration unprobedTimeout() {
         return values.keepAliveTimeout.plus(values.keepAliveInterval.dividedBy(4));
     }
 
-    /** The initial delay before redialling a peer. It doubles, with jitter, up to {@link #maxRedialDelay}. Defaults to 100 ms. */
+    /** The initial delay before reconnecting to a peer. It doubles, with jitter, up to {@link #maxRedialDelay}. Defaults to 100 ms. */
     public Duration minRedialDelay() {
         return values.minRedialDelay;
     }
@@ -204,7 +210,7 @@ public final class RSocketTransportConfig {
         });
     }
 
-    /** Sets the minimum and maximum redial delay together, because they are validated against each other. */
+    /** Sets the minimum and maximum reconnect delay together, because they are validated against each other. */
     public RSocketTransportConfig withRedialDelay(Duration min, Duration max) {
         return with(draft -> {
             draft.minRedialDelay = min;

@@ -37,7 +37,7 @@ final class Tls {
         contexts = new Reloaded<>(source);
     }
 
-    /** Completes once the files have been read, and fails if they are unusable. */
+    /** Completes once the keys and certificates have been read, and fails if they are unusable. */
     Mono<Void> ready() {
         return contexts.first()
                 .then()
@@ -74,7 +74,10 @@ final class Tls {
         channel.pipeline().addFirst("raft-tls", limited(handler));
     }
 
-    /** Whether the peer's certificate names the member id, the service, or one of the hosts. Permitted plain-text peers always pass. */
+    /**
+     * Whether the peer's certificate names the member id, the cluster's DNS name, or one of the hosts. Permitted plain-text peers always
+     * pass.
+     */
     boolean proves(FrameConnection connection, String id, List<String> addresses) {
         if (config.plainTextPeers() && !connection.isSecured()) {
             return true;

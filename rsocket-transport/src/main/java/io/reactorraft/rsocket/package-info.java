@@ -3,10 +3,10 @@
  * {@code RSocketTransport}.
  *
  * <p><b>Wire format.</b> Each RSocket frame has at most 1 MiB and a three-byte length prefix. Payloads are split into fragments of 64 KiB.
- * The SETUP frame carries a {@code Hello}, and one byte of metadata with the purpose of the connection. The first request asks for a
- * {@code HelloReply} with the <em>verdict</em>: whether the caller is accepted, overall and by each group. Nothing else is sent before the
- * verdict WELCOME. The caller repeats this handshake when its groups start or stop, while a group is rejected, and when it receives an
- * empty payload on its first channel. The remaining traffic depends on the purpose:
+ * The SETUP frame carries a {@code Hello} (the caller's identity), and one byte of metadata with the purpose of the connection. The first
+ * request asks for a {@code HelloReply} with the <em>verdict</em>: whether the caller is accepted, overall and by each group. Nothing else
+ * is sent before the verdict WELCOME. The caller repeats this handshake when its groups start or stop, while a group is rejected, and when
+ * it receives an empty payload on its first channel. The remaining traffic depends on the purpose:
  *
  * <ul>
  * <li><em>Messages</em>: one channel for each {@code Lane} carries batches of Raft messages, each prefixed with its length as a varint. The
@@ -19,8 +19,8 @@
  * <p>The dialling member opens every stream. Responses to Raft messages use the other member's own outbound connection.
  *
  * <p><b>Structure.</b> {@code RSocketTransport} holds a {@code StartedTransport} between start and close. Outbound messages pass through
- * {@code PeerLinks} → {@code PeerLink} (redials) → {@code PeerSender} → {@code PeerConnection} (two lanes) → {@code LaneQueue} (batches) →
- * {@code FrameConnection}. Inbound messages pass through {@code Listener} → {@code FrameGuard} → {@code Inbound} (handshake) →
+ * {@code PeerLinks} → {@code PeerLink} (reconnects) → {@code PeerSender} → {@code PeerConnection} (two lanes) → {@code LaneQueue} (batches)
+ * → {@code FrameConnection}. Inbound messages pass through {@code Listener} → {@code FrameGuard} → {@code Inbound} (handshake) →
  * {@code InboundTraffic} → {@code GroupAccess} → {@code Groups}. A single thread, the <em>control loop</em>, changes the links to peers.
  * Messages are sent and delivered on the event loops of their connections.
  *
@@ -38,23 +38,24 @@
  * <ul>
  * <li><b>Handshake.</b> Both sides send their cluster id, member id, data directory id and protocol version. The page
  *     {@code server/docs/internals/membership.md} describes which peers are rejected.
- * <li><b>Groups.</b> The groups in one process share its connections. Each group checks peers independently, and has its own generation. If
- *     one group rejects a peer or is still recovering its log, the other groups keep using the connection. The connection closes when no
- *     group is left. When a group changes its verdict, the handshake is repeated. Handshakes and probes cover all groups, so
- *     {@code SweepPause} throttles them. Each group sees only the peer's status for that group.
+ * <li><b>Groups.</b> The groups in one process share its connections. Each group checks peers independently, and has its own generation
+ *     (how often an operator has forced a new cluster). If one group rejects a peer or is still recovering its log, the other groups keep
+ *     using the connection. The connection closes when no group is left. When a group changes whether it accepts a peer, the handshake is
+ *     repeated. Handshakes and probes cover all groups, so {@code SweepPause} throttles them. Each group sees only the peer's status for
+ *     that group.
  * <li><b>Two lanes.</b> Appends have one queue. Heartbeats, votes and responses have another, which is sent first. Each keeps its order.
  * <li><b>Requests</b> wait in a {@code RequestQueue} while the socket is full, and alternate with appends. Forwarded proposals have a lower
  *     priority than other requests, and the groups take turns.
  * <li><b>Snapshots</b> have their own connection. If it breaks, the next connection resumes after the last chunk that arrived.
  *     {@code Credits} limits the chunks that a receiver prefetches, and {@code RecentChunks} limits those that a sender buffers.
- * <li><b>Probes.</b> Every 4 s, a member asks its peers for their time and status. A peer that has not responded by the next probe is
- *     redialled. A peer whose {@code Hello} announced support for it sends only the statuses that changed since its last response.
+ * <li><b>Probes.</b> Every 4 s, a member asks its peers for their time and status. A peer that has not responded by the next probe gets a
+ *     new connection. A peer whose handshake announced support for it sends only the statuses that changed since its last response.
  * <li><b>Validation.</b> Every frame is checked before RSocket sees it, and an invalid frame closes its connection. Off-heap memory stays
  *     below 256 MiB regardless of the input.
  * </ul>
  *
- * <p>Members up to release 0.2 support only one verdict for all their groups. They are told of a rejection only if every shared group
- * rejects them, so such a member may not learn that it was removed.
+ * <p>Members up to release 0.2 accept or reject a peer only for all their groups together. They are told of a rejection only if every
+ * shared group rejects them, so such a member may not learn that it was removed.
  *
  * <h2>The packages of this module</h2>
  *

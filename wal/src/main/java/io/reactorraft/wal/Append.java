@@ -8,7 +8,7 @@ import io.reactorraft.wal.internal.groups.GroupLog;
 import java.io.IOException;
 import java.util.List;
 
-/** A write of one group's entries and HardState, which become durable together. */
+/** A write of one group's entries and HardState (term, vote and commit index), which become durable together. */
 record Append(GroupLog group, HardState hardState, List<Entry> entries) implements Work.Write {
 
     @Override

@@ -8,13 +8,13 @@ import java.nio.ByteOrder;
 import java.util.Arrays;
 
 /**
- * Encodes the records of one Chronicle document into a reused array, so that allocation does not grow with the number of entries. Protobuf
- * and the checksum are fastest on arrays. Used only on the log's thread.
+ * Encodes one batch of records, which Chronicle Queue calls a document, into a reused array, so that allocation does not grow with the
+ * number of entries. Protobuf and the checksum are fastest on arrays. Used only on the log's thread.
  */
 final class BatchEncoder {
     private static final int FIRST_CAPACITY = 256 << 10;
 
-    /** The maximum size of a document, unless it consists of a single larger record. */
+    /** The maximum size of a document (a batch of records), unless it consists of a single larger record. */
     private static final int DOCUMENT_BYTES = 1 << 20;
 
     private final int limit;
@@ -25,7 +25,7 @@ final class BatchEncoder {
     private int size;
     private int last = -1;
 
-    /** {@code limit} is the hard limit on the size of a document, in bytes. */
+    /** {@code limit} is the hard limit on the size of one batch of records, in bytes. */
     BatchEncoder(int limit, RecordChecksum checksum) {
         this.limit = limit;
         this.checksum = checksum;
@@ -40,7 +40,7 @@ final class BatchEncoder {
         return size;
     }
 
-    /** Whether a record with this payload size fits into the current document. Always true for an empty document. */
+    /** Whether a record with this payload size fits into the current document (a batch of records). Always true for an empty document. */
     boolean fits(int payloadBytes) {
         return isEmpty() || RecordLayout.sizeOf(payloadBytes) + size <= Math.min(limit, DOCUMENT_BYTES);
     }
@@ -71,7 +71,7 @@ final class BatchEncoder {
         last = start;
     }
 
-    /** Returns the finished document. The buffer is valid until {@link #clear}, which must be called next. */
+    /** Returns the encoded batch of records. The buffer is valid until {@link #clear}, which must be called next. */
     ByteBuffer bytes() {
         seal(RecordLayout.LAST_OF_DOCUMENT);
         return view.clear().limit(size);
@@ -83,7 +83,10 @@ final class BatchEncoder {
         encoder = CodedOutputStream.newInstance(document);
     }
 
-    /** Sets the flag and checksum of the previous record. This is delayed until it is known whether that record ends the document. */
+    /**
+     * Sets the flag and checksum of the previous record. This is delayed until it is known whether that record ends the document (a batch
+     * of records).
+     */
     private void seal(byte flag) {
         if (last < 0) {
             return;

@@ -39,7 +39,7 @@ import reactor.core.publisher.Mono;
  * {@link WalConfig#maxQueuedWrites} limits the pending writes.
  *
  * <p><b>Full disk.</b> The disk counts as full if it has no space for another segment file. The last quarter of the current segment is then
- * reserved for writes other than commands, such as votes and snapshot marks.
+ * reserved for writes other than the application's commands, such as votes and the records of finished snapshots.
  */
 public final class ChronicleLogStore implements LogStore {
     private final WalConfig config;
@@ -52,20 +52,22 @@ public final class ChronicleLogStore implements LogStore {
     private volatile @Nullable OpenLog log;
     private boolean closed;
 
-    /** Creates a store with {@link WalConfig#defaults}, which does nothing until it is opened. Used by {@link java.util.ServiceLoader}. */
+    /**
+     * Creates a log store with {@link WalConfig#defaults}, which does nothing until it is opened. Used by {@link java.util.ServiceLoader}.
+     */
     public ChronicleLogStore() {
         this(WalConfig.defaults());
     }
 
-    /** Creates a store with custom settings, which does nothing until it is opened. */
+    /** Creates a log store with custom settings, which does nothing until it is opened. */
     public ChronicleLogStore(WalConfig config) {
         this(config, Disk.REAL);
     }
 
     /**
-     * Creates a store for several groups with a custom shared budget. The store does nothing until it is opened.
+     * Creates a log store with custom limits on the disk space and cache memory that its groups share. It does nothing until it is opened.
      *
-     * @throws IllegalArgumentException if the disk budget is smaller than eight segments
+     * @throws IllegalArgumentException if {@link LogBudget#diskBytes} is smaller than eight segments
      */
     public ChronicleLogStore(WalConfig config, LogBudget budget) {
         this(config, budget, Disk.REAL, false, System::nanoTime);
@@ -212,7 +214,7 @@ public final class ChronicleLogStore implements LogStore {
         return watch.holders(log().groups().numbered());
     }
 
-    /** Returns a quarter of {@link WalConfig#segmentBytes}, minus 84 bytes. */
+    /** Returns the size limit for one entry: a quarter of {@link WalConfig#segmentBytes}, minus 84 bytes. */
     @Override
     public long maxEntryBytes() {
         return config.maxPayloadBytes();

@@ -31,7 +31,7 @@ record Deletion(GroupLogs groups, String groupId) implements Work.Slow {
         }
     }
 
-    /** Deleting a group can free a full disk, so it may use the space that is reserved for votes and snapshot marks. */
+    /** Deleting a group can free a full disk, so it may use the space that is reserved for votes and snapshot records. */
     private static void checkRoom(WalWriter writer, String groupId) {
         int bytes = DeletedGroups.record(groupId).getSerializedSize();
         writer.checkRoom(RecordLayout.sizeOf(bytes), bytes, true);
@@ -55,7 +55,10 @@ record Deletion(GroupLogs groups, String groupId) implements Work.Slow {
         }
     }
 
-    /** Assigns a new data id to an empty group, so that it rejoins as a new member. It starts a new batch, as it may start a segment. */
+    /**
+     * Assigns a new data id (the identity of a member's stored data) to an empty group, so that it rejoins as a new member. It starts a new
+     * batch, as it may start a segment.
+     */
     static final class Rejoin implements Work.Slow {
         private final GroupLogs groups;
         private final String groupId;

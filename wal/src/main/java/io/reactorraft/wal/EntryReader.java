@@ -34,7 +34,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads entries that are no longer cached. A Chronicle tailer scans the documents from the nearest position in the {@link EntryIndex}.
+ * Reads entries that are no longer cached. A tailer (Chronicle's reader) scans the documents (batches of records) from the nearest file
+ * position in the {@link EntryIndex}.
  *
  * <p>The tailer is positioned by file offset, because Chronicle's own index and file header have no checksums. Chronicle fails if that
  * header is damaged, or if someone has put a copy of a segment into the directory. The file is then read without Chronicle.
@@ -137,7 +138,10 @@ final class EntryReader implements AutoCloseable {
         }
     }
 
-    /** Returns the next document's entries, starting at {@code from}. An entry may overwrite earlier entries of the same document. */
+    /**
+     * Returns the entries of the next document (a batch of records), starting at {@code from}. An entry may overwrite earlier entries of
+     * the same document.
+     */
     private List<Entry> nextDocument(GroupLog group, long from, long end) throws IOException {
         Segment open = Objects.requireNonNull(segment);
         long begin = tailer == null ? 0 : copyDocument(tailer, open);
@@ -159,7 +163,10 @@ final class EntryReader implements AutoCloseable {
         return found;
     }
 
-    /** Copies the next document to the heap, so that only this step touches mapped pages. Returns the file offset of the copy. */
+    /**
+     * Copies the next document (a batch of records) to the heap, so that only this step touches mapped pages. Returns the file offset of
+     * the copy.
+     */
     private long copyDocument(ExcerptTailer documents, Segment open) throws IOException {
         Bytes<?> bytes =
                 Objects.requireNonNull(((ExcerptContext) documents).wire()).bytes();

@@ -51,7 +51,9 @@ public final class FileSnapshotStore implements SnapshotStore {
     private @Nullable Opened opened;
     private boolean closed;
 
-    /** The resources of an open store. {@code done} completes once the directory has been read, and {@code end} stops the thread. */
+    /**
+     * The resources of an open snapshot store. {@code done} completes once the directory has been read, and {@code end} stops the thread.
+     */
     private record Opened(
             Path root,
             SnapshotShelf shelf,
@@ -60,12 +62,12 @@ public final class FileSnapshotStore implements SnapshotStore {
             Mono<Void> done,
             Mono<Void> end) {}
 
-    /** Creates a store with {@link SnapshotConfig#defaults}, which does nothing until opened. Used by {@link java.util.ServiceLoader}. */
+    /** Creates a snapshot store with {@link SnapshotConfig#defaults}, idle until it is opened. Used by {@link java.util.ServiceLoader}. */
     public FileSnapshotStore() {
         this(SnapshotConfig.defaults());
     }
 
-    /** Creates a store with custom limits, which does nothing until it is opened. */
+    /** Creates a snapshot store with custom limits, which does nothing until it is opened. */
     public FileSnapshotStore(SnapshotConfig config) {
         this(config, Disk.REAL);
     }
@@ -217,7 +219,7 @@ public final class FileSnapshotStore implements SnapshotStore {
         return store.end;
     }
 
-    /** Runs the work once the store is open. Waiting requests use memory, so their number is limited for each group. */
+    /** Runs a request once the snapshot store is open. Waiting requests use memory, so their number is limited for each group. */
     private <T> Flux<T> onceOpen(String groupId, Function<Opened, Publisher<T>> work) {
         return Flux.using(
                 () -> taken.merge(groupId, 1, Integer::sum),

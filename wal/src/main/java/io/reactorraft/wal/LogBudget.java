@@ -14,7 +14,7 @@ public record LogBudget(long diskBytes, long cacheBytes) {
     static final int DEFAULT_SEGMENTS = 16;
     static final long DEFAULT_CACHE_BYTES = 32L << 20;
 
-    /** With a smaller budget, every group would take a snapshot for each segment. */
+    /** With a disk limit of fewer segments, every group would take a snapshot for each segment. */
     private static final int FEWEST_SEGMENTS = 8;
 
     public LogBudget {
@@ -22,7 +22,7 @@ public record LogBudget(long diskBytes, long cacheBytes) {
         SnapshotConfig.require(cacheBytes >= 0, "cacheBytes must not be negative", cacheBytes);
     }
 
-    /** Returns the default budget for a log with the given settings. */
+    /** Returns the default limits on disk space and cache memory for a log with the given settings. */
     public static LogBudget of(WalConfig config) {
         long ofFourGroups = 4 * Math.min(config.cacheBytes(), Long.MAX_VALUE / 4);
         return new LogBudget(

@@ -72,7 +72,10 @@ final class LogOpening {
         }
     }
 
-    /** Recovers the groups from the log, and starts a new segment. In between, {@code check} receives the data id, and may throw. */
+    /**
+     * Recovers the groups from the log, and starts a new segment. In between, {@code check} receives the data directory's id, and may
+     * throw.
+     */
     WalWriter open(Wiring wiring, DirectoryLock held, Consumer<ByteString> check) {
         try {
             LogDirectory directory = new LogDirectory(root);

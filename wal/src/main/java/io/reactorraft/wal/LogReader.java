@@ -17,7 +17,7 @@ import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 
 /**
- * The log's second thread. It reads entries for lagging followers and prepares segment files, so that neither delays a commit. File tasks
+ * The log's second thread. It reads entries for lagging followers and prepares segment files, so that neither delays a write. File tasks
  * have priority over queued reads, because a thousand groups may be reading while writes wait for the next segment.
  */
 final class LogReader implements Executor {

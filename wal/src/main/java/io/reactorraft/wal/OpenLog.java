@@ -49,7 +49,7 @@ final class OpenLog {
         this.released = reader.end();
     }
 
-    /** Starts opening the log. The check runs after recovery, and before any file is changed. */
+    /** Starts opening the log. The caller's check of the log's owner runs after recovery, and before any file is changed. */
     void begin(Function<LogStore.Owner, Mono<Void>> ofOwner) {
         check = ofOwner;
         thread.start()
@@ -70,7 +70,7 @@ final class OpenLog {
                         + "; make another for " + askedDirectory));
     }
 
-    /** Returns the state of all groups. Throws before the log has been recovered, and after it is closed. */
+    /** Returns the state of all groups. Throws IllegalStateException before the log has been recovered, and after it is closed. */
     GroupLogs groups() {
         if (thread.writer() == null && !isBeingChecked) {
             throw new IllegalStateException("the log in " + directory + " is not open yet: wait for open()");

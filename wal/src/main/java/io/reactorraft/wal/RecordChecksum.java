@@ -8,8 +8,8 @@ import java.util.zip.CRC32C;
  * The checksum of a record: CRC-32C with a random seed that clients do not know. Not thread-safe.
  *
  * <p>Recovery searches for valid records after an incomplete write, because such a record can prove that durable data was lost. Without the
- * seed, a command could contain bytes that look like such a record, and prevent the node from starting. The first record of a segment
- * stores the seed, so only its checksum is unseeded. The search ignores records of that type.
+ * seed, a client's command could contain bytes that look like such a record, and prevent the node from starting. The first record of a
+ * segment stores the seed, so only its checksum is unseeded. The search ignores records of that type.
  */
 final class RecordChecksum {
     private final CRC32C crc = new CRC32C();

@@ -21,13 +21,19 @@ final class RecordLayout {
     /** The version of a log from which a group was deleted. Releases that cannot delete groups refuse to open it. */
     static final int FORMAT_WITH_DELETIONS = 2;
 
-    /** The version of a log in which a group has rejoined. Earlier releases would give that group the directory's data id. */
+    /**
+     * The version of a log in which a group has rejoined as a new member. Earlier releases must not open it, because they would identify
+     * that group by the data directory's id instead of its new id.
+     */
     static final int FORMAT_WITH_REJOINS = 3;
 
-    /** Flags the last record of a document, so that a scan that started inside the document can find the next document header. */
+    /**
+     * Flags the last record of a document (a batch of records), so that a scan that started inside the document can find the next document
+     * header.
+     */
     static final byte LAST_OF_DOCUMENT = 1;
 
-    /** Flags a snapshot mark whose last entry was not in the log. The group's log restarts, empty, after the snapshot. */
+    /** Flags the record of a snapshot whose last entry was not in the log. The group's log restarts, empty, after the snapshot. */
     static final byte LOG_BEGINS = 2;
 
     /**

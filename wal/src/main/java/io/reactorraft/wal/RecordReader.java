@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Scans the records of one segment without Chronicle, because recovery trusts only the log's own checksums. Not thread-safe.
  *
- * <p>A segment is a sequence of Chronicle documents, each with a 32-bit header and a body. Bit 31 of the header means "not ready", bit 30
- * marks Chronicle's metadata, and the other bits hold the length. A zero header marks the end of the written data.
+ * <p>A segment is a sequence of Chronicle documents (batches of records), each with a 32-bit header and a body. Bit 31 of the header means
+ * "not ready", bit 30 marks Chronicle's metadata, and the other bits hold the length. A zero header marks the end of the written data.
  */
 final class RecordReader {
     private static final int NOT_READY = 0x8000_0000;
@@ -45,20 +45,20 @@ final class RecordReader {
         start(channel, 0);
     }
 
-    /** Starts at the document at the given file offset. */
+    /** Starts at the document (a batch of records) at the given file offset. */
     void start(FileChannel channel, long document) throws IOException {
         window.attach(channel);
         goTo(document);
     }
 
-    /** Starts at a record inside a document. The document's end is then found by the flag on its last record. */
+    /** Starts at a record inside a document (a batch of records). The document's end is then found by the flag on its last record. */
     void startAtRecord(FileChannel channel, long record) throws IOException {
         start(channel, record);
         window.beginSmall();
         documentEnd = Long.MAX_VALUE;
     }
 
-    /** Starts at the first record of a document body in memory. */
+    /** Starts at the first record of a batch of records that is already in memory. */
     void start(ByteBuffer document, int bytes) {
         window.show(document, bytes);
         goTo(0);
@@ -74,7 +74,7 @@ final class RecordReader {
 
     /**
      * Tries to repair the data at which the scan stopped, in memory, using a {@link RepairNote}. On success, the scan resumes after the
-     * last complete document.
+     * last complete document (a batch of records).
      *
      * @param lastRecord the number of the last record that was read
      * @return the repaired bytes, or null if nothing was repaired
@@ -129,7 +129,7 @@ final class RecordReader {
         return offset;
     }
 
-    /** Returns the file offset of the document that contains the current record. */
+    /** Returns the file offset of the document (a batch of records) that contains the current record. */
     long documentStart() {
         return documentStart;
     }
@@ -151,7 +151,7 @@ final class RecordReader {
         return type;
     }
 
-    /** For a snapshot mark: whether the group's log restarts, empty, after the snapshot. */
+    /** For the record of a snapshot: whether the group's log restarts, empty, after the snapshot. */
     boolean logBegins() {
         return (flags & RecordLayout.LOG_BEGINS) != 0;
     }
@@ -176,7 +176,8 @@ final class RecordReader {
      * segment is never accepted as proof, because its checksum has no seed.
      *
      * <p>A client's data could imitate many large records, each of which costs a checksum. So the search stops after checksumming
-     * {@value #CHECKED_TIMES} times the file size. Recovery then relies on {@code wal.mark}.
+     * {@value #CHECKED_TIMES} times the file size. Recovery then relies on the file {@code wal.mark}, which names the last record known to
+     * be durable.
      *
      * @return the offset of that record, or -1 if none was found
      */

@@ -18,7 +18,7 @@ enum RecordType {
     GROUP_DELETED(7),
     /** A {@code GroupStart} with only the id: a new group may use the id of this deleted group. */
     ID_REUSED(8),
-    /** A {@code GroupStart} of an empty group with a new data id. The group id may be that of a deleted group. */
+    /** A {@code GroupStart} of an empty group that rejoins as a new member. The group id may be that of a deleted group. */
     GROUP_REJOINED(9);
 
     private static final RecordType[] ALL = values();

@@ -30,8 +30,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Replays all records of all segments in order, without changing any file. It rejects a damaged log, naming the file and offset.
  *
- * <p>Only unacknowledged data at the end may be missing, which is called a torn tail. So the last segment may end anywhere, unless the
- * {@link WalMark} or a later record proves that more data was durable.
+ * <p>Only unacknowledged data at the end may be missing, which is called a torn tail. So the last segment may end anywhere, unless the file
+ * {@code wal.mark} or a later record proves that more data was durable.
  */
 final class Recovery {
     private static final Logger log = LoggerFactory.getLogger(Recovery.class);
@@ -57,7 +57,7 @@ final class Recovery {
     private long lastValidRecord;
     private long nextWord = System.nanoTime() + NANOS_BETWEEN_WORDS;
 
-    /** {@code expected} is the required owner of the log, or null to accept any owner. */
+    /** {@code expected} is the cluster and node that the log must belong to, or null to accept any owner. */
     Recovery(LogDirectory directory, LogStore.@Nullable Owner expected, GroupLogs groups) {
         this.directory = directory;
         this.expected = expected;

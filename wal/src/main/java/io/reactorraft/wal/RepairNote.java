@@ -11,8 +11,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Parity data that can repair one damaged page at the end of a segment. The note is written on separate pages after the last document, and
- * the same fsync makes both durable. The next document overwrites the note. Not thread-safe.
+ * Parity data that can repair one damaged page at the end of a segment. The note is written on separate pages after the last document
+ * (Chronicle's term for a batch of records), and the same fsync makes both durable. The next document overwrites the note. Not thread-safe.
  *
  * <p>A flipped bit in the last batch looks like a write that a power failure interrupted, because no later record proves that the batch was
  * durable, and {@code wal.mark} may lag. With the note, recovery need not distinguish the two cases. An acknowledged batch is recovered
@@ -23,11 +23,14 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The parity of a single page would be a copy of that page, so it is XORed with a constant to keep it from looking like records.
  * Releases without notes ignore them, because a segment ends at the first zero header. As in {@link RecordChecksum}, the seed prevents a
- * command from imitating a note.
+ * client's command from imitating a note.
  */
 final class RepairNote {
 
-    /** Larger documents get no note. Batches are split at 1 MiB, so such a document consists of one large record. */
+    /**
+     * Larger documents (batches of records) get no repair note. Batches are split at 1 MiB, so such a document consists of one large
+     * record.
+     */
     private static final int MAX_COVERED = (2 << 20) + Disk.PAGE;
 
     /** The maximum size of a note. */
@@ -54,7 +57,10 @@ final class RepairNote {
     /** The original content of a damaged page, or of its used part, and its offset in the file. */
     record Mended(long offset, ByteBuffer bytes) {}
 
-    /** Returns the offset of the note for a document that ends at {@code end}: the first page boundary after eight more bytes of zeros. */
+    /**
+     * Returns the offset of the note for a document (a batch of records) that ends at {@code end}: the first page boundary after eight more
+     * bytes of zeros.
+     */
     static long offsetAfter(long end) {
         return (end + 2 * SegmentWriter.HEADER + PAGE - 1) & -PAGE;
     }
@@ -62,7 +68,7 @@ final class RepairNote {
     /**
      * Appends the note to a buffer that holds the covered pages, the last of which must be padded with zeros.
      *
-     * @param covered the number of bytes from the start of the buffer to the end of the document
+     * @param covered the number of bytes from the start of the buffer to the end of the document (a batch of records)
      * @param start the file offset of the first page
      * @return the position up to which the buffer must be written, a multiple of the page size
      */
@@ -92,7 +98,7 @@ final class RepairNote {
     /**
      * Searches the end of a segment for a note, and reconstructs the damaged page from it.
      *
-     * @param end the end offset of the last complete document
+     * @param end the end offset of the last complete document (a batch of records)
      * @param lastRecord the number of the last record that was read
      * @return the repaired page, or null unless a note covers a later record and exactly one page is damaged
      */

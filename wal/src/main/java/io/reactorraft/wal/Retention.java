@@ -13,18 +13,18 @@ import java.util.List;
  * <ul>
  * <li>Each group learns how many bytes it retains beyond what the busiest group, or most groups, need. So a mostly idle group does not keep
  *     the log large.
- * <li>When the log reaches three quarters of its {@link LogBudget}, all groups must compact everything except the newest quarter. This
- *     limits the log regardless of how the load is distributed.
+ * <li>When the log reaches three quarters of its disk limit, {@link LogBudget#diskBytes}, all groups must compact everything except the
+ *     newest quarter. This limits the log regardless of how the load is distributed.
  * </ul>
  *
  * <p>Lists of segments are ordered oldest first, and the last segment is being written. Used only on the log's thread.
  */
 final class Retention {
 
-    /** Each position in the in-memory index counts as this many bytes, so that the disk budget also limits the index. */
+    /** Each file position in the in-memory index counts as this many bytes, so that {@link LogBudget#diskBytes} also limits the index. */
     static final int WAYPOINT_BYTES = 1 << 10;
 
-    /** The heap size of one index position: two longs, in arrays that are at least half full. */
+    /** The heap size of one element of the in-memory index: two longs, in arrays that are at least half full. */
     private static final int WAYPOINT_HEAP_BYTES = 32;
 
     private final GroupLogs groups;
@@ -38,7 +38,7 @@ final class Retention {
         this.budgetBytes = budgetBytes;
     }
 
-    /** Returns how many of the oldest segments no group needs. All writes must already be visible in the groups' views. */
+    /** Returns how many of the oldest segments no group needs. All writes must already be visible in each {@code GroupView}. */
     int removable(List<Segment> segments) {
         int needed =
                 groups.numbered().stream().mapToInt(GroupLog::neededCycle).min().orElse(Integer.MAX_VALUE);
@@ -78,7 +78,7 @@ final class Retention {
         }
     }
 
-    /** A log that is retained for a lagging member may exceed its budget, but its index may then use only a quarter of the heap. */
+    /** Whether the in-memory index exceeds both what the disk limit allows and a quarter of the heap, as a lagging member can cause. */
     static boolean fillsMemory(long waypoints, long budgetBytes, long heapBytes) {
         return waypoints > budgetBytes / WAYPOINT_BYTES && waypoints * WAYPOINT_HEAP_BYTES > heapBytes / 4;
     }
@@ -95,7 +95,7 @@ final class Retention {
         cut = Math.max(cut, segments.get(first).cycle());
     }
 
-    /** Returns how much of the budget the given segment and all later ones use. */
+    /** Returns how much of {@link LogBudget#diskBytes} the given segment and all later ones use. */
     private long weight(List<Segment> segments, int cycle) {
         long bytes = kept(segments, cycle) + segments.get(segments.size() - 1).bytes();
         return Math.max(bytes, waypoints(cycle) * WAYPOINT_BYTES);

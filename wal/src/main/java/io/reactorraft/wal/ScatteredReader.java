@@ -14,8 +14,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads entries that are interleaved with other groups' records, by seeking directly to an indexed record. A Chronicle tailer returns whole
- * documents, so each of a hundred groups would read the whole log to find its entries. Used only on the reading thread.
+ * Reads entries that are interleaved with other groups' records, by seeking directly to an indexed record. Chronicle's reader returns whole
+ * batches of records. With that reader, each of a hundred groups would read the whole log to find its entries. Used only on the reading
+ * thread.
  */
 final class ScatteredReader implements AutoCloseable {
     private final Map<Integer, Segment> segments;
@@ -33,7 +34,7 @@ final class ScatteredReader implements AutoCloseable {
         reader.seed(seed);
     }
 
-    /** Adds the entries of the range to {@code budget} until one does not fit. {@code first} is the first index of the whole read. */
+    /** Adds the entries of the range to the result until it is full. {@code first} is the first index of the whole read. */
     void walk(GroupLog group, long first, GroupView.Stretch stretch, EntryBudget budget) throws IOException {
         reader.startAtRecord(open(EntryIndex.cycle(stretch.position())), EntryIndex.offset(stretch.position()));
         for (long next = first + budget.count(); next < stretch.end(); next = first + budget.count()) {

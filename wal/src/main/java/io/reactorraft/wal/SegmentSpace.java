@@ -12,12 +12,15 @@ record SegmentSpace(int bytes, int leftFreeBytes) {
         return new SegmentSpace(config.segmentBytes(), 0);
     }
 
-    /** Half a block is enough for the largest record. The free space is for the snapshot that allows old segments to be deleted. */
+    /**
+     * Sizes a temporary log. Half of a Chronicle block is enough for the largest record. The free space is for the snapshot that allows old
+     * segments to be deleted.
+     */
     static SegmentSpace temporary(WalConfig config) {
         return new SegmentSpace(config.segmentBytes() / 2, config.segmentBytes() / 4);
     }
 
-    /** The part of a segment that is reserved for HardState, snapshot marks and membership changes while the disk is full. */
+    /** The part of a segment that is reserved for HardState, snapshot records and membership changes while the disk is full. */
     int spareBytes() {
         return bytes / 4;
     }

@@ -38,12 +38,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class SegmentWriter implements AutoCloseable {
 
-    /** The number of bytes that stay free after the last document of a segment. */
+    /** The number of bytes that stay free after the last batch of records of a segment. */
     private static final int RESERVE = 16 << 10;
 
     /**
-     * The documents per slot, and the number of slots, of Chronicle's index at the start of a segment. Together they cover every document
-     * of a segment. Otherwise Chronicle would append another index, and overwrite the last {@link RepairNote}.
+     * The documents (batches of records) per slot, and the number of slots, of Chronicle's index at the start of a segment. Together they
+     * cover every document of a segment. Otherwise Chronicle would append another index, and overwrite the last {@link RepairNote}.
      */
     private static final int INDEX_SPACING = 128 << 10;
 
@@ -51,7 +51,7 @@ final class SegmentWriter implements AutoCloseable {
 
     private static final long TIMEOUT_MILLIS = 500;
 
-    /** The size of a document's header, which is also its alignment. */
+    /** The size of Chronicle's header before each batch of records, which is also its alignment. */
     static final int HEADER = 4;
 
     private final Path directory;
@@ -73,7 +73,7 @@ final class SegmentWriter implements AutoCloseable {
     private ByteBuffer pages = ByteBuffer.allocateDirect(0);
     private volatile int cycle;
 
-    /** The current segment's file, which Chronicle owns, and a mapping for fsyncing page ranges. Null until the first document. */
+    /** The current segment's file, which Chronicle owns, and a mapping for fsyncing page ranges. Null until the first write. */
     private @Nullable FileChannel file;
 
     private @Nullable MappedByteBuffer mapped;
@@ -121,7 +121,7 @@ final class SegmentWriter implements AutoCloseable {
         return directory.resolve(SegmentName.of(segmentCycle));
     }
 
-    /** Whether a document of this size fits into the current segment. */
+    /** Whether a document (a batch of records) of this size fits into the current segment. */
     boolean fits(int bytes) {
         return end + bytes + RESERVE <= size.bytes();
     }
@@ -180,7 +180,7 @@ final class SegmentWriter implements AutoCloseable {
     }
 
     /**
-     * Writes one document, which must {@linkplain #fits fit}. It is not durable until {@link #sync} has returned.
+     * Writes one document (a batch of records), which must {@linkplain #fits fit}. It is not durable until {@link #sync} has returned.
      *
      * @param document the records, as encoded by {@link BatchEncoder#bytes}
      * @param lastRecord the number of the document's last record
@@ -215,7 +215,8 @@ final class SegmentWriter implements AutoCloseable {
 
     /**
      * Writes the bytes, with a separate call for the page at {@code next}. Chronicle later stores the next header in that page through the
-     * mapping. The kernel then marks everything that it cached as one unit as dirty, and the next fsync would write it all again.
+     * mapping. With a single call, the kernel could cache all pages as one unit. That header would then make the whole unit dirty, and the
+     * next fsync would write it all again.
      */
     private static void write(ByteBuffer bytes, FileChannel file, long offset, long next) throws IOException {
         int end = bytes.limit();
@@ -237,8 +238,8 @@ final class SegmentWriter implements AutoCloseable {
     }
 
     /**
-     * Touches the page on which the next document starts. Each fsync write-protects that page, and the resulting page fault takes longer
-     * than all of Chronicle's other work. Triggering the fault between batches keeps it out of the next write's latency.
+     * Touches the page on which the next document (a batch of records) starts. Each fsync write-protects that page, and the resulting page
+     * fault takes longer than all of Chronicle's other work. Triggering the fault between batches keeps it out of the next write's latency.
      */
     void touchNext() {
         if (queueBytes != null) {
@@ -255,8 +256,8 @@ final class SegmentWriter implements AutoCloseable {
     }
 
     /**
-     * Assembles the document, zero padding up to a page boundary, and the {@link RepairNote}. The note also covers the earlier bytes of the
-     * first page, and the header that Chronicle is about to write. The returned buffer is positioned after those.
+     * Assembles the batch of records, zero padding up to a page boundary, and the {@link RepairNote}. The note also covers the earlier
+     * bytes of the first page, and the header that Chronicle is about to write. The returned buffer is positioned after those.
      */
     private ByteBuffer buildPages(ByteBuffer document, MappedBytes bytes, long offset, long lastRecord) {
         int length = document.remaining();

@@ -8,13 +8,13 @@ import java.time.Duration;
  *
  * @param segmentBytes the size of each memory-mapped segment file. A record can use at most a quarter of it. Defaults to 64 MiB
  * @param cacheBytes the maximum size of each group's cache of recent entries. {@link LogBudget} limits the total. Defaults to 8 MiB
- * @param maxQueuedWrites the number of appends, snapshot marks and compactions of one group that may wait for the log's thread. Defaults to
- *     1,024. A node has far fewer outstanding, and other groups on the same log do not count towards its limit
+ * @param maxQueuedWrites the number of appends, snapshot records and compactions of one group that may wait for the log's thread. Defaults
+ *     to 1,024. A node has far fewer outstanding, and other groups on the same log do not count towards its limit
  * @param maxQueuedReads the number of reads that may wait for the reading thread. Defaults to 65,536, which is enough for all members of
  *     1,024 groups
  * @param slowSync an fsync that takes longer is logged as a warning, because slow fsyncs can cause elections. Defaults to 1 s
  * @param syncEntries whether entries are fsynced before they are acknowledged. Defaults to true. If false, a killed process still loses
- *     nothing, but a power failure can lose acknowledged entries and make the members diverge. Terms, votes, snapshot marks and full
+ *     nothing, but a power failure can lose acknowledged entries and make the members diverge. Terms, votes, snapshot records and full
  *     segments are always fsynced
  */
 public record WalConfig(
@@ -32,7 +32,7 @@ public record WalConfig(
     /** The maximum size of a segment file, including what Chronicle adds. */
     static final long MAX_FILE_BYTES = LARGEST_SEGMENT + LARGEST_SEGMENT / 4 + (1 << 20);
 
-    /** The space that a document needs for Chronicle's header and for alignment. */
+    /** The space that a document (a batch of records) needs for Chronicle's header and for alignment. */
     private static final int DOCUMENT_OVERHEAD = 64;
 
     private static final WalConfig DEFAULTS =
@@ -104,7 +104,9 @@ public record WalConfig(
         return small;
     }
 
-    /** The maximum size of a document, and so of a record. Chronicle's mappings overlap by only a quarter of a block. */
+    /**
+     * The maximum size of a document (a batch of records), and so of a record. Chronicle's mappings overlap by only a quarter of a block.
+     */
     int maxDocumentBytes() {
         return segmentBytes / 4 - DOCUMENT_OVERHEAD;
     }

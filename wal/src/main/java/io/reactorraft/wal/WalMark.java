@@ -54,7 +54,7 @@ final class WalMark implements AutoCloseable {
         }
     }
 
-    /** Returns the highest stored record number for the data id, or 0 if there is none. A null id matches any data id. */
+    /** Returns the highest stored record number for the data directory's id, or 0 if there is none. A null id matches any directory. */
     static long read(Path directory, @Nullable ByteString dataId) throws IOException {
         Path file = directory.resolve(FILE);
         if (!file.toFile().exists()) {
@@ -88,12 +88,12 @@ final class WalMark implements AutoCloseable {
         synced = false;
     }
 
-    /** Whether the file is unchanged since the last {@link #sync}. Any thread may call it. */
+    /** Whether {@code wal.mark} is unchanged since the last {@link #sync}. Any thread may call it. */
     boolean isSynced() {
         return synced;
     }
 
-    /** Fsyncs the file. That happens when the log opens, closes or becomes idle, and not for every batch. */
+    /** Fsyncs {@code wal.mark}. That happens when the log opens, closes or becomes idle, and not for every batch. */
     void sync() throws IOException {
         try {
             mapped.force();

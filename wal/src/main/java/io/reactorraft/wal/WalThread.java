@@ -48,7 +48,7 @@ final class WalThread {
     private volatile @Nullable WalWriter writer;
     private boolean drained;
 
-    /** The error with which new work is rejected. It is set before {@link #ended}. */
+    /** The error with which new writes are rejected. It is set before {@link #ended}. */
     private volatile @Nullable Throwable end;
 
     private volatile boolean ended;
@@ -70,13 +70,13 @@ final class WalThread {
         return opened.asMono();
     }
 
-    /** Returns null until the log is open. */
+    /** Returns the log's writer, or null until the log is open. */
     @Nullable
     WalWriter writer() {
         return writer;
     }
 
-    /** Queues work, which runs in submission order. Any thread may call it. */
+    /** Queues a task for the log's thread. Tasks run in submission order. Any thread may call it. */
     Mono<Void> submit(Work work) {
         Throwable over = end;
         if (over != null) {
@@ -208,7 +208,7 @@ final class WalThread {
         }
     }
 
-    /** Waits for work, and fsyncs {@code wal.mark} once the log is idle. */
+    /** Waits for the next task. Once the log is idle, it fsyncs {@code wal.mark}, the file that names the last durable record. */
     private Work take(WalWriter writer) throws IOException {
         parks = true; // set before polling, so that a thread that adds work later sees the flag
         Work next = queue.poll();

@@ -23,13 +23,13 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns writes into numbered records, documents and segments, and tracks which records are durable.
+ * Turns writes into numbered records, documents (batches of records) and segment files, and tracks which records are durable.
  *
  * <p>Invariant: {@code durable <= last}, and neither ever decreases. Used only on the log's thread.
  */
 final class WalWriter implements AutoCloseable {
 
-    /** An allowance for document headers and for the indexes that Chronicle adds. */
+    /** An allowance for Chronicle's indexes, and for the header that Chronicle adds to each batch of records. */
     private static final int SLACK = 16 << 10;
 
     private final WalConfig config;
@@ -45,17 +45,20 @@ final class WalWriter implements AutoCloseable {
     private final Retention retention;
     private final CacheBudget caches;
 
-    /** The updates to the groups' views that the next {@link #commit} applies, in order. */
+    /** The updates to the groups' readable state ({@code GroupView}) that the next {@link #commit} applies, in order. */
     private final List<Runnable> unshown = new ArrayList<>();
 
     private long last;
     private long durable;
     private boolean mustSync;
 
-    /** The position of the document that is being encoded. It is set when the document is written. */
+    /** The disk position of the document (a batch of records) that is being encoded. It is set when the document is written. */
     private AtomicLong position = new AtomicLong();
 
-    /** The format version for segment headers. It increases only when a feature is first used, so that a rollback works until then. */
+    /**
+     * The format version for segment headers. It increases only when a feature is first used, so that a rollback to an older release works
+     * until then.
+     */
     private int format;
 
     private int headBytes;
@@ -94,7 +97,7 @@ final class WalWriter implements AutoCloseable {
         return owner.getDataId();
     }
 
-    /** Rejects a new group or snapshot mark, before it is written, if it would make the segment header too large. */
+    /** Rejects a new group or snapshot record, before it is written, if it would make the segment header too large. */
     void check(GroupLog group, SnapshotMetadata snapshot) {
         GroupStart start = group.start(snapshot);
         checkSize(start, group);
@@ -113,7 +116,7 @@ final class WalWriter implements AutoCloseable {
         }
     }
 
-    /** Rejects an entry, or a group state with its snapshot mark, that exceeds the maximum record size. */
+    /** Rejects an entry, or a group state with its snapshot record, that exceeds the maximum record size. */
     void checkSize(MessageLite payload, GroupLog group) {
         if (payload.getSerializedSize() > config.maxPayloadBytes()) {
             String what = payload instanceof Entry entry ? "entry " + entry.getIndex() : "the snapshot mark";
@@ -151,7 +154,7 @@ final class WalWriter implements AutoCloseable {
         return why == null || writer.acceptsSmallerAppends() ? null : why;
     }
 
-    /** Writes a HardState. Like snapshot marks and entries, it becomes visible in the group's view at the next {@link #commit}. */
+    /** Writes a HardState. Like snapshot records and entries, it becomes visible in the group's view at the next {@link #commit}. */
     void hardState(GroupLog group, HardState hardState) throws IOException {
         introduce(group);
         add(RecordType.HARD_STATE, group.number(), hardState);
@@ -190,7 +193,7 @@ final class WalWriter implements AutoCloseable {
         unshown.add(() -> measureCache(group));
     }
 
-    /** Encodes as many entries as fit into one document, and returns their number. */
+    /** Encodes as many entries as fit into one document (a batch of records), and returns their number. */
     private int fillDocument(GroupLog group, List<Entry> entries) throws IOException {
         makeRoom(entries.get(0).getSerializedSize());
         int begin = encoder.size();
@@ -237,7 +240,10 @@ final class WalWriter implements AutoCloseable {
         }
     }
 
-    /** Assigns a new data id to a group and clears its deletion, in one record. Neither is visible until that record is durable. */
+    /**
+     * Lets a group rejoin as a new member. One record assigns a new id to the group's data, and clears the group's deletion. Neither is
+     * visible until that record is durable.
+     */
     void rejoin(GroupStart start) throws IOException {
         if (format < RecordLayout.FORMAT_WITH_REJOINS) {
             format = RecordLayout.FORMAT_WITH_REJOINS;
@@ -255,7 +261,7 @@ final class WalWriter implements AutoCloseable {
         groups.deleted().remove(groupId);
     }
 
-    /** Writes the encoded records to the segment, fsyncs if any of them requires it, and updates the groups' views. */
+    /** Writes the encoded records to the segment, fsyncs if any of them requires it, and makes them visible to readers. */
     void commit() throws IOException {
         flush();
         if (mustSync && durable < last) {
@@ -287,12 +293,12 @@ final class WalWriter implements AutoCloseable {
         return writer.path(writer.cycle());
     }
 
-    /** Whether {@code wal.mark} has been fsynced since the last durable record. Any thread may call it. */
+    /** Whether {@code wal.mark}, which names the last durable record, has been fsynced since it changed. Any thread may call it. */
     boolean isSettled() {
         return mark.isSynced();
     }
 
-    /** Fsyncs {@code wal.mark}. Call it when the log is idle, because it takes as long as the fsync of a batch. */
+    /** Fsyncs {@code wal.mark}, which names the last durable record. Call it when the log is idle, as it costs as much as a batch. */
     void settle() throws IOException {
         mark.sync();
     }
@@ -363,7 +369,7 @@ final class WalWriter implements AutoCloseable {
         return encoder.fits(payloadBytes) && writer.fits(encoder.size() + RecordLayout.sizeOf(payloadBytes));
     }
 
-    /** Starts a new document or segment if the next record does not fit. */
+    /** Starts a new document (a batch of records) or segment if the next record does not fit. */
     private void makeRoom(int payloadBytes) throws IOException {
         if (!encoder.fits(payloadBytes)) {
             flush();

@@ -29,7 +29,7 @@ final class Work {
         void to(WalWriter writer) throws IOException;
     }
 
-    /** Slow work. It starts a new batch, so that the work before it does not have to wait. */
+    /** A slow write, such as the deletion of a group. It starts a new batch, so that the writes before it do not have to wait. */
     interface Slow extends Write {}
 
     /** {@code waiting} counts the tasks that have been submitted and have not completed. */

@@ -68,7 +68,10 @@ public record Chunk(long number, boolean last, List<Piece> pieces) {
         return pieces;
     }
 
-    /** Emits the chunks no faster than the socket accepts them. With credits alone, a whole window could queue up in the connection. */
+    /**
+     * Emits the chunks no faster than the socket accepts them. Otherwise all chunks that the receiver has requested could queue up in the
+     * connection.
+     */
     public static Flux<Payload> paced(Flux<byte[]> chunks, FrameConnection connection) {
         Mono<Void> written = Mono.create(sink -> connection.execute(() -> connection.afterBacklog(sink::success)));
         return chunks.delayUntil(

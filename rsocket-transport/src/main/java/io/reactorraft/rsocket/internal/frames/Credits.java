@@ -26,16 +26,19 @@ public final class Credits {
     /** The prefetch budget, shared equally among all transfers. If it is exhausted, a transfer still gets one chunk at a time. */
     static final int MAX_AHEAD_BYTES = 32 << 20;
 
-    /** The initial window of a transfer, in chunks. */
+    /** The number of chunks that the receiver of a snapshot initially requests ahead. */
     public static final int FIRST_WINDOW = 16;
 
-    /** The maximum window. A sender that cannot reread its content must buffer this many chunks (see {@link RecentChunks}). */
+    /** The most chunks requested ahead. A sender that cannot reread its content must buffer this many chunks (see {@link RecentChunks}). */
     static final int MAX_WINDOW = 128;
 
     private static final int ALL = MAX_AHEAD_BYTES / Chunk.MAX_BYTES;
     private static final long PERIOD_NANOS = Duration.ofSeconds(1).toNanos();
 
-    /** Credits are renewed in fractions of the window, so that a fast transfer needs few frames and a slow one still shows progress. */
+    /**
+     * The receiver requests more chunks in fractions of its prefetch window, so that a fast transfer needs few frames and a slow one still
+     * shows progress.
+     */
     private static final int RENEWALS_PER_WINDOW = 16;
 
     private final LongSupplier nanoTime;
@@ -66,7 +69,7 @@ public final class Credits {
         window.isClosed = true;
     }
 
-    /** Releases the credits of consumed chunks, and returns how many more chunks to request. */
+    /** Releases the memory reserved for consumed chunks, and returns how many more chunks to request. */
     private synchronized int renew(Window window, int taken) {
         if (window.isClosed) {
             return 0;
@@ -86,7 +89,7 @@ public final class Credits {
         return more;
     }
 
-    /** The credits of one transfer. This is a custom subscriber because no Reactor operator has a variable prefetch. */
+    /** The requested chunks of one transfer. This is a custom subscriber because no Reactor operator has a variable prefetch. */
     private final class Window extends BaseSubscriber<Payload> {
         private volatile @Nullable FluxSink<Payload> arrived;
 

@@ -49,7 +49,10 @@ public final class FrameConnection implements DuplexConnection {
     /** Frames up to this size are copied into a shared buffer. Larger frames are written without copying. */
     static final int SMALL_FRAME_BYTES = 2 << 10;
 
-    /** A lane pauses when it has this many bytes queued, and resumes when fewer than half as many remain. */
+    /**
+     * A {@link Lane} (a priority class of messages) pauses when it has this many bytes queued, and resumes when fewer than half as many
+     * remain.
+     */
     public static final long CONGESTED_BYTES = 512 << 10;
 
     /** The hard limit on queued bytes, which also applies to producers that ignore backpressure. */
@@ -96,7 +99,7 @@ public final class FrameConnection implements DuplexConnection {
         return new LengthFieldBasedFrameDecoder(MAX_FRAME_BYTES + LENGTH_BYTES, 0, LENGTH_BYTES, 0, LENGTH_BYTES, true);
     }
 
-    /** Whether the lane should pause. If so, its {@link #onRelief} callback runs later. Call it only on the event loop. */
+    /** Whether the {@link Lane} should pause. If so, its {@link #onRelief} callback runs later. Call it only on the event loop. */
     boolean congested(Lane lane) {
         if (queue.waitingBytes(lane) < CONGESTED_BYTES) {
             return false;
@@ -105,7 +108,7 @@ public final class FrameConnection implements DuplexConnection {
         return true;
     }
 
-    /** Registers the callback that runs on the event loop when a paused lane may resume. */
+    /** Registers the callback that runs on the event loop when a paused {@link Lane} may resume. */
     void onRelief(Lane lane, Runnable relieved) {
         execute(() -> this.relieved.put(lane, relieved));
     }
@@ -117,7 +120,7 @@ public final class FrameConnection implements DuplexConnection {
         drainSoon();
     }
 
-    /** Runs {@code sender}, and assigns the frames that it sends before returning to the lane. Call it only on the event loop. */
+    /** Runs {@code sender}, and assigns the frames that it sends before returning to the {@link Lane}. Call it only on the event loop. */
     public void send(Lane lane, Runnable sender) {
         Lane outer = sending;
         sending = lane;

@@ -14,7 +14,7 @@ import reactor.util.concurrent.Queues;
 
 /**
  * Queues the outbound frames of one connection and writes them to its channel. Urgent frames are written first, and small frames are
- * combined into one buffer. Any thread may add frames. Only the connection's event loop writes them or uses the mark.
+ * combined into one buffer. Any thread may add frames. Only the connection's event loop writes them or calls {@link #mark}.
  */
 final class FrameQueue {
     private static final int COALESCED_BYTES = 32 << 10;

@@ -19,8 +19,8 @@ import reactor.core.publisher.Operators;
 import reactor.util.concurrent.Queues;
 
 /**
- * The outbound message queue of one lane on one connection, and the publisher for that lane's channel. If the connection is lost, the
- * queued messages are dropped, and Raft resends what is still needed.
+ * The outbound message queue of one lane (a priority class of messages) on one connection, and the publisher for that lane's channel. If
+ * the connection is lost, the queued messages are dropped, and Raft resends what is still needed.
  *
  * <p><b>Threads.</b> Any thread may call {@link #offer}, which never blocks. The subscriber runs only on the connection's event loop. The
  * loop is woken once for all new messages, at the end of the offering thread's {@linkplain Rounds round} of tasks.

@@ -7,8 +7,8 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The kind of traffic that a connection carries. The SETUP frame has the one-byte {@link #code} as its metadata, and a {@link Hello} as its
- * data. Only a new {@link #MESSAGES} connection replaces an older connection of the same member.
+ * The kind of traffic that a connection carries. The SETUP frame has the one-byte {@link #code} as its metadata, and the handshake request
+ * ({@link Hello}) as its data. Only a new {@link #MESSAGES} connection replaces an older connection of the same member.
  */
 public enum Purpose {
     /** Raft messages, with one long-lived channel for each {@link Lane}, and requests. */

@@ -19,7 +19,7 @@ import reactor.util.context.Context;
  */
 public final class RecentChunks {
 
-    /** The number of chunks that one transfer buffers: the receiver's maximum window, plus a few that are waiting for credit. */
+    /** The number of chunks that one transfer buffers: the most that a receiver requests ahead, plus a few not requested yet. */
     static final int MAX_RECENT_CHUNKS = Credits.MAX_WINDOW + 8;
 
     /** The limit for all transfers together. Above it, the transfer with the most buffered bytes drops its oldest chunk. */

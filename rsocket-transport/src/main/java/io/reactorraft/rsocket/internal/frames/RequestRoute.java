@@ -41,7 +41,7 @@ public record RequestRoute(Kind kind, String groupId) {
 
     /** The kind of request. */
     public enum Kind {
-        /** Requests the handshake verdict. */
+        /** Requests the handshake response, which says whether the peer accepts this member. */
         HELLO(1),
         /** Carries a body that the group interprets. */
         REQUEST(2),

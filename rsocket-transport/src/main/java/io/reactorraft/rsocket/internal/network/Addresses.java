@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
  * The addresses of one peer. They come from the group, and also from the peer's own handshake, since this node's list of members may be
  * outdated. The address that was used last is kept until it fails, and then the next address is tried.
  *
- * <p>Only the control loop changes the addresses. {@link #contains}, {@link #named} and {@link #current} may be called from any thread.
+ * <p>Only the transport's control loop (a single thread) changes the addresses. {@link #contains}, {@link #named} and {@link #current} may
+ * be called from any thread.
  */
 public final class Addresses {
 

@@ -4,12 +4,12 @@ import com.google.protobuf.ByteString;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Infers from connection events that a peer's process has ended. The process counts as ended if no connection is open
- * in either direction and an attempt to connect is refused, or is closed before the handshake is answered. It also
- * counts as ended if a process with another boot id answers or calls.
+ * Infers from connection events that a peer's process has ended. The process counts as ended if no connection is open in either direction
+ * and an attempt to connect is refused, or is closed before the handshake is answered. It also counts as ended if a process with another
+ * boot id (a random id for each process start) responds or connects.
  *
- * <p>The method for each event returns whether the end should be reported. That happens once for each time that the
- * peer was connected. Only the control loop uses this class.
+ * <p>The method for each event returns whether the end should be reported. That happens once for each time that the peer was connected.
+ * Only the transport's control loop (a single thread) uses this class.
  */
 public final class PeerProcess {
 

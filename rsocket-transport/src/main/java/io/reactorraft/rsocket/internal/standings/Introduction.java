@@ -11,7 +11,10 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** A {@link Hello} whose group statuses are indexed by group id, so that a lookup needs no linear search. Immutable. */
+/**
+ * The handshake message ({@link Hello}) in which a member identifies itself and reports the status of its Raft groups. The statuses are
+ * indexed by group id, so that a lookup needs no linear search. Immutable.
+ */
 public final class Introduction {
     private final Hello hello;
     private final Member member;
@@ -29,12 +32,12 @@ public final class Introduction {
         return hello;
     }
 
-    /** Returns the member without any group status. */
+    /** Returns the sender of the handshake message without any group status. */
     public Member member() {
         return member;
     }
 
-    /** Returns the member with only this group's status, if the Hello contains it. */
+    /** Returns the sender of the handshake message with only this group's status, if the message contains it. */
     public Member shownTo(String groupId) {
         Standing standing = standings.get(groupId);
         return standing == null
@@ -42,7 +45,7 @@ public final class Introduction {
                 : member.toBuilder().addStandings(standing).build();
     }
 
-    /** Returns the groups that the member listed. Members of release 0.1 list none. */
+    /** Returns the groups that the sender listed in its handshake message. Members of release 0.1 list none. */
     public Set<String> groups() {
         return Collections.unmodifiableSet(standings.keySet());
     }
@@ -56,12 +59,15 @@ public final class Introduction {
         return standings.getOrDefault(groupId, Standing.getDefaultInstance()).getRunId();
     }
 
-    /** Whether this Hello determines the group's data id. A group that is not listed may have rejoined with a new data id. */
+    /**
+     * Whether this handshake message reveals the id of the sender's stored data for the group. A group that the message does not list may
+     * have rejoined as a new member, with a new id.
+     */
     public boolean tellsDataId(String groupId) {
         return !hello.getKnowsRejoin() || standings.containsKey(groupId);
     }
 
-    /** Returns the member's groups that reject the recipient of this Hello. */
+    /** Returns the ids of the Raft groups in which the sender of this handshake message rejects traffic from its recipient. */
     public Set<String> refusing() {
         return refusing;
     }

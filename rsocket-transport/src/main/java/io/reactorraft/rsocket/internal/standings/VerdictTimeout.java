@@ -4,12 +4,13 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Measures how long the handshake verdict between this node and a peer has been pending. That is normal while one of them recovers its log,
- * but a member that hangs or keeps restarting must be reported. Used only on the control loop.
+ * Measures how long this node or a peer has been unable to decide whether it accepts the other's handshake. That is normal while one of
+ * them recovers its log, but a member that hangs or keeps restarting must be reported. Used only on the transport's control loop (a single
+ * thread).
  */
 public final class VerdictTimeout {
 
-    /** One warning is logged after this many times the maximum redial delay, which is one minute by default. */
+    /** An undecided handshake causes one warning after this many times the maximum reconnect delay: after one minute by default. */
     public static final int WAITS_BEFORE_REPORT = 60;
 
     private final Duration patience;
@@ -24,7 +25,7 @@ public final class VerdictTimeout {
         return patience;
     }
 
-    /** Records that the verdict is still pending. Returns true once, when the warning is due. */
+    /** Records that the handshake is still undecided. Returns true once, when the warning is due. */
     public boolean isToBeSaid(long nowNanos) {
         if (sinceNanos == null) {
             sinceNanos = nowNanos;
@@ -34,7 +35,7 @@ public final class VerdictTimeout {
         return due;
     }
 
-    /** Records that the verdict has arrived. Returns true if a warning was logged, so that the recovery should be logged too. */
+    /** Records that the handshake is decided. Returns true if a warning was logged, so that the recovery should be logged too. */
     public boolean ends() {
         boolean was = said;
         said = false;

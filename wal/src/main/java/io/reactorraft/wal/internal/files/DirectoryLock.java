@@ -15,7 +15,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
- * The lock on the file {@code wal.lock}, which prevents a second store from opening the directory.
+ * The lock on the file {@code wal.lock}, which prevents a second log store from opening the directory.
  *
  * <p>The kernel releases the lock when its process ends for any reason, and the lock works across containers that share the disk. The
  * content of the file is only informational.
@@ -40,7 +40,7 @@ public final class DirectoryLock implements AutoCloseable {
         this.channel = channel;
     }
 
-    /** Locks an existing directory. Throws if it is already in use. */
+    /** Locks an existing directory. Throws {@link StartRefusedException} if it is already in use. */
     public static DirectoryLock acquire(Path directory) throws IOException {
         Path real = directory.toRealPath();
         if (System.getProperties().putIfAbsent(IN_USE + real, "") != null) {
@@ -55,7 +55,7 @@ public final class DirectoryLock implements AutoCloseable {
         }
     }
 
-    /** Throws if the directory is in use. Keeps no lock, and changes nothing. */
+    /** Throws {@link StartRefusedException} if the directory is in use. Keeps no lock, and changes nothing. */
     public static void checkFree(Path directory) throws IOException {
         Path real = directory.toRealPath();
         Path file = real.resolve(FILE);
@@ -104,7 +104,7 @@ public final class DirectoryLock implements AutoCloseable {
         return new DirectoryLock(directory, channel);
     }
 
-    /** Writes the process id and host into the file. Called once the log is open, so that a rejected start changes nothing. */
+    /** Writes the process id and host into the lock file. Called once the log is open, so that a rejected start changes nothing. */
     public void sign() throws IOException {
         String owner = ProcessHandle.current().pid() + " on " + host() + "\n";
         FileRights.restrict(directory.resolve(FILE)); // an earlier release may have used wider permissions

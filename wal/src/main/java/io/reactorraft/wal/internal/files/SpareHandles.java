@@ -29,14 +29,14 @@ public final class SpareHandles implements AutoCloseable {
         this.directory = directory;
     }
 
-    /** Refills the reserve, unless it is released for the writer. Throws if the process has no descriptors left. */
+    /** Refills the reserve of file descriptors, unless it is released for the writer. Throws if the process has no descriptors left. */
     public synchronized void fill() throws IOException {
         while (!closed && !isReleasedForWriter && handles.size() < KEPT) {
             handles.add(FileChannel.open(directory, StandardOpenOption.READ));
         }
     }
 
-    /** Closes the reserve so that the log's thread can open files. It is not refilled until {@link #reacquire}. */
+    /** Closes the reserved descriptors so that the log's thread can open files. It is not refilled until {@link #reacquire}. */
     public synchronized void releaseForWriter() throws IOException {
         isReleasedForWriter = true;
         release();

@@ -11,7 +11,8 @@ import reactor.core.publisher.Mono;
 import reactor.core.publisher.MonoSink;
 
 /**
- * A lock-free, single-threaded executor for a store, which signals when its last task is done. The first task starts the thread.
+ * A lock-free, single-threaded executor for the log store or snapshot store, which signals when its last task is done. The first task
+ * starts the thread.
  *
  * <p>A Raft loop submits tasks and must not block, but the JDK's pools take a lock while they start or stop a thread. Reactor's schedulers
  * await their termination on a non-daemon thread that lingers for ten seconds, which delays the exit of the JVM.

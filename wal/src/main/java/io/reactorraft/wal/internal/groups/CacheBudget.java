@@ -4,7 +4,8 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Keeps the entry caches of all groups within one budget. The oldest entries are evicted first, even if a follower still needs them.
+ * Keeps the entry caches of all groups within one memory limit, the budget. The oldest entries are evicted first, even if a follower still
+ * needs them.
  *
  * <p>Age is measured in generations, each a quarter of the budget. So the caches are scanned once per generation, and not at every write.
  * Used only on the log's thread.
@@ -31,7 +32,7 @@ public final class CacheBudget {
         generationBytes = 0;
         List<GroupLog> all = groups.numbered();
         all.forEach(group -> group.view().endGeneration());
-        // Leave a quarter of the budget free for the next generation.
+        // Leave a quarter of the memory limit free for new entries.
         for (int kept = EntryCache.GENERATIONS - 1; kept >= 0 && total(all) > limitBytes / 4 * 3; kept--) {
             for (GroupLog group : all) {
                 if (group.view().keepGenerations(kept)) {

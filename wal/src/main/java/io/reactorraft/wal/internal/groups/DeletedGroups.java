@@ -7,8 +7,9 @@ import java.util.Set;
 import java.util.function.ToIntFunction;
 
 /**
- * The ids of the groups that were deleted from a log. A member that has lost its votes and entries must not return with the same data id.
- * So a deleted group's id is blocked until the group rejoins with a new data id, or the id is explicitly reused. Thread-safe.
+ * The ids of the groups that were deleted from a log. A member that has lost its votes and entries must not return with the same data id,
+ * by which its peers identify its stored data. So a deleted group's id is blocked until the group rejoins with a new data id, or the id is
+ * explicitly reused. Thread-safe.
  */
 public final class DeletedGroups {
 
@@ -52,7 +53,7 @@ public final class DeletedGroups {
         return GroupStart.newBuilder().setGroupId(groupId).build();
     }
 
-    /** Returns the error message for an attempt to use a deleted id. */
+    /** Returns the error message for an attempt to use a deleted group's id. */
     public static String refusal(String groupId) {
         return "group " + groupId + " was deleted from this log, so this member has forgotten its votes and entries;"
                 + " call RaftHost.rejoin to come back as a new member. For a new group, use another group id, or call"

@@ -10,7 +10,7 @@ final class EntryCache {
     /** The estimated heap overhead of an entry's objects. */
     static final int OVERHEAD = 96;
 
-    /** The number of generations that are tracked. See {@link CacheBudget}. */
+    /** The number of generations (age classes of cached entries) that are tracked. See {@link CacheBudget}. */
     static final int GENERATIONS = 3;
 
     private static final int LEAST_SLOTS = 16;
@@ -18,7 +18,7 @@ final class EntryCache {
     private final long limitBytes;
     private @Nullable Entry[] ring = new @Nullable Entry[LEAST_SLOTS];
 
-    /** The first index after each generation, newest first. */
+    /** The first index after each generation (age class of cached entries), newest first. */
     private final long[] generationEnds = new long[GENERATIONS];
 
     private long first = 1;
@@ -85,7 +85,7 @@ final class EntryCache {
         generationEnds[0] = next;
     }
 
-    /** Evicts all entries except those of the newest {@code count} generations. */
+    /** Evicts all entries except those of the newest {@code count} generations (age classes, see {@link CacheBudget}). */
     void keepGenerations(int count) {
         compact(generationEnds[count] - 1);
     }

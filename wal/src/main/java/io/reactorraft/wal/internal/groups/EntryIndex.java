@@ -10,37 +10,37 @@ import java.util.Arrays;
  * bytes of other groups' records, and after a truncation.
  *
  * <p>A position is a {@code long} with the segment number in its upper half and a file offset in its lower half. The offset points to a
- * document while the log has one group, and to a record otherwise.
+ * batch of records while the log has one group, and to a record otherwise.
  */
 public final class EntryIndex {
     static final int ENTRIES = 128;
     static final int BYTES = 64 << 10;
     static final int GAP_BYTES = 1 << 10;
 
-    /** Marks the position of a record. Offsets are multiples of four, so the bit is free. */
+    /** Flags a disk position that points to a record, and not to a batch of records. Offsets are multiples of four, so the bit is free. */
     private static final long OF_RECORD = 1;
 
     private static final int LEAST_CAPACITY = 4;
 
-    /** The waypoints, in ascending order. They are primitive arrays because many busy groups can have a million waypoints. */
+    /** The indexed entries (waypoints), in ascending order. They are primitive arrays because many busy groups can have a million. */
     private long[] indexes = new long[LEAST_CAPACITY];
 
     private long[] positions = new long[LEAST_CAPACITY];
     private int size;
 
-    /** The last waypoint. Its position is reset to force a new waypoint. */
+    /** The last indexed entry. Its disk position is reset to force the next entry to be indexed. */
     private long lastIndex;
 
     private long lastPosition = Long.MIN_VALUE;
 
-    /** The position at which the group's latest entry ends. */
+    /** The disk position (segment and offset) at which the group's latest entry ends. */
     private long lastEnd;
 
     public static long position(int cycle, int offset) {
         return (long) cycle << 32 | offset;
     }
 
-    /** Returns the position of the record that starts {@code bytes} after the position of its document. */
+    /** Returns the disk position of the record that starts {@code bytes} after the start of its batch, which is at {@code document}. */
     public static long ofRecord(long document, int bytes) {
         return (document + bytes) | OF_RECORD;
     }
@@ -57,7 +57,7 @@ public final class EntryIndex {
         return (int) (position & ~OF_RECORD);
     }
 
-    /** Announces a contiguous run of entries. Forces a new waypoint if too much data of other groups precedes the run. */
+    /** Announces a contiguous run of entries. Its first entry will be indexed if too much data of other groups precedes the run. */
     void beginRow(long position, int bytes) {
         boolean followsDocument = !isOfRecord(lastPosition);
         if (isOfRecord(position) && (followsDocument || position - lastEnd > GAP_BYTES)) {
@@ -66,7 +66,7 @@ public final class EntryIndex {
         lastEnd = position + bytes;
     }
 
-    /** Registers the next entry, and makes it a waypoint if the previous waypoint is too far away. */
+    /** Registers the next entry, and stores its disk position if the previous stored position is too far away. */
     void append(long index, long position) {
         long bytes = position - lastPosition;
         boolean isNear = bytes == 0 || (bytes > 0 && bytes < BYTES && index - lastIndex < ENTRIES);
@@ -89,7 +89,7 @@ public final class EntryIndex {
         }
     }
 
-    /** Drops the waypoints before segment {@code cycle}. Returns the lowest remaining index, or {@code otherwise} if none remains. */
+    /** Drops the positions before segment {@code cycle}. Returns the lowest remaining index, or {@code otherwise} if none remains. */
     long compact(int cycle, long otherwise) {
         int gone = countBefore(cycle);
         if (gone > 0) {
@@ -109,7 +109,7 @@ public final class EntryIndex {
         return size - countBefore(cycle);
     }
 
-    /** Returns the position from which to scan for the entry at {@code index}. */
+    /** Returns the disk position (segment and offset) from which to scan for the entry at {@code index}. */
     long positionBefore(long index) {
         int count = countUpTo(index);
         if (count == 0) {
@@ -118,7 +118,7 @@ public final class EntryIndex {
         return positions[count - 1];
     }
 
-    /** Returns the index of the first waypoint after {@code index}, but at most {@code end}. */
+    /** Returns the first log index after {@code index} whose disk position is stored, but at most {@code end}. */
     long runEnd(long index, long end) {
         int count = countUpTo(index);
         return count == size ? end : Math.min(end, indexes[count]);

@@ -30,7 +30,7 @@ public final class GroupLog {
     private boolean isDeleted;
     private volatile Holding holding = Holding.NOTHING;
 
-    /** The index of the newest entry that may change the configuration. */
+    /** The index of the newest entry that may change the group's membership. */
     private long configuration;
 
     GroupLog(String groupId, long cacheBytes) {
@@ -100,7 +100,7 @@ public final class GroupLog {
         recentBytes /= 2;
     }
 
-    /** Returns the size of the group's record in a segment header, as of the latest snapshot mark or header. */
+    /** Returns the size of the group's record in a segment header, as of the latest snapshot record or header. */
     public int startBytes() {
         return startBytes;
     }
@@ -207,7 +207,7 @@ public final class GroupLog {
         }
     }
 
-    /** Forgets the entries in the segments before {@code cycle}. All writes must already be visible in the view. */
+    /** Forgets the entries in the segments before {@code cycle}. All writes must already be visible in the {@link GroupView}. */
     public void compact(int cycle) {
         view.compact(cycle);
         terms.compact(view.firstIndex() - 1);
@@ -229,13 +229,16 @@ public final class GroupLog {
                 && start.getLastTerm() == terms.lastTerm();
     }
 
-    /** Adopts the HardState and the snapshot mark from a segment header. */
+    /** Adopts the HardState and the snapshot record from a segment header. */
     public void continueFrom(GroupStart start) {
         hardState = start.getHardState();
         mark = start.getSnapshotMark();
     }
 
-    /** Returns the data id that the group got when it rejoined, or an empty id if it uses the directory's id. Any thread may call it. */
+    /**
+     * Returns the id that the group's data got when the group rejoined as a new member, or an empty id if the group uses the data
+     * directory's id. Any thread may call it.
+     */
     public ByteString dataId() {
         return dataId;
     }
@@ -250,7 +253,7 @@ public final class GroupLog {
         return start(mark);
     }
 
-    /** Returns the state that the group would have with a different snapshot mark. */
+    /** Returns the state that the group would have with a different snapshot record. */
     public GroupStart start(SnapshotMetadata otherMark) {
         GroupStart.Builder start = GroupStart.newBuilder()
                 .setNumber(number)

@@ -28,7 +28,9 @@ public final class GroupLogs {
     private final DeletedGroups deleted = new DeletedGroups();
     private volatile List<GroupLog> numbered = List.of();
 
-    /** The number of slots reserved for a group that is about to rejoin, 0 or 1. Guarded by this object's lock. */
+    /**
+     * How many of the {@link #MAX_GROUPS} slots are reserved for a group that is about to rejoin, 0 or 1. Guarded by this object's lock.
+     */
     private int keptPlaces;
 
     public GroupLogs(long cacheBytes) {

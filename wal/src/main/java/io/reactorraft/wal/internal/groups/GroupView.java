@@ -8,7 +8,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The durable state of one group's log: terms, positions and the newest entries.
+ * The durable state of one group's log: terms, disk positions and the newest entries.
  *
  * <p><b>Threads.</b> The log's thread updates the view once a batch is durable. The Raft loop and the reading thread query it. One lock
  * guards all state. No I/O runs under that lock, and the slowest operation is copying the index.
@@ -123,7 +123,7 @@ public final class GroupView implements LogView {
         cache.endGeneration();
     }
 
-    /** Keeps only the newest {@code count} generations in the cache. Returns whether any entries were evicted. */
+    /** Keeps only the newest {@code count} generations (age classes) in the cache. Returns whether any entries were evicted. */
     synchronized boolean keepGenerations(int count) {
         long before = cache.bytes();
         cache.keepGenerations(count);

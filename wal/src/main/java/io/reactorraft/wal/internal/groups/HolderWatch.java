@@ -42,7 +42,7 @@ public final class HolderWatch {
     private volatile long nextPollNanos;
     private volatile List<Holder> holders = List.of();
 
-    /** When a group was first seen without a node or over the budget, and how many bytes it retained at that time. */
+    /** When a group was first seen without a node or over the log's disk limit, and how many bytes it retained at that time. */
     private record Since(long nanos, long keptBytes, boolean hasNode) {}
 
     public HolderWatch(long segmentBytes, LongSupplier nanoTime) {

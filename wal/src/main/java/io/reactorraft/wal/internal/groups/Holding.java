@@ -5,9 +5,9 @@ package io.reactorraft.wal.internal.groups;
  *
  * @param keptBytes the size of the full segments, starting at the oldest one that the group needs
  * @param heldBytes the part of that size that only this group and few others need. See {@link io.reactorraft.spi.LogStore#heldBytes}
- * @param dueIndex the index up to which the group must compact to meet the log's budget, or 0
+ * @param dueIndex the index up to which the group must compact to meet the log's disk limit, or 0
  * @param dueIndexIfFull the index up to which it must compact if the disk is full, so that all full segments can be deleted
- * @param exceedsBudget whether {@code keptBytes} exceeds the log's budget
+ * @param exceedsBudget whether {@code keptBytes} exceeds the log's disk limit
  * @param fillsMemory whether the in-memory index of the whole log has reached its limit
  */
 public record Holding(

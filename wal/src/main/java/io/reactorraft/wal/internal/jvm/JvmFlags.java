@@ -23,7 +23,10 @@ public final class JvmFlags {
 
     private JvmFlags() {}
 
-    /** Prepares the JVM, and throws if Chronicle cannot work. Must be called before any Chronicle class is initialised. */
+    /**
+     * Prepares the JVM, and throws {@link StartRefusedException} if Chronicle cannot work. Must be called before any Chronicle class is
+     * initialised.
+     */
     public static void prepare() {
         disableBackgroundServices();
         Module chronicle = chronicle();

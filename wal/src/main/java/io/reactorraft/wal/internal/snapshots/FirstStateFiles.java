@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.UUID;
 
 /**
- * Stores the initial state of each state machine, in the format of a snapshot at index 0. Used only on the store's thread.
+ * Stores the initial state of each state machine, in the format of a snapshot at index 0. Used only on the snapshot store's thread.
  *
  * <p>The files have their own directory. The log does not reference them, so releases up to 0.5 would delete them from the snapshot
  * directory after a rollback.
@@ -40,7 +40,9 @@ public final class FirstStateFiles {
         this.room = new SnapshotRoom(directory, 0, disk, log); // no reserve, because the group needs the file to start
     }
 
-    /** Starts writing a file, which replaces any earlier file once it is finished. */
+    /**
+     * Starts writing the initial state of one of the group's state machines to a file, which replaces any earlier file once it is finished.
+     */
     public SnapshotWriter begin(String groupId, String part) throws IOException {
         if (!Files.isDirectory(directory)) {
             FileRights.createDirectories(directory);
@@ -51,13 +53,13 @@ public final class FirstStateFiles {
         return new SnapshotWriter(room, owner, metadata, CHUNK_BYTES);
     }
 
-    /** Finishes a file. It is durable only after the next {@link #syncNames}. */
+    /** Finishes the file with a state machine's initial state. It is durable only after the next {@link #syncNames}. */
     public SnapshotMetadata finish(SnapshotWriter writer) throws IOException {
         hasUnsyncedNames = true;
         return writer.finishFile();
     }
 
-    /** Makes the names of all finished files durable. Groups that start together share one fsync. */
+    /** Makes the names of all finished initial-state files durable. Groups that start together share one fsync. */
     public void syncNames() throws IOException {
         if (hasUnsyncedNames) {
             room.disk().sync(() -> Directories.sync(directory));
@@ -65,7 +67,7 @@ public final class FirstStateFiles {
         }
     }
 
-    /** Whether an initial state is stored. A file left by an earlier log with a different data id is ignored. */
+    /** Whether the state machine's initial state is stored. A file left by an earlier log, with another directory id, is ignored. */
     public boolean has(String groupId, String part) throws IOException {
         Path file = file(groupId, part);
         if (!Files.exists(file)) {
@@ -87,7 +89,7 @@ public final class FirstStateFiles {
         return new SnapshotReader(file(groupId, part), CHUNK_BYTES);
     }
 
-    /** Removes the files of all state machines of the group. */
+    /** Deletes the files that hold the initial state (the state before the first command) of each of the group's state machines. */
     public void delete(String groupId) throws IOException {
         String ofGroup = "-" + hash(groupId) + "-";
         List<Path> files = Directories.list(

@@ -11,7 +11,7 @@ import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
 import reactor.core.publisher.Mono;
 
-/** Measures disks and directories. The store's thread may be busy with a large fsync, so this runs on other threads. */
+/** Measures disks and directories. The snapshot store's thread may be busy with a large fsync, so this runs on other threads. */
 public final class Measures {
     private Measures() {}
 
@@ -42,7 +42,7 @@ public final class Measures {
                 .subscribeOn(RaftSchedulers.blocking());
     }
 
-    /** Adds up file sizes. It ignores failures, because a store may delete files while they are being counted. */
+    /** Adds up file sizes. It ignores failures, because files may be deleted while they are being counted. */
     private static final class Sum extends SimpleFileVisitor<Path> {
         private long bytes;
 

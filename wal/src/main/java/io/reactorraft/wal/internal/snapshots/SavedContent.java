@@ -14,7 +14,7 @@ import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
 
 /**
- * Subscribes to a snapshot's content, which is application code. That code may block, and the store's thread serves all groups. So
+ * Subscribes to a snapshot's content, which is application code. That code may block, and the snapshot store's thread serves all groups. So
  * subscribe, request and cancel run on {@link RaftSchedulers#blocking}. These calls hold a thread only while they run. They are never
  * interrupted, because an interrupt would close the state machine's files.
  */

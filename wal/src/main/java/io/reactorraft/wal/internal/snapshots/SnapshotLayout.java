@@ -20,10 +20,13 @@ final class SnapshotLayout {
     static final int FRAME_BYTES = 8;
     static final int END = 0xFFFF_FFFF;
 
-    /** The maximum size of a buffer. A frame is verified before it is emitted, so it must fit into memory. */
+    /**
+     * The maximum size of a buffer of snapshot content. Each buffer is stored as one frame, which is verified before it is emitted and so
+     * must fit into memory.
+     */
     static final int MAX_BUFFER_BYTES = SnapshotStore.MAX_BUFFER_BYTES;
 
-    /** Releases up to 0.6 treat a larger frame as damage. */
+    /** Releases up to 0.6 treat a larger buffer in a snapshot file as damage. */
     static final int PORTABLE_BUFFER_BYTES = 16 << 20;
 
     private SnapshotLayout() {}

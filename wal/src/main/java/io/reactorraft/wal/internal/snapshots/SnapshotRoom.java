@@ -12,7 +12,7 @@ import java.nio.file.Path;
  */
 record SnapshotRoom(Path directory, long reserveBytes, Disk disk, LogStore log) {
 
-    /** The reserve is at most the disk size divided by this number. */
+    /** The space that snapshots leave free for the log is at most the disk size divided by this number. */
     private static final int LEAST_PART = 10;
 
     /**

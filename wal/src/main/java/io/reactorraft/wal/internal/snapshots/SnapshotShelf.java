@@ -34,15 +34,15 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Manages the snapshot files of a directory. A snapshot takes effect once a record in the log, its <em>mark</em>, references it. The marks
- * decide which files are kept. Used only on the store's thread.
+ * decide which files are kept. Used only on the snapshot store's thread.
  */
 public final class SnapshotShelf {
     public static final String DIRECTORY = "snapshots";
     private static final Logger log = LoggerFactory.getLogger(SnapshotShelf.class);
 
     /**
-     * Counts the stores in this process that have each directory open. Groups that share a log may each have their own store, and a store
-     * that opens later must not delete another store's unfinished files. Each counter is also the lock for that cleanup.
+     * Counts the snapshot stores in this process that have each directory open. Groups that share a log may each have their own store, and
+     * a store that opens later must not delete another store's unfinished files. Each counter is also the lock for that cleanup.
      */
     private static final Map<Path, AtomicInteger> OPEN = new ConcurrentHashMap<>();
 
@@ -66,7 +66,7 @@ public final class SnapshotShelf {
     /** Detects that the data directory was replaced by another one at the same path. Null if the file system has no file keys. */
     private @Nullable Object rootKey;
 
-    /** The ids of snapshots that were found damaged or missing. They are deleted when the next snapshot is marked. */
+    /** The ids of snapshots that were found damaged or missing. They are deleted when the next snapshot is recorded in the log. */
     private final Set<String> damaged = new HashSet<>();
 
     public SnapshotShelf(Path root, Owner owner, LogStore marks, int chunkBytes, long reserveBytes, Disk disk) {
@@ -159,7 +159,7 @@ public final class SnapshotShelf {
         return Files.readAttributes(directory, BasicFileAttributes.class).fileKey();
     }
 
-    /** Any thread may call this method. */
+    /** Unregisters this snapshot store from its directory. Any thread may call this method. */
     public void close() {
         AtomicInteger stores = OPEN.get(directory);
         if (stores != null && isOpen.compareAndSet(true, false)) {
@@ -208,7 +208,7 @@ public final class SnapshotShelf {
         damaged.remove(metadata.getSnapshotId());
     }
 
-    /** Deletes a snapshot that this store has saved, unless the log has marked it. */
+    /** Deletes a snapshot that this store has saved, unless the log already references it. */
     public void discard(SnapshotMetadata metadata) throws IOException {
         String id = metadata.getSnapshotId();
         boolean marked =
@@ -218,7 +218,7 @@ public final class SnapshotShelf {
         }
     }
 
-    /** Deletes the snapshots of a group that was deleted from the log, including those that another store has written since. */
+    /** Deletes the snapshots of a group that was deleted from the log, including those that another snapshot store has written since. */
     public void delete(String groupId) throws IOException {
         if (marks.snapshotMark(groupId).getIndex() > 0) {
             throw new IllegalStateException(
@@ -242,8 +242,9 @@ public final class SnapshotShelf {
     }
 
     /**
-     * Keeps the marked snapshot and its predecessor. Deletes older snapshots, damaged ones, and those that were superseded before they were
-     * marked. Returns the predecessor's index, or 0. Fails if the file of the marked snapshot is missing.
+     * Keeps the snapshot that the log references ({@code mark}), and its predecessor. Deletes older snapshots, damaged ones, and those that
+     * were superseded before the log referenced them. Returns the predecessor's index, or 0. Fails if the file of the referenced snapshot
+     * is missing.
      */
     public long keepTwo(SnapshotMetadata mark) throws IOException {
         unmarked.remove(mark.getSnapshotId());
@@ -377,7 +378,7 @@ public final class SnapshotShelf {
         return held.values().stream().flatMap(List::stream).toList();
     }
 
-    /** The snapshots before the marked one, newest first. */
+    /** The snapshots before the one that the log references, newest first. */
     private List<SnapshotMetadata> older(SnapshotMetadata mark) {
         return held(mark.getGroupId()).stream()
                 .filter(each -> each.getIndex() < mark.getIndex())

@@ -37,7 +37,7 @@ import reactor.core.scheduler.Schedulers;
 public final class SnapshotStreams {
     private static final int BUFFERS_IN_FLIGHT = 4;
 
-    /** An idle stream releases its slot after this time, because other groups may need a slot in order to start. */
+    /** After this time, an idle snapshot stream stops counting towards {@code maxStreams}, so that it cannot keep groups from starting. */
     private static final long IDLE_STREAM_MILLIS = 1_000;
 
     private final Path root;
@@ -64,7 +64,7 @@ public final class SnapshotStreams {
         return streams.isEmpty();
     }
 
-    /** Makes every stream fail at its next step. */
+    /** Makes every snapshot read and write fail at its next step. */
     public void markClosed() {
         closed = true;
     }
@@ -82,8 +82,8 @@ public final class SnapshotStreams {
     }
 
     /**
-     * Writes the content, and then runs {@code finish} on the store's thread. The state machine may block, so a stream whose content stalls
-     * releases its slot until the next buffer arrives.
+     * Writes the content, and then runs {@code finish} on the snapshot store's thread. The state machine may block, so a stream whose
+     * content stalls releases its concurrency slot until the next buffer arrives.
      */
     public Mono<SnapshotMetadata> write(
             SnapshotWriter writer, Turn turn, Flux<ByteBuffer> content, Callable<SnapshotMetadata> finish) {
@@ -112,7 +112,7 @@ public final class SnapshotStreams {
                 }));
     }
 
-    /** Writes one buffer on the store's thread. Completes on that thread, after any pause that throttles the writer. */
+    /** Writes one buffer on the snapshot store's thread. Completes on that thread, after any pause that throttles the writer. */
     private Mono<?> append(SnapshotWriter writer, ByteBuffer buffer) {
         try {
             checkOpen();
@@ -130,7 +130,10 @@ public final class SnapshotStreams {
         return stream(new Turn(true), open, (reader, turn) -> chunks(reader, turn), file -> file::close);
     }
 
-    /** Emits the file's buffers. A stream without demand releases its slot, because the subscriber's {@code restore} may block forever. */
+    /**
+     * Emits the file's buffers. A stream without demand releases its concurrency slot, because the subscriber's {@code restore} may block
+     * forever.
+     */
     private Flux<ByteBuffer> chunks(SnapshotReader reader, Turn turn) {
         Disposable.Swap patience = Disposables.swap();
         Mono<List<ByteBuffer>> next = run(() -> {
@@ -150,7 +153,7 @@ public final class SnapshotStreams {
                 .concatMapIterable(buffers -> buffers, 1);
     }
 
-    /** Releases the stream's slot after the idle time, unless cancelled first. Never fails. */
+    /** Releases the stream's concurrency slot after the idle time, unless cancelled first. Never fails. */
     private Mono<Void> freeWhenIdle(Turn turn) {
         return Mono.delay(idleTime(), RaftSchedulers.timers()).then(cleanUp(() -> places.free(turn)));
     }
@@ -176,7 +179,8 @@ public final class SnapshotStreams {
     }
 
     /**
-     * Waits for a free slot, and then opens and uses a file. It waits so that a snapshot never fails because of other groups' snapshots.
+     * Waits for a free concurrency slot, and then opens and uses a file. It waits so that a snapshot never fails because of other groups'
+     * snapshots.
      *
      * @param abort cleans up the file after an error or a cancellation
      */
@@ -208,7 +212,7 @@ public final class SnapshotStreams {
                 any -> aborted);
     }
 
-    /** Completes on the store's thread once the stream has a slot. */
+    /** Completes on the snapshot store's thread once the stream has a concurrency slot. */
     private Mono<Void> place(Turn turn) {
         return Mono.<Void>create(sink -> thread.schedule(() -> places.await(turn, sink)))
                 .onErrorMap(RejectedExecutionException.class, ended -> closedException());
@@ -232,8 +236,8 @@ public final class SnapshotStreams {
     }
 
     /**
-     * Runs the work on the store's thread, in subscription order. Cancelling does not stop the work, because an interrupt would close the
-     * file that is being read or written.
+     * Runs a file operation on the snapshot store's thread, in subscription order. Cancelling does not stop the operation, because an
+     * interrupt would close the file that is being read or written.
      */
     public <T> Mono<T> run(Callable<@Nullable T> work) {
         return Mono.<T>create(sink -> thread.schedule(() -> {

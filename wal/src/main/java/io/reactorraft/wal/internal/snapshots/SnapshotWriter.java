@@ -19,7 +19,7 @@ import java.util.zip.CRC32C;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Writes one snapshot atomically: temporary file, fsync, rename, fsync of the directory. Used only on the store's thread. */
+/** Writes one snapshot atomically: temporary file, fsync, rename, fsync of the directory. Used only on the snapshot store's thread. */
 public final class SnapshotWriter implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotWriter.class);

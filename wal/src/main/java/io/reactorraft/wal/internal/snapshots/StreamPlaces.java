@@ -11,10 +11,13 @@ import reactor.core.publisher.MonoSink;
  * Limits how many snapshots are read or written concurrently. Each active stream holds a slot, and the others wait in order.
  *
  * <p>Reads and writes may each use only three quarters of the slots. Otherwise two members could fill all their slots with snapshots that
- * they send to each other, and neither could receive one. Used only on the store's thread.
+ * they send to each other, and neither could receive one. Used only on the snapshot store's thread.
  */
 public final class StreamPlaces {
-    /** Limits the stalled writes that have released their slot. Each still holds a file, a buffer, and possibly a blocked thread. */
+    /**
+     * Limits the stalled writes that have released their concurrency slot. Each still holds a file, a buffer, and possibly a blocked
+     * thread.
+     */
     static final int MAX_PARKED_WRITES = 64;
 
     private final int places;
@@ -27,7 +30,7 @@ public final class StreamPlaces {
         this.places = places;
     }
 
-    /** One stream's request for a slot. */
+    /** One stream's request for a concurrency slot. */
     public static final class Turn {
         private final boolean isRead;
         private @Nullable MonoSink<Void> waiter;
@@ -48,7 +51,7 @@ public final class StreamPlaces {
         }
     }
 
-    /** Completes the sink once the stream has a slot. The sink of a stream that has ended is never signalled. */
+    /** Completes the sink once the stream has a concurrency slot. The sink of a stream that has ended is never signalled. */
     public void await(Turn turn, MonoSink<Void> sink) {
         if (turn.hasPlace) {
             sink.success();
@@ -59,7 +62,7 @@ public final class StreamPlaces {
         }
     }
 
-    /** Releases the slot of a stalled stream, which may request one again later. */
+    /** Releases the concurrency slot of a stalled stream, which may request one again later. */
     public void free(Turn turn) {
         if (turn.hasPlace && (turn.isRead || (parkedWrites.size() < MAX_PARKED_WRITES && parkedWrites.add(turn)))) {
             count(turn, false);
@@ -67,7 +70,7 @@ public final class StreamPlaces {
         }
     }
 
-    /** Releases the stream's slot permanently. */
+    /** Releases the stream's concurrency slot permanently. */
     public void end(Turn turn) {
         turn.isOver = true;
         line.remove(turn);
@@ -78,7 +81,7 @@ public final class StreamPlaces {
         }
     }
 
-    /** Fails all streams that are waiting for a slot. */
+    /** Fails all streams that are waiting for a concurrency slot. */
     public void fail(Throwable why) {
         List<Turn> waiting = List.copyOf(line);
         line.clear();
