@@ -31,11 +31,14 @@ public record Alarm(Kind kind, String message) {
          * returns. On a stopped node, this alarm means that such a call is still running.
          */
         SLOW_APPLY,
-        /** This node cannot take snapshots, so its log grows until the disk is full, or it cannot skip an entry. */
+        /**
+         * This node cannot take snapshots, so its log grows until the disk is full, or it has no earlier state to return to for
+         * {@link RaftNode#skip}.
+         */
         SNAPSHOTS_FAIL,
         /** A member cannot catch up. The leader raises this alarm, and so does the member if it knows the cause. */
         MEMBER_BEHIND,
-        /** A subscriber is blocking the node's signal thread, which delays the other subscribers. */
+        /** A subscriber is blocking the thread on which the node signals its subscribers, which delays the other subscribers. */
         SUBSCRIBER_BLOCKS,
         /** Two groups are running under the same name: a member rejects this node although this node has a leader. */
         TWO_GROUPS,
@@ -50,11 +53,11 @@ public record Alarm(Kind kind, String message) {
          * cloned.
          */
         TWO_HISTORIES,
-        /** The log's time is over a minute ahead of most voters' clocks, and is paused until they catch up. */
+        /** The timestamps of log entries are over a minute ahead of most voters' clocks, and do not advance until the clocks catch up. */
         TIME_AHEAD,
         /**
-         * The group skipped an entry that this member had applied and may have acknowledged. The alarm stays active
-         * until the node terminates.
+         * An operator made the group {@linkplain RaftNode#skip(long) skip} an entry that this member had applied and may have acknowledged.
+         * The alarm stays active until the node terminates.
          */
         WRITE_UNDONE,
         /** With discovery: the lookup of the instance list fails, or the list does not contain this instance. */
@@ -66,26 +69,26 @@ public record Alarm(Kind kind, String message) {
         /** With fixed members: no leader has been known for a long time. The node may have been removed unnoticed. */
         NO_LEADER,
         /**
-         * With a group store: the lease is not being renewed, or this instance cannot reach the store. Locks and jobs
-         * stop.
+         * With discovery through a database: the group is not renewing its lease there, or this instance cannot reach the database. Locks
+         * and jobs stop.
          */
         NO_LEASE,
         /**
-         * The state cannot be saved in the group store, or will soon be too large to save. With any discovery, also
-         * raised if a halted member cannot rebuild its state.
+         * The state cannot be saved in the discovery database, or will soon be too large to save. With any discovery, also raised if a
+         * member whose state machine has failed cannot rebuild its state.
          */
         STATE_NOT_SAVED,
         /**
-         * The group's record or saved state in the group store is corrupt, or was written by a newer version. The data
-         * is not overwritten, and no group starts.
+         * The group's record or saved state in the discovery database is corrupt, or was written by a newer version. The data is not
+         * overwritten, and no group starts.
          */
         STORE_UNREADABLE,
         /**
-         * The group's record in the group store was deleted or replaced by an older record. Two groups may have run
-         * concurrently, and a job's firing may run twice.
+         * The group's record in the discovery database was deleted or replaced by an older record. Two groups may have run concurrently,
+         * and a job's firing may run twice.
          */
         STORE_TURNED_BACK,
-        /** A shared log cannot shrink, because the group named in the message has no node or takes no snapshots. */
+        /** A log that several groups share cannot shrink, because the group named in the message has no node or takes no snapshots. */
         LOG_HELD,
         /**
          * This member has accepted a command that the group rejected, or the other way round. It also raises {@link #APPLIER_HALTED},
@@ -100,8 +103,8 @@ public record Alarm(Kind kind, String message) {
          */
         PROPERTY_DROPPED,
         /**
-         * The disk has too little space for a second copy of the store of a {@link DiskStateMachine}, so this member
-         * could not catch up from a snapshot.
+         * The disk has too little space for a second copy of the files of a {@link DiskStateMachine}, so this member could not catch up
+         * from a snapshot.
          */
         NO_ROOM_FOR_COPY
     }

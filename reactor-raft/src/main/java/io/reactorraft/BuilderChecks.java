@@ -22,7 +22,7 @@ final class BuilderChecks {
 
     private BuilderChecks() {}
 
-    /** The ids of the first members, who share neither an id nor an address. */
+    /** Returns the ids of the initial members. Throws if two members have the same id or the same address. */
     static Set<String> distinctIds(List<Member> members) {
         Set<String> ids = new LinkedHashSet<>();
         for (Member member : members) {
@@ -43,13 +43,16 @@ final class BuilderChecks {
         return ids;
     }
 
-    /** The given transport, or the only one on the class path. A tool that only founds groups may have none. */
+    /** Returns the given transport, or else the only one on the class path. A tool that only writes a group's initial state needs none. */
     static Optional<Transport> transportIfAny(@Nullable Transport given) {
         List<ServiceLoader.Provider<Transport>> found = given == null ? providersOf(Transport.class) : List.of();
         return Optional.ofNullable(found.size() == 1 ? found.get(0).get() : given);
     }
 
-    /** After a loss of power, the store would hold entries that the log has lost. */
+    /**
+     * Rejects a {@link DiskStateMachine} if the Raft log does not fsync. Otherwise, after a power loss, the state machine's files could
+     * contain the effects of entries that the log has lost.
+     */
     static void requireFsync(StateMachine<?, ?> own, LogStore log) {
         if (own instanceof DiskStateMachine && (!log.isSynced() || log.isTemporary())) {
             throw refusal(
@@ -59,7 +62,7 @@ final class BuilderChecks {
         }
     }
 
-    /** Members that a {@link Discovery} finds have no lasting disk. */
+    /** Rejects state machines that need durable storage, because a node with a {@link Discovery} always starts with an empty directory. */
     static void requireFitForDiscovery(
             StateMachine<?, ?> own, Map<String, StateMachine<?, ?>> parts, boolean stateMayBeLost) {
         if (own instanceof DiskStateMachine) {
@@ -73,7 +76,7 @@ final class BuilderChecks {
         }
     }
 
-    /** No state is kept without a disk, unless its owner has said so. */
+    /** Throws unless every state machine declares, through {@link StateMachine#acceptsLoss}, that its state may be lost. */
     private static void requireAcceptedLoss(StateMachine<?, ?> own, Map<String, StateMachine<?, ?>> parts) {
         List<String> durable = new ArrayList<>();
         if (!own.acceptsLoss()) {
@@ -94,14 +97,14 @@ final class BuilderChecks {
         }
     }
 
-    /** Refuses the call if it was made. */
+    /** Throws if the application has called a builder method that is not allowed with its other settings. */
     static void refuse(boolean wasCalled, String call, String why) {
         if (wasCalled) {
             throw new IllegalArgumentException(call + " " + why);
         }
     }
 
-    /** {@code rule} follows the name of the setting in the message. */
+    /** Creates the exception for an invalid setting. Its message is the setting's name, followed by {@code rule}. */
     static SettingRefusedException refusal(String setting, String rule) {
         return new SettingRefusedException(setting, rule, setting + " " + rule);
     }
@@ -112,12 +115,12 @@ final class BuilderChecks {
         }
     }
 
-    /** The only implementation on the class path of this library's own class loader. */
+    /** Instantiates the service's only implementation on this library's class path. Throws if there are none or several. */
     static <S> S theOne(Class<S> service) {
         return makerOf(service).get();
     }
 
-    /** Makes objects of that implementation, and does not read the class path again. */
+    /** Like {@link #theOne}, but returns a factory, so that the class path is searched only once for many instances. */
     static <S> Supplier<S> makerOf(Class<S> service) {
         List<ServiceLoader.Provider<S>> found = providersOf(service);
         if (found.size() == 1) {
@@ -140,7 +143,7 @@ final class BuilderChecks {
                 .toList();
     }
 
-    /** This node as a member. Its own address counts before the one that is listed. */
+    /** Describes this node as a member. An explicitly set address overrides the address in the list of initial members. */
     static Member self(
             String id,
             @Nullable Member listed,
@@ -155,7 +158,7 @@ final class BuilderChecks {
         return new Member(id, own, listed == null ? joinsAsLearner : listed.learner(), tags);
     }
 
-    /** What {@code members} say of this node; null if the node is none of them, and joins. */
+    /** Returns this node's entry in {@code members}, or null if the node is not listed and joins an existing group. */
     static @Nullable Member listed(String id, List<Member> members, boolean joins) {
         if (members.isEmpty() && !joins) {
             throw new SettingRefusedException(

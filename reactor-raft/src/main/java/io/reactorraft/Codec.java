@@ -16,9 +16,9 @@ public interface Codec<T> {
     ByteBuffer encode(T value);
 
     /**
-     * Encodes a command that is about to be proposed. A codec may reject a command here that it could not decode
-     * correctly, because a decoding failure after the commit would halt every member. Results are encoded with
-     * {@link #encode} instead, after their command has been applied.
+     * Encodes a command that is about to be proposed. A codec may reject a command here that it could not decode correctly, because every
+     * member stops applying entries if a committed command cannot be decoded. Results are encoded with {@link #encode} instead, after their
+     * command has been applied.
      */
     default ByteBuffer encodeCommand(T command) {
         return encode(command);

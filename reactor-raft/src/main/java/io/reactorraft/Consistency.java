@@ -4,7 +4,10 @@ package io.reactorraft;
 public enum Consistency {
     /** Sees every write acknowledged before the read started. A quorum confirms the read (Raft thesis §6.4). */
     LINEARIZABLE,
-    /** Like LINEARIZABLE, but if lease reads are enabled, the leader relies on its clock instead of a quorum. */
+    /**
+     * Like LINEARIZABLE, but if {@link RaftConfig#leaseReads} is enabled, the leader does not contact a quorum for each read. It relies on
+     * its clock to know that no other leader can have accepted writes since the last heartbeats.
+     */
     LEASE,
     /**
      * Reads this node's local state, which may be outdated. The read is rejected if that state has diverged from the

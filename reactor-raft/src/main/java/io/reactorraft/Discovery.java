@@ -11,10 +11,10 @@ import reactor.core.publisher.Mono;
  * Lists the running instances of an application, so that they can form a group automatically
  * ({@link RaftNode#builder(Discovery)}).
  *
- * <p><b>The list decides whether a group may be bootstrapped.</b> Each result must have listed all running instances at
- * some moment within the last {@linkplain RaftNodeBuilder#settle settle time} minus 5 s, even those that were not
- * ready or reachable. Extra addresses are safe. If the list omits a running instance, two groups may run until they
- * find each other. A registry that removes unresponsive instances is therefore unsuitable.
+ * <p><b>The list decides whether a group may be bootstrapped.</b> Each result must have listed all running instances at some moment within
+ * the last {@linkplain RaftNodeBuilder#settle settle time} minus 5 s (35 s by default), even those that were not ready or reachable. Extra
+ * addresses are safe. If the list omits a running instance, two groups may run until they find each other. A registry that removes
+ * unresponsive instances is therefore unsuitable.
  */
 @FunctionalInterface
 public interface Discovery {
@@ -41,12 +41,11 @@ public interface Discovery {
     }
 
     /**
-     * Lets the instances find each other through a <em>group store</em>, such as the application's database, instead of
-     * a list. One record identifies the current group and its addresses. There is no settle time, unresponsive
-     * instances do not delay a bootstrap, and the state survives when the last instance stops. The group serves
-     * requests only while its leader can reach the store. Applications that share a store need different
-     * {@linkplain RaftNodeBuilder#clusterId cluster ids}. With TLS, any instance may use a certificate for the cluster
-     * id.
+     * Lets the instances find each other through a <em>group store</em>, such as the application's database, instead of a list. One record
+     * identifies the current group and its addresses. The instances need not wait for a list to become current, unresponsive instances do
+     * not delay a bootstrap, and the state survives when the last instance stops. The group serves requests only while its leader can reach
+     * the store. Applications that share a store need different {@linkplain RaftNodeBuilder#clusterId cluster ids}. With TLS, any instance
+     * may use a certificate for the cluster id.
      */
     static StoreDiscovery inStore(GroupStore store) {
         return new StoreDiscovery(store, 0, ReadinessConfig.DEFAULT);

@@ -8,9 +8,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param id the instance's current member id
  * @param address this instance's address, or null until the list contains an address of this machine
- * @param readyToServe whether a readiness probe should pass: the instance has caught up with a leader, or
- *     {@link ReadinessConfig} allows it to continue without a leader. With a group store, an instance that is due to
- *     become a voter also waits up to 5 s for its promotion. Once true, the value stays true
+ * @param readyToServe whether a readiness probe should pass: the instance has caught up with a leader, or {@link ReadinessConfig} allows it
+ *     to continue without a leader. With discovery through a database, an instance that is due to become a voter also waits up to 5 s for
+ *     its promotion. Once true, the value stays true
  * @param listed the latest addresses from the {@link Discovery}, sorted
  * @param waitsFor the addresses that prevent this instance from forming or joining a group. Empty for a member
  * @param group the latest group with which this instance has caught up, or null if there is none yet
@@ -29,11 +29,11 @@ public record DiscoveryStatus(
 
     /** The phases that an instance passes through, in order, each time it joins and leaves a group. */
     public enum Phase {
-        /** The instance has not started, or has yet to find its own address in the list. Its port is closed. */
+        /** The instance has not started, or has yet to find its own address in the discovered list of instances. Its port is closed. */
         UNLISTED,
         /**
-         * The instance joins a group if it finds one. No group is bootstrapped until this instance's settle time has
-         * passed.
+         * The instance joins a group if it finds one. No group is bootstrapped until this instance has searched for the
+         * {@linkplain RaftNodeBuilder#settle settle time} (40 s by default), so that the other instances can discover it first.
          */
         SETTLING,
         /** The instance joins a group if it finds one, and agrees to a bootstrap. */

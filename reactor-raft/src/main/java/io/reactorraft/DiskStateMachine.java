@@ -29,18 +29,18 @@ import reactor.core.publisher.Mono;
  */
 public interface DiskStateMachine<C, R> extends StateMachine<C, R> {
     /**
-     * Opens the store at its last commit, or creates a new store if the directory is empty. The node may call this
-     * method again after {@link #close}, so discard anything that is cached in memory.
+     * Opens the state machine's on-disk store as of the last {@link #commit}, or creates a new store if the directory is empty. The node
+     * may call this method again after {@link #close}, so discard anything that is cached in memory.
      *
      * @param directory the store's own directory, which exists inside the data directory. The node may empty it
-     * @return the note of the last commit, or empty if the store was never committed
+     * @return the bytes that the node passed to the last {@link #commit}, or empty if the store was never committed
      * @throws Exception to fail the node's start, or to terminate a running node
      */
     Optional<ByteBuffer> open(Path directory) throws Exception;
 
     /**
-     * Atomically makes all changes since the last commit durable, together with the note. After a crash or a power
-     * loss, the store must contain either all of the changes and this note, or none of them and the previous note.
+     * Commits the open transaction of the on-disk store together with the note, in which the node records what has been applied. After a
+     * crash or a power loss, the store must contain either all of the changes and this note, or none of them and the previous note.
      * Commands and reads wait during this call.
      *
      * @param note replaces the previous note. The buffer is valid until this method returns
@@ -49,25 +49,26 @@ public interface DiskStateMachine<C, R> extends StateMachine<C, R> {
     void commit(ByteBuffer note) throws Exception;
 
     /**
-     * Rolls back all changes since the last commit and closes the store. Does nothing if the store is not open. The
-     * node first cancels any running {@link #snapshot} or {@link #restore}. If those run on your own scheduler, wait
-     * here until they have finished.
+     * Rolls back all changes since the last {@link #commit} and closes the on-disk store. Does nothing if the store is not open. The node
+     * first cancels any running {@link #snapshot} or {@link #restore}. If those run on your own scheduler, wait here until they have
+     * finished.
      *
      * @throws Exception to terminate the node, unless it is already stopping
      */
     void close() throws Exception;
 
     /**
-     * Captures the whole state, for a backup or for a follower that is far behind. The node calls this directly after a
-     * {@link #commit}, so a read transaction is sufficient. Start the transaction before returning, and end it when the
-     * Flux terminates or is cancelled. If there are uncommitted changes, either include them or throw.
+     * Captures the whole state, for a backup or for a follower that is far behind. The node calls this directly after {@link #commit} has
+     * committed the on-disk store, so a read transaction on that store sees every applied command. Start the transaction before returning,
+     * and end it when the Flux terminates or is cancelled. If other code calls this while the store has uncommitted changes, either include
+     * them or throw.
      */
     @Override
     Flux<ByteBuffer> snapshot();
 
     /**
-     * Fills the store from a snapshot. The store is always new, and a {@link #commit} follows. This method therefore
-     * needs no transaction and may write incrementally, provided that the commit makes everything durable.
+     * Fills the on-disk store from a snapshot. The store is always new, and a {@link #commit} follows. This method therefore needs no
+     * transaction and may write incrementally, provided that the commit makes everything durable.
      */
     @Override
     Mono<Void> restore(Flux<ByteBuffer> snapshot);

@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import reactor.core.publisher.Mono;
 
-/** The addresses of one DNS name, each with the same port. */
+/** Discovers instances by resolving one DNS name. All instances listen on the same port. */
 record DnsDiscovery(NameService names, String name, int port, List<String> serviceNames) implements Discovery {
 
     private static final Pattern NAME = Pattern.compile("[a-z0-9_-]{1,63}(\\.[a-z0-9_-]{1,63})*+\\.?");

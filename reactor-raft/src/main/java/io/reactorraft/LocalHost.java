@@ -30,8 +30,8 @@ import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
 
 /**
- * The implementation of {@code RaftHost}. It owns the transport and the stores, and gives them to the builder of each
- * node.
+ * The implementation of {@code RaftHost}. It owns the transport, the log store and the snapshot store, and gives them to the builder of
+ * each node.
  */
 final class LocalHost implements RaftHost {
     private final Settings settings;
@@ -46,7 +46,7 @@ final class LocalHost implements RaftHost {
     /** Whether the directory was empty before this host opened it. */
     private final boolean isNew;
 
-    /** {@code ofEachNode}: what the builder of each node is told, beside the other settings. */
+    /** The settings of a {@link RaftHost}. The functions in {@code ofEachNode} configure the builder of each of its nodes. */
     record Settings(
             String id,
             String clusterId,
@@ -112,7 +112,7 @@ final class LocalHost implements RaftHost {
         refuse(services.transport() != transport, "transport(...)", ofTheHost);
         refuse(services.log() != log || services.ownsLog(), "logStore(...)", ofTheHost);
         refuse(services.snapshots() != snapshots, "snapshotStore(...)", ofTheHost);
-        if (isNew) { // the builder only warns once groups() or another group has filled the directory
+        if (isNew) { // reject bad addresses here: once the shared directory has files, the builder only warns
             TypedAddresses.check(node, transport, () -> false);
         }
         long largest = node.config().maxProposalBytes();
@@ -141,8 +141,8 @@ final class LocalHost implements RaftHost {
 
     @Override
     public Mono<Void> delete(String groupId) {
-        // The log goes first: a snapshot that no mark names is removed at the next start, but a mark without its
-        // snapshot is damage.
+        // Delete the log first, in case of a crash in between. The next start removes a snapshot that the log does not
+        // refer to, but treats a reference to a missing snapshot as corruption.
         Mono<Void> deletion =
                 open().then(Mono.defer(() -> log.delete(groupId))).then(Mono.defer(() -> deleteState(groupId)));
         return nodes.withoutNode(groupId, "delete the group", deletion.doOnSuccess(done -> forget(groupId)))
@@ -170,7 +170,10 @@ final class LocalHost implements RaftHost {
         return nodes.withoutNode(groupId, "let it rejoin", rejoin).publishOn(RaftSchedulers.blocking());
     }
 
-    /** An aborted deletion may have left snapshots, or a store. A log that cannot list its groups still tells their terms. */
+    /**
+     * Deletes the snapshots and on-disk state that an interrupted deletion has left, unless the group still has data in the log. The term
+     * is checked too, because some log stores cannot list their groups.
+     */
     private Mono<Void> deleteLeftovers(String groupId) {
         return Mono.defer(
                 () -> log.groups().contains(groupId) || log.hardState(groupId).getTerm() > 0
@@ -178,7 +181,7 @@ final class LocalHost implements RaftHost {
                         : deleteState(groupId));
     }
 
-    /** Deletes the snapshots, and the store of a {@link DiskStateMachine}. */
+    /** Deletes the snapshots, and the files of a {@link DiskStateMachine}. */
     private Mono<Void> deleteState(String groupId) {
         Mono<Void> store = Mono.fromCallable(() -> {
             new StoreFolder(settings.dataDir, groupId).delete();
@@ -187,7 +190,7 @@ final class LocalHost implements RaftHost {
         return snapshots.delete(groupId).then(store.subscribeOn(RaftSchedulers.blocking()));
     }
 
-    /** Both stores open once, whoever asks first. */
+    /** Opens the log store and the snapshot store, unless a node or an earlier call has already opened them. */
     private Mono<Void> open() {
         return Mono.defer(() -> {
                     nodes.requireNotStopped();

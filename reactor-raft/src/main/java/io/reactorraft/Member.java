@@ -16,7 +16,7 @@ public record Member(String id, String address, boolean learner, Map<String, Str
     public Member {
         checkId(id);
         try {
-            HostPort.split(address); // the members of a log are made here too, so the builder and Membership check more
+            HostPort.split(address); // only a minimal check, because addresses in existing logs must stay valid
         } catch (IllegalArgumentException malformed) {
             throw new SettingRefusedException(
                     "address",

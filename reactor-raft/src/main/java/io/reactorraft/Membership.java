@@ -78,7 +78,7 @@ public interface Membership {
     }
 
     /**
-     * Returns how many times a {@linkplain RaftNodeBuilder#forceNewCluster new cluster was forced}, as of this node's
+     * Returns how many times the group was recovered from a lost majority with {@link RaftNodeBuilder#forceNewCluster}, as of this node's
      * last applied entry. Thread-safe.
      */
     default long generation() {

@@ -198,7 +198,7 @@ final class NodePlan<C, R> {
         Supplier<? extends SnapshotStore> snapshots =
                 snapshotStores == null ? makerOf(SnapshotStore.class) : snapshotStores;
         boolean isOwnLog = logStores != null;
-        long largestEntry = config.maxProposalBytes() * 9 / 8; // an entry has more than its command
+        long largestEntry = config.maxProposalBytes() * 9 / 8; // leaves room for the entry's metadata
         return new InstanceServices(
                 member -> network.get(),
                 member -> isOwnLog ? logs.get() : logs.get().temporary(largestEntry),
@@ -215,7 +215,7 @@ final class NodePlan<C, R> {
                 "settle, maxVoters, transports, logStores and snapshotStores",
                 "need a Discovery: see RaftNode.builder(Discovery)");
         String clusterId = this.clusterId == null ? "default" : this.clusterId;
-        // A host's directory may know the members. If it does not, the start is refused.
+        // A node of a RaftHost needs no member list if its log already records the members. Otherwise its start fails.
         boolean mayBeUnlisted = seeds != null || (isHosted && address != null);
         Member listed = BuilderChecks.listed(id, members, mayBeUnlisted);
         Member self = BuilderChecks.self(id, listed, address, joinsAsLearner, tags);

@@ -52,14 +52,14 @@ public final class RaftConfig {
     }
 
     /**
-     * How long a batch of commands, a query or a snapshot may occupy the apply thread. After this time, the node logs a
-     * warning with the thread's stack trace, and a leader hands over its leadership. Default: 30 s.
+     * How long a batch of commands, a query or a snapshot may occupy the state machine's thread. After this time, the node logs a warning
+     * with the thread's stack trace, and a leader hands over its leadership. Default: 30 s.
      */
     public Duration slowApply() {
         return values.slowApply;
     }
 
-    /** The idle time, by log timestamps, after which a session expires. The leader's value applies. Default: 10 min. */
+    /** The idle time, by log timestamps, after which a {@link Session} expires. The leader's value applies. Default: 10 min. */
     public Duration sessionTimeout() {
         return values.sessionTimeout;
     }
@@ -70,9 +70,9 @@ public final class RaftConfig {
     }
 
     /**
-     * Whether {@link Consistency#LEASE} reads rely on the leader's lease. This assumes that the members' clocks drift
-     * apart by at most 20% over two heartbeat intervals. The leader's value applies to the whole group, unless
-     * {@link RaftNode#setLeaseReads} has overridden it. Default: false.
+     * Whether {@link Consistency#LEASE} reads rely on the leader's lease, a short time after a heartbeat in which the leader serves reads
+     * without contacting a quorum. This assumes that the members' clocks drift apart by at most 20% over two heartbeat intervals. The
+     * leader's value applies to the whole group, unless {@link RaftNode#setLeaseReads} has overridden it. Default: false.
      */
     public boolean leaseReads() {
         return values.leaseReads;
@@ -133,7 +133,7 @@ public final class RaftConfig {
         return values.proposeAllWindow;
     }
 
-    /** The number of sessions beyond which the group rejects new ones. The leader's value applies. Default: 10,000. */
+    /** The number of open {@link Session}s beyond which the group rejects new ones. The leader's value applies. Default: 10,000. */
     public int maxSessions() {
         return values.maxSessions;
     }
@@ -169,9 +169,9 @@ public final class RaftConfig {
     }
 
     /**
-     * Whether this member halts when it detects that it accepted a command that the group rejected, or vice versa. If
-     * false, it only raises {@link Alarm.Kind#OUTCOME_DIFFERS} and continues to serve from a state that contradicts the
-     * results that clients received. Default: true.
+     * Whether this member stops applying entries when it detects that it accepted a command that the group rejected, or vice versa. If
+     * false, it only raises {@link Alarm.Kind#OUTCOME_DIFFERS} and continues to serve from a state that contradicts the results that
+     * clients received. Default: true.
      */
     public boolean haltOnOtherOutcome() {
         return values.haltOnOtherOutcome;
@@ -289,7 +289,7 @@ public final class RaftConfig {
                 draft.snapshotLogBytes = TEMPORARY_LOG_BYTES;
             }
             if (!draft.hasSnapshotPause
-                    && draft.snapshotEntries == 0) { // a count of entries does not grow with the state
+                    && draft.snapshotEntries == 0) { // otherwise a large state could be copied too often
                 draft.snapshotPause = Duration.ZERO;
             }
             if (!draft.hasKeepEntries) {
@@ -304,9 +304,9 @@ public final class RaftConfig {
         return new RaftConfig(copy);
     }
 
-    /** The values while they are put together; never seen outside, never changed once validated. */
+    /** The mutable values of a configuration. They are never exposed, and never change after validation. */
     private static final class Draft implements Cloneable {
-        /** Six times as long still fits into nanoseconds: a node waits so many request timeouts to join. */
+        /** Six times this duration still fits into a long of nanoseconds. A joining node waits for six request timeouts. */
         private static final Duration MAX_DURATION = Duration.ofDays(15_000);
 
         Duration heartbeatInterval = Duration.ofMillis(100);
@@ -344,7 +344,7 @@ public final class RaftConfig {
             }
         }
 
-        /** Some mean "never" by a very long time, which nanoseconds cannot express. */
+        /** Caps a duration, because a very long time that is meant as "never" would otherwise overflow as nanoseconds. */
         private static Duration countable(Duration duration) {
             return duration.compareTo(MAX_DURATION) > 0 ? MAX_DURATION : duration;
         }

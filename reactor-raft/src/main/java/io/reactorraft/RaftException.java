@@ -13,7 +13,7 @@ public abstract sealed class RaftException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
     private RaftException(String message, @Nullable Throwable cause) {
-        super(message, cause, true, false); // tells the caller what to do, not where we are: no stack trace
+        super(message, cause, true, false); // no stack trace, because these are expected outcomes
     }
 
     /** Returns whether it is safe to retry with a backoff: nothing was appended, and the request may succeed later. */
@@ -166,7 +166,9 @@ public abstract sealed class RaftException extends RuntimeException {
         }
     }
 
-    /** The node was never started, was stopped or removed, or has failed, or its state machine has halted; see the cause. */
+    /**
+     * The node was never started, was stopped or removed, or has failed, or its state machine has stopped applying entries. See the cause.
+     */
     public static final class Stopped extends RaftException {
         private static final long serialVersionUID = 1;
 

@@ -24,7 +24,10 @@ import reactor.core.publisher.Mono;
  */
 public interface RaftHost {
 
-    /** Returns a builder for a host. The id is this process's member id in all of its groups. */
+    /**
+     * Returns a builder for a host, which runs members of many groups in one process. The id is this process's member id in all of its
+     * groups.
+     */
     static RaftHostBuilder builder(String id) {
         return new RaftHostBuilder(id);
     }
@@ -87,9 +90,8 @@ public interface RaftHost {
      *       caught up.
      * </ol>
      *
-     * <p>The group gets a random data id on this host, so no member mistakes the new node for the earlier voter. The
-     * node does not communicate with release 0.6 or earlier, and those releases can no longer open this host's
-     * directory.
+     * <p>The group gets a new random id for its data on this host, so no member mistakes the new node for the earlier voter. The node does
+     * not communicate with release 0.6 or earlier, and those releases can no longer open this host's directory.
      *
      * <p>The group need not have existed on this host before. A second call has no effect. Fails with an
      * {@link IllegalStateException} if the group has data on this host or a node that has not stopped, and with an
@@ -110,7 +112,7 @@ public interface RaftHost {
      * Stops all nodes, each of which hands over its leadership, and then releases the port, files and threads. May be
      * called repeatedly.
      *
-     * <p>Fails with an {@link IllegalStateException} if the port or a store has not closed after 8 s, for example
+     * <p>Fails with an {@link IllegalStateException} if the port, the log or the snapshot store has not closed after 8 s, for example
      * because the disk hangs.
      */
     Mono<Void> stop();

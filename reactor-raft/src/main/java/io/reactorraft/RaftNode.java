@@ -104,8 +104,8 @@ public interface RaftNode<C, R> {
     /**
      * Completes once this node has caught up with a leader for the first time. Does not start the node.
      *
-     * <p>Fails with {@link RaftException.Stopped} if the node terminates first, or if the group has fixed members and
-     * this node halts with {@link Alarm.Kind#OUTCOME_DIFFERS}.
+     * <p>Fails with {@link RaftException.Stopped} if the node terminates first, or if the group has fixed members and this node stops
+     * applying entries with {@link Alarm.Kind#OUTCOME_DIFFERS}.
      */
     Mono<Void> ready();
 
@@ -121,10 +121,9 @@ public interface RaftNode<C, R> {
 
     /**
      * Registers a hook that lets running work finish before this leader hands over to a member with a higher
-     * {@linkplain RaftNodeBuilder#leaderPriority priority}. If the hook fails, that handover is postponed. With a
-     * {@link Discovery}, the leader also waits for the hook before any other planned handover:
-     * {@link #transferLeadership}, {@link #prepareToStop}, or a change of voters. A leader that cannot renew its lease
-     * in the group store waits for at most one election timeout.
+     * {@linkplain RaftNodeBuilder#leaderPriority priority}. If the hook fails, that handover is postponed. With a {@link Discovery}, the
+     * leader also waits for the hook before any other planned handover: {@link #transferLeadership}, {@link #prepareToStop}, or a change of
+     * voters. A leader that cannot renew the group's lease in the discovery database waits for at most one election timeout.
      *
      * @param drain stops new work and completes once running work has finished. It must apply its own timeout. Its
      *     argument completes when the handover has succeeded or failed, so that work may start again. After
@@ -136,8 +135,9 @@ public interface RaftNode<C, R> {
     }
 
     /**
-     * Lets the application postpone or decline a {@linkplain RaftNodeBuilder#leaderPriority priority} handover. Guards
-     * are called on the signal thread, before the hooks of {@link #beforeHandover}.
+     * Lets the application postpone or decline a handover of the leadership to a member with a higher
+     * {@linkplain RaftNodeBuilder#leaderPriority priority}. Guards are called on the signal thread, before the hooks of
+     * {@link #beforeHandover}.
      *
      * @param guard receives the successor's id and a Mono that performs the handover when subscribed to. If the guard's
      *     result terminates without subscribing, the leader calls the guard again after ten election timeouts. The
@@ -154,10 +154,9 @@ public interface RaftNode<C, R> {
     }
 
     /**
-     * Stops the node permanently. New proposals are rejected, pending proposals fail, and the log is synced and closed.
-     * Completes within {@link RaftConfig#stopGrace}, never fails, and may be called repeatedly. With a
-     * {@link Discovery}, stopping may take 10 s more to rebuild the state of a halted state machine, and another 10 s
-     * to save the state in the group store.
+     * Stops the node permanently. New proposals are rejected, pending proposals fail, and the log is synced and closed. Completes within
+     * {@link RaftConfig#stopGrace}, never fails, and may be called repeatedly. With a {@link Discovery}, stopping may take 10 s more to
+     * rebuild the state of a failed state machine, and another 10 s to save the state in the discovery database.
      *
      * <p>After completion, the node starts no more calls to a state machine, a codec or a query, and the data directory
      * can be opened again. If such a call or the disk still hangs at the end of the grace period, the node logs a
@@ -186,12 +185,12 @@ public interface RaftNode<C, R> {
     Flux<Leadership> leadership();
 
     /**
-     * Runs work only while this node is the leader. The node subscribes to the work on the signal thread each time it
-     * becomes the leader, and cancels the work when it loses the leadership. The returned Flux emits what the work
+     * Runs the publisher that {@code work} returns only while this node is the Raft leader. The node subscribes to the work on the signal
+     * thread each time it becomes the leader, and cancels the work when it loses the leadership. The returned Flux emits what the work
      * emits, on the same thread.
      *
-     * <p>The work may also restart within a term: after a failed handover or, with a database, when the leader renews
-     * an expired lease.
+     * <p>The work may also restart within a term: after a failed handover or, with discovery through a database, when the leader renews the
+     * group's expired lease there.
      *
      * <p>When leadership is lost, the work's {@code cancel()} <em>returns</em> before {@link #leadership} reports the
      * loss. However, work on other threads may continue for longer, and this node may detect the loss late. If the work
@@ -267,11 +266,10 @@ public interface RaftNode<C, R> {
     }
 
     /**
-     * Makes every replica skip the entry at {@code index}. Operators use this when the replicas have halted because the
-     * state machine fails on that entry ({@link Alarm.Kind#APPLIER_HALTED}). Each replica returns to the state before
-     * the entry by restoring a snapshot and replaying the log. Completes once the leader continues. The command counts
-     * as rejected: later commands of the same {@link #proposeAll} stream are not applied, and a retry in its
-     * {@link #session} is rejected.
+     * Makes every replica skip the entry at {@code index}. Operators use this when the replicas have halted (stopped applying entries)
+     * because the state machine fails on that entry ({@link Alarm.Kind#APPLIER_HALTED}). Each replica returns to the state before the entry
+     * by restoring a snapshot and replaying the log. Completes once the leader continues. The command counts as rejected: later commands of
+     * the same {@link #proposeAll} stream are not applied, and a retry in its {@link #session} is rejected.
      *
      * <p>Fails with {@link RaftException.Rejected} if the leader has not halted at that entry, or if another member is
      * known to have applied it. In those cases, restart or replace the halted member. The request is also rejected if a
@@ -293,14 +291,17 @@ public interface RaftNode<C, R> {
                 : Mono.error(new RaftException.Rejected("this implementation of RaftNode cannot skip without a voter"));
     }
 
-    /** Returns whether {@linkplain #setLeaseReads lease reads} are enabled, as of this node's last applied entry. */
+    /**
+     * Returns whether {@linkplain #setLeaseReads lease reads}, which need no round trip to a quorum, are enabled, as of this node's last
+     * applied entry.
+     */
     boolean hasLeaseReads();
 
     /**
-     * Enables or disables lease reads ({@link Consistency#LEASE}) for the whole group. The setting stays in effect
-     * until the next call, and overrides {@link RaftConfig#leaseReads} on every leader. With lease reads, the first
-     * write after a leader change waits for up to two heartbeat intervals, or for the election timeout of a voter that
-     * has just restarted. Completes once the setting is applied. Fails like {@link #propose}.
+     * Enables or disables lease reads ({@link Consistency#LEASE}) for the whole group. The leader serves such reads without a round trip to
+     * a quorum. The setting stays in effect until the next call, and overrides {@link RaftConfig#leaseReads} on every leader. With lease
+     * reads, the first write after a leader change waits for up to two heartbeat intervals, or for the election timeout of a voter that has
+     * just restarted. Completes once the setting is applied. Fails like {@link #propose}.
      */
     Mono<Void> setLeaseReads(boolean on);
 
@@ -337,9 +338,9 @@ public interface RaftNode<C, R> {
     }
 
     /**
-     * Runs a linearizable query, which sees every write acknowledged before the subscription. The query runs on the
-     * apply thread, so it needs no locks and must be brief. Other threads use the result, so return an immutable value
-     * or a copy. If the query returns null, the Mono is empty. If it throws, the Mono fails with that exception.
+     * Runs a linearizable query, which sees every write acknowledged before the subscription. The query runs on the thread that applies
+     * commands, so it needs no locks and must be brief. Other threads use the result, so return an immutable value or a copy. If the query
+     * returns null, the Mono is empty. If it throws, the Mono fails with that exception.
      */
     default <T> Mono<T> read(Supplier<? extends @Nullable T> query) {
         return read(Consistency.LINEARIZABLE, query);
@@ -349,17 +350,17 @@ public interface RaftNode<C, R> {
     <T> Mono<T> read(Consistency consistency, Supplier<? extends @Nullable T> query);
 
     /**
-     * Reads this node's local state, like {@link #read} with {@link Consistency#STALE}. Unlike {@code read}, it works
-     * even if the node is quarantined because its log has diverged ({@link Alarm.Kind#TWO_HISTORIES}). Operators can
-     * use it to recover writes that the rest of the group has lost.
+     * Reads this node's local state, like {@link #read} with {@link Consistency#STALE}. Unlike {@code read}, it works even if the node
+     * rejects reads because its log has diverged ({@link Alarm.Kind#TWO_HISTORIES}). Operators can use it to recover writes that the rest
+     * of the group has lost.
      */
     default <T> Mono<T> inspect(Supplier<? extends @Nullable T> query) {
         return read(Consistency.STALE, query);
     }
 
     /**
-     * Waits until this node has applied every write acknowledged before the subscription, and then emits its applied
-     * index. Use it for state that is safe to read outside the apply thread.
+     * Waits until this node has applied every write acknowledged before the subscription, and then emits its applied index. Use it for
+     * state that is safe to read outside the thread that applies commands.
      */
     Mono<Long> readIndex(Consistency consistency);
 
@@ -379,9 +380,10 @@ public interface RaftNode<C, R> {
     }
 
     /**
-     * Emits every command after a position like {@link #committed}, but recovers when commands are missing. If no
-     * position is given, and after each such gap, the stream waits for a leader and emits an {@link Update.Reset} with
-     * the result of {@code state}. It then continues with the commands after that state.
+     * Emits every command after a position in the Raft log, like {@link #committed}, but recovers when commands are missing, for example
+     * because the log was compacted. If no position is given, and after each such gap, the stream waits for a leader and emits an
+     * {@link Update.Reset} with the result of {@code state}, a query that returns the whole current state. It then continues with the
+     * commands after that state.
      *
      * <p>Fails with the exception that {@code state} throws. Otherwise fails like {@link #committed}, but never for a
      * gap.
@@ -394,21 +396,19 @@ public interface RaftNode<C, R> {
     }
 
     /**
-     * Emits the commands that took effect after a position, in order, as this node applies them. These are exactly the
-     * commands for which {@link StateMachine#apply} returned normally. Rejected and skipped commands, retries within a
-     * session and the commands of parts are omitted, so the indices are not consecutive. May be called on any member,
-     * with a position from any member.
+     * Emits the commands that took effect after a position in the Raft log, in order, as this node applies them. These are exactly the
+     * commands for which {@link StateMachine#apply} returned normally. Rejected and skipped commands, retries within a session and the
+     * commands of parts are omitted, so the indices are not consecutive. May be called on any member, with a position from any member.
      *
      * <p>Commands are read from the log on demand, so a subscriber that requests slowly needs no queue and delays
      * nothing else. As always, use {@code publishOn} if {@code onNext} does slow work. Subscribers may share a command
      * object and must not modify it. The stream waits until this node is {@link #ready} and has reached the position.
      * It never completes.
      *
-     * <p>Fails with {@link GapException} if commands may be missing or were undone, {@link RaftException.Stopped} if
-     * the node terminates or its state machine halts, {@link RaftException.NotLeader} if the node is quarantined
-     * ({@link Alarm.Kind#TWO_HISTORIES}), and {@link RaftException.Overloaded} if too many streams are open. After a
-     * {@link RaftException}, resume from the same position on any member. Errors from reading the log or from the codec
-     * are propagated.
+     * <p>Fails with {@link GapException} if commands may be missing or were undone, {@link RaftException.Stopped} if the node terminates or
+     * stops applying entries, {@link RaftException.NotLeader} if the node's log has diverged from the leader's
+     * ({@link Alarm.Kind#TWO_HISTORIES}), and {@link RaftException.Overloaded} if too many streams are open. After a {@link RaftException},
+     * resume from the same position on any member. Errors from reading the log or from the codec are propagated.
      */
     default Flux<Committed<C>> committed(Position after) {
         return Flux.error(new UnsupportedOperationException("this implementation of RaftNode has no positions"));

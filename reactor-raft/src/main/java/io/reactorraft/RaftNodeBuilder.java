@@ -29,7 +29,7 @@ import reactor.core.scheduler.Scheduler;
  * The transport and the log are found on the class path. No file or port is opened before {@link RaftNode#start}.
  */
 public final class RaftNodeBuilder<C, R> {
-    /** The maximum number of parts, not counting the application's own state machine. */
+    /** The maximum number of additional state machines (parts), not counting the application's own state machine. */
     static final int MAX_PARTS = 100;
 
     private final NodePlan<C, R> plan;
@@ -42,7 +42,7 @@ public final class RaftNodeBuilder<C, R> {
         return new RaftNodeBuilder<>(id, NodeFactory.noStateMachine());
     }
 
-    /** Without a discovery, the node is standalone. */
+    /** Makes the node find its group through the discovery. With null, the node forms a single-member group in memory. */
     RaftNodeBuilder<C, R> selfManaged(@Nullable Discovery discovery) {
         plan.isSelfManaged = true;
         plan.discovery = discovery;
@@ -78,8 +78,9 @@ public final class RaftNodeBuilder<C, R> {
     }
 
     /**
-     * Accepts that a group with a {@link Discovery} loses its state with its last instance, and its latest writes with a majority of its
-     * voters. This is required unless the state machine and each {@link #part} {@linkplain StateMachine#acceptsLoss accept the loss}.
+     * Accepts that a group with a {@link Discovery} loses its state when its last instance stops, and may lose its latest writes when a
+     * majority of its voters is lost. This is required unless the state machine and each {@link #part} {@linkplain StateMachine#acceptsLoss
+     * accept the loss}.
      */
     public RaftNodeBuilder<C, R> stateMayBeLost() {
         plan.stateMayBeLost = true;
@@ -108,8 +109,8 @@ public final class RaftNodeBuilder<C, R> {
      * Sets the directory for the log and the snapshots. No other node may ever use it, except that groups which share a {@link
      * #logStore} in one process also share the directory. Their nodes must have the same node id and cluster id.
      *
-     * <p>A node with a {@link Discovery} creates a temporary subdirectory for each membership, and deletes it when the membership ends.
-     * For such a node, the default is {@code java.io.tmpdir}.
+     * <p>A node with a {@link Discovery} creates a temporary subdirectory each time it joins a group, and deletes it when it leaves. For
+     * such a node, the default is {@code java.io.tmpdir}.
      */
     public RaftNodeBuilder<C, R> dataDir(Path dataDir) {
         plan.dataDir = dataDir;
@@ -180,7 +181,7 @@ public final class RaftNodeBuilder<C, R> {
     }
 
     /**
-     * Sets the {@code host:port} to bind, by default the node's address. With discovery through a store and no {@link #address}, port 0
+     * Sets the {@code host:port} to bind, by default the node's address. With discovery through a database and no {@link #address}, port 0
      * selects a free port.
      */
     public RaftNodeBuilder<C, R> listen(String listen) {

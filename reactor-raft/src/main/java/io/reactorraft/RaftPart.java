@@ -17,7 +17,7 @@ import reactor.core.publisher.Mono;
  * Gives access to a <em>part</em>: an additional state machine with its own commands that shares the group's log
  * ({@link RaftNodeBuilder#part}). Publishers behave as described in {@link RaftNode}.
  *
- * <p>If one part fails on a command, all state machines halt, including the main one. See {@link RaftNode#skip}.
+ * <p>If one part fails on a command, all state machines stop applying entries, including the main one. See {@link RaftNode#skip}.
  *
  * @param <S> the type of the state machine
  * @param <C> the type of its commands
@@ -63,7 +63,9 @@ public interface RaftPart<S extends StateMachine<C, R>, C, R> {
         return Flux.error(new UnsupportedOperationException("this implementation of RaftPart has no positions"));
     }
 
-    /** As {@link RaftNode#committed}, for the commands of this part. All parts of a group share their positions. */
+    /**
+     * As {@link RaftNode#committed}, for the commands of this part. All parts share one log, so a log position is valid for each of them.
+     */
     default Flux<Committed<C>> committed(Position after) {
         return Flux.error(new UnsupportedOperationException("this implementation of RaftPart has no positions"));
     }

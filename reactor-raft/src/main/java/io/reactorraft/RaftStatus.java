@@ -12,13 +12,13 @@ import org.jspecify.annotations.Nullable;
  * @param lastIndex the highest index in the log, whether or not it is durable
  * @param commitIndex the highest index that is known to be committed
  * @param appliedIndex the highest applied index, which is at most {@code commitIndex}
- * @param peers all members, including this node. Refreshed when the leadership or the members change, and otherwise
- *     about once per election timeout. While an idle group of a {@link RaftHost} sleeps, round-trip times and clock
- *     skews are refreshed once a minute
+ * @param peers all members, including this node. Refreshed when the leadership or the members change, and otherwise about once per election
+ *     timeout. While an idle group of a {@link RaftHost} sleeps (sends no heartbeats), round-trip times and clock skews are refreshed once
+ *     a minute
  * @param alarms the problems that need an operator's attention
  * @param timers the running timers, which pause while a group sleeps, or null before the node starts
  * @param parts the additional state machines that the group has or that this node was built with, by name
- * @param rules the version of the main state machine that is in effect, and the latest that this node supports
+ * @param rules the version of the main state machine that the group currently uses, and the latest that this node supports
  * @param catchUps the members that this leader is bringing up to date, or this member while it receives a snapshot
  * @param takenNanos the {@link System#nanoTime} at which the status was captured. A node refreshes its status at least
  *     three times per election timeout
@@ -49,7 +49,7 @@ public record RaftStatus(
     /**
      * The status of an additional state machine ({@link RaftNodeBuilder#part}).
      *
-     * @param version the part's version that is in effect, or 0 if the group has not activated the part
+     * @param version the part's version that the group currently uses, or 0 if the group has not activated the part
      * @param heldUpBy the ids of the members that prevent an upgrade to the version that this node wants, because they
      *     do not support it or are unreachable
      */
@@ -58,8 +58,8 @@ public record RaftStatus(
     /**
      * The version status of the node's main state machine ({@link StateMachine#version}).
      *
-     * @param version the version in effect as of this node's last applied entry, or 0 while the node is starting or
-     *     searching for its group. A program that supports only earlier versions can no longer be a member
+     * @param version the version that the group uses to apply commands, as of this node's last applied entry, or 0 while the node is
+     *     starting or searching for its group. A program that supports only earlier versions can no longer be a member
      * @param latestVersion the latest version that this node supports, or 0 if it has no state machine or
      *     {@code version} is 0
      * @param heldUpBy the ids of the members that prevent an upgrade to the latest version, because they do not support
@@ -74,8 +74,8 @@ public record RaftStatus(
     /**
      * The progress of a member that is catching up with the leader.
      *
-     * @param bytes the bytes sent, received or restored in this phase. In the phases {@code ABSENT} and
-     *     {@code REPLICATING}, the size of the entries that the member is still missing
+     * @param bytes the bytes sent, received or restored in this phase. While the member is not responding ({@code ABSENT}) or is receiving
+     *     log entries ({@code REPLICATING}), the size of the entries that the member is still missing
      * @param expectedBytes the snapshot's size, or 0 if unknown. For state on disk, it is estimated from the file sizes
      * @param bytesPerSecond the rate of progress over the last few seconds
      * @param duration the time spent in this phase so far
@@ -83,7 +83,7 @@ public record RaftStatus(
     public record CatchUp(
             String memberId, Phase phase, long bytes, long expectedBytes, long bytesPerSecond, Duration duration) {
         /**
-         * The phases, in order. The member reports {@code RECEIVING} and {@code RESTORING}, and the leader the rest.
+         * The phases of catching up, in order. The lagging member reports {@code RECEIVING} and {@code RESTORING}, and the leader the rest.
          */
         public enum Phase {
             /** The member is not responding. The leader has postponed compaction to keep the entries that it needs. */
@@ -129,7 +129,7 @@ public record RaftStatus(
                 takenNanos);
     }
 
-    /** Creates a status without the version of the state machine. */
+    /** Creates a status in which the state machine's version is {@link Rules#UNKNOWN} and no member is catching up. */
     public RaftStatus(
             Leadership leadership,
             long firstIndex,
@@ -155,7 +155,7 @@ public record RaftStatus(
                 takenNanos);
     }
 
-    /** Creates a status for a group without parts. */
+    /** Creates a status for a group without additional state machines (parts). */
     public RaftStatus(
             Leadership leadership,
             long firstIndex,

@@ -23,7 +23,8 @@ public final class RaftVersion {
     }
 
     static String commit(String checkedOut, String archived) {
-        // An archive that was put into another repository gets a commit there, which says nothing about our sources.
+        // Prefer the commit that git archive recorded. If the sources were copied into another repository, the build
+        // sees an unrelated commit of that repository.
         if (archived.matches("[0-9a-f]{40,}")) {
             return archived.substring(0, COMMIT_DIGITS);
         }

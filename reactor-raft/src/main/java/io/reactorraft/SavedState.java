@@ -52,7 +52,7 @@ public final class SavedState {
                 .subscribeOn(RaftSchedulers.blocking());
     }
 
-    /** Closing the file closes the stream. */
+    /** Reads one state machine's buffers from a backup. The entry's input stream is closed together with the ZIP file. */
     private static Flux<ByteBuffer> ofBackup(ZipFile zip, ZipEntry all) {
         return Flux.generate(() -> new CheckedInputStream(zip.getInputStream(all), new CRC32()), (in, sink) -> {
             try {

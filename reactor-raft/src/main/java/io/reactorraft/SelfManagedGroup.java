@@ -29,19 +29,19 @@ public interface SelfManagedGroup {
     DiscoveryStatus status();
 
     /**
-     * Returns whether the settle time has passed and an unresponsive listed address prevents this instance from forming
-     * or joining a group. In an application's first rollout, its old instances have this effect. Never blocks.
+     * Returns whether the {@linkplain RaftNodeBuilder#settle initial search time} has passed and an unresponsive listed address prevents
+     * this instance from forming or joining a group. In the rollout that first adds Raft to an application, the old instances have this
+     * effect. Never blocks.
      */
     default boolean waitsForSilentAddress() {
         return false;
     }
 
     /**
-     * Reports a change of readiness. Call this when the node starts and whenever the application's readiness probe
-     * starts to pass, as the Spring Boot starter does. If the list includes this instance only after
-     * {@link DiscoveryStatus#readyToServe} became true, the list may be hiding unready instances. The instance then
-     * does not bootstrap a group, unless both that moment and the latest call were more than twice the settle time ago.
-     * Never blocks.
+     * Reports a change of readiness. Call this when the node starts and whenever the application's readiness probe starts to pass, as the
+     * Spring Boot starter does. If the discovered list of instances includes this instance only after {@link DiscoveryStatus#readyToServe}
+     * became true, the list may be hiding unready instances. The instance then does not bootstrap a group, unless both that moment and the
+     * latest call were more than twice the {@linkplain RaftNodeBuilder#settle settle time} (40 s by default) ago. Never blocks.
      */
     default void readinessChanged() {}
 
@@ -76,9 +76,9 @@ public interface SelfManagedGroup {
     Disposable onMembershipEnd(Supplier<? extends Mono<?>> cancelWork);
 
     /**
-     * Declares that no group member runs at a listed address, so that the instances stop waiting for it. One call on
-     * any waiting instance is enough. The declaration lasts until there is a leader, and at most for the settle time
-     * plus five minutes.
+     * Declares that no group member runs at a listed address, so that the instances stop waiting for it. One call on any waiting instance
+     * is enough. The declaration lasts until there is a leader, and at most for the {@linkplain RaftNodeBuilder#settle settle time} (40 s
+     * by default) plus five minutes.
      *
      * <p><b>If an unreachable member does run there, two groups may run until they find each other.</b>
      *
@@ -89,19 +89,22 @@ public interface SelfManagedGroup {
      */
     Mono<Void> bootstrapWithout(String address);
 
-    /** Returns the status of the {@linkplain Discovery#inStore group store}, or empty without one. Never blocks. */
+    /** Returns the status of the {@linkplain Discovery#inStore discovery database}, or empty without one. Never blocks. */
     default Optional<StoreStatus> store() {
         return Optional.empty();
     }
 
-    /** Returns whether this group started with all {@linkplain Claimant claims} of earlier groups. Never blocks. */
+    /**
+     * Returns whether this group started with all {@linkplain Claimant claims} of earlier groups. Claims are the values that must survive a
+     * crash of all instances, such as which firings of a job have started. Never blocks.
+     */
     default boolean hasAllClaims() {
         return false;
     }
 
     /**
-     * Completes once the group store contains the {@linkplain Claimant claims} as of the given command or a later one.
-     * Completes immediately if there is no group store.
+     * Completes once the discovery database contains the {@linkplain Claimant values that must survive a crash of all instances}, as of the
+     * given command or a later one. Completes immediately if the group uses no such database.
      *
      * <p>Fails with {@link RaftException.OutcomeUnknown} after {@link RaftConfig#requestTimeout}, or if the group that
      * applied the command no longer exists.

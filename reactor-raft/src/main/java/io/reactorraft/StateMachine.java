@@ -38,8 +38,8 @@ public interface StateMachine<C, R> {
     /**
      * Applies one committed command. Other threads use the result, so return an immutable value or a copy.
      *
-     * <p>Do not wait here for a proposal or read on this node, because neither can complete before this method returns.
-     * Such a wait fails after {@link RaftConfig#requestTimeout}, and the exception halts the state machine.
+     * <p>Do not wait here for a proposal or read on this node, because neither can complete before this method returns. Such a wait fails
+     * after {@link RaftConfig#requestTimeout}, and the exception stops this node from applying entries.
      *
      * @throws RaftException.Rejected to reject the command. Throw it before changing the state. The proposer receives
      *     the exception, and every replica rejects the command too. Any other exception might not occur on all
@@ -48,9 +48,9 @@ public interface StateMachine<C, R> {
     R apply(Committed<C> entry);
 
     /**
-     * Called when the log's time was set back because a leader's clock had been more than a minute ahead. Every replica
-     * is called between the same two commands. If the state stores values of {@link Committed#time}, correct those that
-     * are later than {@code time}. Otherwise, anything that depends on them waits until the log's time catches up.
+     * Called when the clock that timestamps log entries was set back because a leader's clock had been more than a minute ahead. Every
+     * replica is called between the same two commands. If the state stores values of {@link Committed#time}, correct those that are later
+     * than {@code time}. Otherwise, anything that depends on them waits until the timestamps catch up.
      */
     default void timeSetBack(Instant time) {}
 
@@ -63,8 +63,8 @@ public interface StateMachine<C, R> {
      * <p>The commands after the older state are lost, but clients may have seen their results. So advance every counter
      * that issues unique numbers beyond any number that it may have issued.
      *
-     * @param version the version in effect, as in {@link Committed#version}. If you add this method to a running group,
-     *     increase {@link #version} and do nothing here for earlier versions
+     * @param version the state machine version that the group currently uses, as in {@link Committed#version}. If you add this method to a
+     *     running group, increase {@link #version} and do nothing here for earlier versions
      */
     default void begunAnew(int version) {}
 
@@ -85,7 +85,7 @@ public interface StateMachine<C, R> {
      * <p>If old code ignores data in a newer snapshot, it loses that data. If {@link #restore} fails, the node
      * terminates.
      *
-     * @param version the version in effect, as in {@link Committed#version}
+     * @param version the state machine version that the group currently uses, as in {@link Committed#version}
      */
     default Flux<ByteBuffer> snapshot(int version) {
         return snapshot();

@@ -5,7 +5,8 @@ import java.util.Set;
 import reactor.core.publisher.Mono;
 
 /**
- * Discovery through a group store, created by {@link Discovery#inStore}. Pass it to the node without wrapping it.
+ * Discovery through a shared database or another {@link GroupStore}, created by {@link Discovery#inStore}. Pass it to the node without
+ * wrapping it.
  *
  * @param port the port on which an instance without an {@linkplain RaftNodeBuilder#address address} listens. With 0,
  *     the instance uses 7001, or a free port if 7001 is in use
@@ -28,7 +29,7 @@ public record StoreDiscovery(GroupStore store, int port, ReadinessConfig readine
         return new StoreDiscovery(store, port, other);
     }
 
-    /** Always fails, because a group store records only the members of a group, not all running instances. */
+    /** Always fails, because the discovery database records only the members of a group, not all running instances. */
     @Override
     public Mono<Set<String>> addresses() {
         return Mono.error(() -> new UnsupportedOperationException(

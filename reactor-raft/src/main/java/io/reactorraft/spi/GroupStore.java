@@ -55,8 +55,8 @@ public interface GroupStore {
     Mono<Void> remove(String group, String name);
 
     /**
-     * Emits the host of the store's server, or completes empty if it is unknown. An instance without a configured
-     * address uses the local address through which it reaches that host.
+     * Emits the host of the database server, or completes empty if it is unknown. An instance without a configured address uses the local
+     * address through which it reaches that host.
      */
     default Mono<String> host() {
         return Mono.empty();

@@ -23,7 +23,7 @@ public record HostPort(String host, int port) {
     private static final String PORTS = "give a port of 1 to " + MAX_PORT;
     private static final String BRACKETS = "an IPv6 address is written in brackets, as in [::1]:7001";
 
-    /** Wider than DNS, since hosts files and Docker Compose allow more. */
+    /** The characters of a host name. Hosts files and Docker Compose allow more characters than DNS does. */
     private static final String OF_A_NAME = "\\p{L}\\p{M}\\p{N}._+~\\-";
 
     private static final Pattern NOT_OF_A_NAME = Pattern.compile("[^" + OF_A_NAME + "]");
@@ -103,7 +103,7 @@ public record HostPort(String host, int port) {
         if (host.startsWith(".") || host.contains("..")) {
             return "a name is missing before a dot";
         }
-        // Fewer numbers are a short form, such as 127.1.
+        // An IPv4 address may have fewer than four numbers, as in the short form 127.1.
         List<String> parts = List.of(host.split("\\.", -1));
         boolean isNumeric = parts.size() >= 4
                 && parts.stream().allMatch(part -> DIGITS.matcher(part).matches());
@@ -137,7 +137,7 @@ public record HostPort(String host, int port) {
         return port <= MAX_PORT ? port : -1;
     }
 
-    /** Asks {@link URI}, because {@code InetAddress} would refuse a zone that only another machine has. */
+    /** Validates with {@link URI}, because {@code InetAddress} rejects an IPv6 zone, such as %eth1, that exists only on another machine. */
     private static boolean isIpv6(String host) {
         Matcher form = IPV6.matcher(host);
         try {

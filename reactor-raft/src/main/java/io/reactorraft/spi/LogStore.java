@@ -16,9 +16,9 @@ import reactor.core.publisher.Mono;
  * The durable log of every group on this node. Each group's HardState (term, vote and commit index) is written in order
  * with its entries, under the same fsync. A <em>mark</em> is a record in the log that confirms a snapshot.
  *
- * <p><b>Threads.</b> {@link #hardState}, {@link #snapshotMark}, {@link #view} and the methods described as
- * <em>in-memory</em> never block, and the latter may be called from any thread. All other methods may be called from
- * any thread, return immediately, and work and signal on the store's own thread.
+ * <p><b>Threads.</b> {@link #hardState}, {@link #snapshotMark}, {@link #view} and the methods described as <em>non-blocking</em> return
+ * from memory, and the latter may be called from any thread. All other methods may be called from any thread, return immediately, and work
+ * and signal on the store's own thread.
  *
  * <p><b>Subscriptions.</b> Nothing happens until a publisher is subscribed to. Operations run in the order of their
  * first subscriptions, and appends complete in that order. A write runs once, and later subscribers get the same
@@ -55,8 +55,8 @@ public interface LogStore {
     default void measure(RaftMetrics metrics) {}
 
     /**
-     * Returns a similar store for a directory that is never reopened, so that entries need no fsync. Called on the
-     * store that was loaded from the class path, which itself is then never opened.
+     * Returns a similar log store for a directory that is never reopened, so that entries need no fsync. Called on the store that was
+     * loaded from the class path, which itself is then never opened.
      */
     default LogStore temporary() {
         return this;
@@ -82,7 +82,7 @@ public interface LogStore {
      * running process, is not writable, or is corrupt. A torn, unacknowledged write at the end does not count as
      * corruption. The one-line message names the file and the fix. A refused start changes nothing on disk.
      *
-     * @return the directory's owner, with the data id that was assigned when the directory was created
+     * @return the directory's owner, with the random id that was assigned when the directory was created
      */
     Mono<Owner> open(Path directory, String clusterId, String nodeId);
 
@@ -96,17 +96,17 @@ public interface LogStore {
     }
 
     /**
-     * Returns the groups that have data in the open log or have {@linkplain #rejoin rejoined}. A store that cannot list
-     * its groups returns an empty set. In-memory.
+     * Returns the groups that have data in the open log or have {@linkplain #rejoin rejoined}. A store that cannot list its groups returns
+     * an empty set. Non-blocking.
      */
     default Set<String> groups() {
         return Set.of();
     }
 
-    /** Returns the group's last durable HardState from memory, or the default instance if there is none. */
+    /** Returns the group's last durable term, vote and commit index from memory, or the default instance if there is none. */
     HardState hardState(String groupId);
 
-    /** Returns the mark of the group's newest snapshot from memory, or the default instance if there is none. */
+    /** Returns, from memory, the group's newest snapshot that {@link #mark} has recorded, or the default instance if there is none. */
     SnapshotMetadata snapshotMark(String groupId);
 
     /**
@@ -117,56 +117,59 @@ public interface LogStore {
     LogView view(String groupId);
 
     /**
-     * Returns whether entries are, or soon will be, rejected with a {@link DiskFullException}. While this is true, a
-     * node should accept no proposals, hand over its leadership and not campaign. A store that cannot detect a full
-     * disk returns false. In-memory, and cheap enough to call on every tick.
+     * Returns whether entries are, or soon will be, rejected with a {@link DiskFullException}. While this is true, a node should accept no
+     * proposals, hand over its leadership and not campaign. A store that cannot detect a full disk returns false. Non-blocking, and cheap
+     * enough to call on every tick.
      */
     default boolean isFull() {
         return false;
     }
 
-    /** Names the missing resource while the store {@link #isFull}, with advice. Empty means disk space. In-memory. */
+    /**
+     * Names the missing resource while the log {@link #isFull}, such as file handles, with advice for the operator. Empty means disk space.
+     * Non-blocking.
+     */
     default String whyFull() {
         return "";
     }
 
     /**
-     * Returns the size of the full log files that are kept only because this group still needs data in them. A group
-     * that rarely writes may retain a large part of a shared log. In-memory.
+     * Returns the size of the full log files that are kept only because this group still needs data in them. A group that rarely writes may
+     * retain a large part of a shared log. Non-blocking.
      */
     default long heldBytes(String groupId) {
         return 0;
     }
 
     /**
-     * Returns the index up to which this group must {@link #compact} so that a shared log stays within its size budget,
-     * or 0 if no compaction is needed. The node responds by taking a snapshot. In-memory.
+     * Returns the index up to which this group must {@link #compact} so that a log shared by several groups stays within its size limit, or
+     * 0 if no compaction is needed. The node responds by taking a snapshot. Non-blocking.
      */
     default long indexToCompact(String groupId) {
         return 0;
     }
 
-    /** Returns the resources used by the entries that this group has not compacted. In-memory. */
+    /** Returns the resources used by the entries that this group has not compacted. Non-blocking. */
     default Kept kept(String groupId) {
         return new Kept(0, 0, false);
     }
 
     /**
-     * Declares that the group is retaining entries for a lagging member, until the result is disposed of. The node
-     * limits this retention itself, so the group is not reported in {@link #holders} meanwhile. In-memory.
+     * Declares that the group is retaining entries for a lagging member, until the result is disposed of. The node limits this retention
+     * itself, so the group is not reported in {@link #holders} meanwhile. Non-blocking.
      */
     default Disposable keepForMember(String groupId) {
         return () -> {};
     }
 
-    /** Declares that the group has a node, until the result is disposed of. In-memory, and may precede opening. */
+    /** Declares that the group has a node, until the result is disposed of. Non-blocking, and may precede opening. */
     default Disposable attach(String groupId) {
         return () -> {};
     }
 
     /**
-     * Returns the groups that have prevented the log from shrinking for a long time, largest first. In-memory, and
-     * cheap enough for each node to call on every tick.
+     * Returns the groups that have prevented the log from shrinking for a long time, largest first. Non-blocking, and cheap enough for each
+     * node to call on every tick.
      */
     default List<Holder> holders() {
         return List.of();
@@ -203,7 +206,8 @@ public interface LogStore {
     Mono<Void> append(String groupId, HardState hardState, List<Entry> entries);
 
     /**
-     * Durably records the mark of a snapshot. The snapshot's content must already be durable.
+     * Durably records in the log that a snapshot is complete. This record is the snapshot's <em>mark</em>. The snapshot's content must
+     * already be durable.
      *
      * <p>If the log contains the snapshot's last entry with the same term, the entries are kept, because followers may
      * need them. {@link #compact} removes them later. Otherwise the snapshot was installed over a log that does not
@@ -218,9 +222,8 @@ public interface LogStore {
     Mono<List<Entry>> read(String groupId, long from, long to, long maxBytes);
 
     /**
-     * Reports that the entries up to {@code upTo} (inclusive) are applied and need not be sent to a follower. The store
-     * may drop them from its cache, but must still be able to {@link #read} them. A later call may pass a lower index.
-     * In-memory.
+     * Reports that the entries up to {@code upTo} (inclusive) are applied and need not be sent to a follower. The store may drop them from
+     * its cache, but must still be able to {@link #read} them. A later call may pass a lower index. Non-blocking.
      */
     default void evict(String groupId, long upTo) {}
 
@@ -235,9 +238,9 @@ public interface LogStore {
      * Durably deletes all data of a group from the log. Call {@link SnapshotStore#delete} afterwards. Succeeds even if
      * the group is not in the log.
      *
-     * <p>The directory keeps its data id, so other members would mistake a new node of this group for the member that
-     * voted and acknowledged entries earlier. The store therefore records the group's id, and rejects its {@link #view}
-     * and its writes until {@link #rejoin} or {@link #reuse} is called. A data id from an earlier rejoin is discarded.
+     * <p>The directory keeps its data id, the random id that is part of a member's identity, so other members would mistake a new node of
+     * this group for the member that voted and acknowledged entries earlier. The store therefore records the group's id, and rejects its
+     * {@link #view} and its writes until {@link #rejoin} or {@link #reuse} is called. A data id from an earlier rejoin is discarded.
      *
      * <p>Fails with an {@link IllegalStateException} if a node of the group is {@linkplain #attach attached}, and with
      * an {@link UnsupportedOperationException} if the store cannot delete groups.
@@ -257,22 +260,22 @@ public interface LogStore {
     }
 
     /**
-     * Assigns a random {@linkplain #rejoinedAs data id} to a group without data, and allows the group's id again if it
-     * was {@linkplain #delete deleted}. Both changes become durable atomically, and {@link #groups} then lists the
-     * group. Does nothing if the group already has such an id and still has no data, because other members may know
-     * that id.
+     * Assigns a random {@linkplain #rejoinedAs data id} to a group without data, and allows the group's id again if it was
+     * {@linkplain #delete deleted}. The data id replaces the directory's id for this group, so that peers see a new member. Both changes
+     * become durable atomically, and {@link #groups} then lists the group. Does nothing if the group already has such an id and still has
+     * no data, because other members may know that id.
      *
-     * <p>Fails with an {@link IllegalStateException} if the group has a HardState, an entry, a mark or an
-     * {@linkplain #attach attached} node, with a {@link DiskFullException} if the disk is full, and with an
-     * {@link UnsupportedOperationException} if the store cannot keep a data id per group.
+     * <p>Fails with an {@link IllegalStateException} if the group has a HardState, an entry, a recorded snapshot or an {@linkplain #attach
+     * attached} node, with a {@link DiskFullException} if the disk is full, and with an {@link UnsupportedOperationException} if the store
+     * cannot keep a data id per group.
      */
     default Mono<Void> rejoin(String groupId) {
         return Mono.error(new UnsupportedOperationException(getClass().getName() + " cannot let a group rejoin"));
     }
 
     /**
-     * Returns the data id that {@link #rejoin} assigned to the group, or an empty value if the group uses the id of the
-     * {@link Owner}. A store that wraps another store must delegate this call. In-memory.
+     * Returns the random id that {@link #rejoin} assigned to the group's data, or an empty value if the group uses the id of the
+     * {@link Owner}. A store that wraps another store must delegate this call. Non-blocking.
      */
     default ByteString rejoinedAs(String groupId) {
         return ByteString.EMPTY;

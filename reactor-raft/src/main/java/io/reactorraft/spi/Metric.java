@@ -12,13 +12,13 @@ public enum Metric {
     PROPOSALS_PENDING(Kind.GAUGE),
     /** The time from subscription to result, for proposals that were applied. */
     PROPOSAL_DURATION(Kind.TIMER),
-    /** Reads on this node that are waiting for their read index. */
+    /** Reads on this node that are waiting to learn which log index they must see (the read index). */
     READS_PENDING(Kind.GAUGE),
     /** The time from subscription to result, for reads. */
     READ_DURATION(Kind.TIMER),
     /** The time to apply one batch of entries. */
     APPLY_DURATION(Kind.TIMER),
-    /** Open sessions, as of this node's last applied entry. */
+    /** Open sessions for retrying commands, as of this node's last applied entry. */
     SESSIONS_OPEN(Kind.GAUGE),
     /** Signals that are queued for delivery to subscribers. */
     SIGNALS_WAITING(Kind.GAUGE),
@@ -26,7 +26,7 @@ public enum Metric {
     HANDOVERS(Kind.COUNTER),
     /** The time from submitting a log append until it completes. */
     APPEND_DURATION(Kind.TIMER),
-    /** Raft messages from peers that were dropped because the inbox was full. */
+    /** Raft messages from peers that were dropped because the node's input queue was full. */
     INBOX_DROPPED(Kind.COUNTER),
     /** Changes of the leader as this node saw them. */
     LEADER_CHANGES(Kind.COUNTER),
@@ -93,17 +93,19 @@ public enum Metric {
     MEMBERSHIPS_ENDED(Kind.COUNTER),
     /** With discovery: times that this instance saved its state to a file because its next group did not have it. */
     STATES_SAVED(Kind.COUNTER),
-    /** With a group store: groups that this instance bootstrapped from the saved state. */
+    /** With discovery through a database: groups that this instance bootstrapped from the saved state. */
     BOOTSTRAPS_FROM_SAVED(Kind.COUNTER),
-    /** With a group store: 1 while this instance's group holds its lease, otherwise 0. */
+    /**
+     * With discovery through a database: 1 while this instance's group holds the database lease that lets it serve requests, otherwise 0.
+     */
     STORE_LEASE_HELD(Kind.GAUGE),
-    /** With a group store: how many milliseconds the group has had unsaved changes. */
+    /** With discovery through a database: how many milliseconds the group has had unsaved changes. */
     STORE_UNSAVED_AGE(Kind.GAUGE),
-    /** With a group store: the size of the saved state, in bytes. */
+    /** With discovery through a database: the size of the saved state, in bytes. */
     STORE_STATE_BYTES(Kind.GAUGE),
-    /** With a group store: the duration of this instance's calls to which the store responded. */
+    /** With discovery through a database: the duration of this instance's calls to which the database responded. */
     STORE_CALL_DURATION(Kind.TIMER),
-    /** With a group store: this instance's calls that failed or timed out. */
+    /** With discovery through a database: this instance's database calls that failed or timed out. */
     STORE_CALL_FAILURES(Kind.COUNTER),
     /** Open subscriptions to committed commands and to watches. */
     STREAMS_OPEN(Kind.GAUGE),
@@ -119,7 +121,7 @@ public enum Metric {
      * otherwise 0.
      */
     NO_ROOM_FOR_COPY(Kind.GAUGE),
-    /** On a host with many groups: 1 while this node sleeps because its group is idle, otherwise 0. */
+    /** In a process with many groups: 1 while this node has paused its timers because its group is idle, otherwise 0. */
     ASLEEP(Kind.GAUGE);
 
     private final Kind kind;

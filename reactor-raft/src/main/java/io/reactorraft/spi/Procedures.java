@@ -18,12 +18,12 @@ public interface Procedures {
         return "Membership.replace(\"" + id + "\")";
     }
 
-    /** Returns the instruction for saving the state of a quarantined member. */
+    /** Returns the instruction for saving the state of a member whose log has diverged from the leader's. */
     default String saveState() {
         return "RaftNode.inspect";
     }
 
-    /** Returns the instruction for forcing a new cluster from this member, whose log ends at this index. */
+    /** Returns the instruction for letting this member continue alone after the majority is lost. Its log ends at this index. */
     default String forceNewCluster(String id, long lastIndex) {
         return "build it with forceNewCluster(\"" + id + "\", " + lastIndex + ", ...)";
     }

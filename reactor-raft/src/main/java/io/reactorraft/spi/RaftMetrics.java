@@ -24,6 +24,6 @@ public interface RaftMetrics {
     /** Called when a peer has left the group. Remove its meters, so that they do not keep showing stale values. */
     default void forget(String groupId, String peerId) {}
 
-    /** Called when the host has deleted a group. Remove its meters, so that they do not show a leaderless group. */
+    /** Called when a {@code RaftHost} has deleted a group. Remove its meters, so that they do not show a leaderless group. */
     default void forgetGroup(String groupId) {}
 }

@@ -14,13 +14,16 @@ import reactor.core.scheduler.Schedulers;
  */
 public final class RaftSchedulers {
 
-    /** So many tasks may block before a task waits for another. */
+    /** The maximum number of blocking tasks that run concurrently. Further tasks wait for a thread. */
     static final int MAX_BLOCKING_THREADS = 256;
 
     private static final int TIMER_THREADS = 2;
     private static final int IDLE_SECONDS = 60;
 
-    /** Not the installed factory: a test with virtual time may be the first to load this class. */
+    /**
+     * Bypasses Reactor's installed factory. Otherwise, if a test with virtual time loaded this class first, the shared schedulers would
+     * keep using virtual time.
+     */
     private static final Schedulers.Factory REAL_TIME = new Schedulers.Factory() {};
 
     private static final Scheduler TIMERS =

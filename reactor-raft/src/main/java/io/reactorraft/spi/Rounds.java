@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Rounds {
 
-    /** The time after which a round starts no more tasks. A wake-up is delayed by at most this time plus one task. */
+    /** The time after which a round (one batch of tasks) starts no more tasks. A wake-up is delayed by at most this time plus one task. */
     public static final long MAX_NANOS = 4_000_000;
 
     private static final ThreadLocal<@Nullable List<Runnable>> WAKE_UPS = new ThreadLocal<>();
@@ -36,8 +36,8 @@ public final class Rounds {
     }
 
     /**
-     * Runs the wake-up at the end of the calling thread's round, or immediately outside a round. A round runs each
-     * wake-up object only once, so reuse one object for each thread or queue that you wake.
+     * Runs the wake-up at the end of the calling thread's current batch of tasks (its round), or immediately outside a round. A round runs
+     * each wake-up object only once, so reuse one object for each thread or queue that you wake.
      */
     public static void wake(Runnable wakeUp) {
         List<Runnable> wakeUps = WAKE_UPS.get();
@@ -49,7 +49,8 @@ public final class Rounds {
     }
 
     /**
-     * Runs one round on the calling thread. The wake-ups run even if a task throws.
+     * Runs one batch of tasks on the calling thread, and then the wake-ups that they passed to {@link #wake}. The wake-ups run even if a
+     * task throws.
      *
      * @param ready the number of waiting tasks
      * @param next runs the next task, which must not block

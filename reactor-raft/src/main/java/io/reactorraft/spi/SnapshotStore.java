@@ -9,7 +9,8 @@ import reactor.core.publisher.Mono;
 /**
  * Stores snapshots (Raft paper §7). Snapshots are streamed and are never held in memory as a whole.
  *
- * <p><b>Order.</b> A snapshot is valid only once the log durably contains its <em>mark</em>. The node calls:
+ * <p><b>Order.</b> A snapshot is valid only once the log durably contains its <em>mark</em>, a record that the snapshot is complete. The
+ * node calls:
  *
  * <pre>
  *   save ▶ {@link LogStore#mark} with what save returned ▶ marked ▶ {@link LogStore#compact} up to what marked returned
@@ -34,17 +35,17 @@ public interface SnapshotStore {
     int MAX_BUFFER_BYTES = 64 << 20;
 
     /**
-     * Opens the store and removes unmarked snapshots. Idempotent for the same directory.
+     * Opens the snapshot store and removes the snapshots that the log has not recorded as complete. Idempotent for the same directory.
      *
      * @param owner the owner that the log in the same directory returned
-     * @param log the open log. Its marks identify the valid snapshots, and its first index limits how old they may be
+     * @param log the open log. Its records identify the valid snapshots, and its first index limits how old they may be
      */
     Mono<Void> open(Path directory, LogStore.Owner owner, LogStore log);
 
     /**
-     * Emits the snapshot to start from, after reading it completely to verify it. This is the newest marked snapshot.
-     * If that is corrupt or missing, the store reports its name and falls back to the previous snapshot, provided that
-     * the log still contains all later entries.
+     * Emits the snapshot to start from, after reading it completely to verify it. This is the newest snapshot that the log has recorded. If
+     * that is corrupt or missing, the store reports its name and falls back to the previous snapshot, provided that the log still contains
+     * all later entries.
      *
      * @return the snapshot, or empty if the state must be rebuilt from the log alone. Fails with
      *     {@link StartRefusedException.Kind#DAMAGED} if the snapshots and the log are insufficient to rebuild it
@@ -64,8 +65,8 @@ public interface SnapshotStore {
     Mono<SnapshotMetadata> save(SnapshotMetadata metadata, Flux<ByteBuffer> content);
 
     /**
-     * Reports that a snapshot's mark is durable. The store keeps it and its predecessor, and removes the older
-     * snapshots of the same group.
+     * Reports that the log has durably recorded a snapshot ({@link LogStore#mark}). The snapshot store keeps that snapshot and its
+     * predecessor, and removes the older snapshots of the same group.
      *
      * <p>A thin snapshot ({@code thin_format}) only refers to state on disk and needs no fallback, so the store may
      * also remove the full snapshot before it.
@@ -74,7 +75,7 @@ public interface SnapshotStore {
      */
     Mono<Long> marked(SnapshotMetadata snapshot);
 
-    /** Removes a saved snapshot that will never be marked. Does nothing if it is missing or has been marked since. */
+    /** Removes a saved snapshot that the log will never record. Does nothing if it is missing or has been recorded since. */
     Mono<Void> discard(SnapshotMetadata snapshot);
 
     /**
@@ -85,9 +86,9 @@ public interface SnapshotStore {
     Flux<ByteBuffer> load(SnapshotMetadata snapshot);
 
     /**
-     * Durably and atomically saves the initial state of one of the group's state machines. It replaces any earlier
-     * initial state, needs no mark, and is kept until {@link #delete}. A store that does not support initial states
-     * does not subscribe to the content.
+     * Durably and atomically saves the initial state of one of the group's state machines. This is the state before any command, from which
+     * the log is replayed while there is no snapshot. It replaces any earlier initial state, is not recorded in the log, and is kept until
+     * {@link #delete}. A store that does not support initial states does not subscribe to the content.
      *
      * @param part the name of the part, or empty for the application's main state machine
      * @param content the buffers, as for {@link #save}. May be empty
@@ -96,26 +97,28 @@ public interface SnapshotStore {
         return Mono.empty();
     }
 
-    /** Emits the content saved by {@link #saveFirstState}, if any. Each subscription to the content reads it again. */
+    /**
+     * Emits a state machine's state before any command, as saved by {@link #saveFirstState}, if any. Each subscription to the content reads
+     * it again.
+     */
     default Mono<Flux<ByteBuffer>> firstState(String groupId, String part) {
         return Mono.empty();
     }
 
     /**
-     * Removes all snapshots and initial states of a group, if any. Call it after {@link LogStore#delete} has completed.
-     * Fails with an {@link IllegalStateException} if the log still contains a mark for the group.
+     * Removes all snapshots and initial states of a group, if any. Call it after {@link LogStore#delete} has completed. Fails with an
+     * {@link IllegalStateException} if the log still records a snapshot of the group.
      *
-     * <p>The default does nothing. The group's snapshots are no longer marked, so the next {@link #open} removes them.
+     * <p>The default does nothing. The log no longer records the group's snapshots, so the next {@link #open} removes them.
      */
     default Mono<Void> delete(String groupId) {
         return Mono.empty();
     }
 
     /**
-     * Measures the disk that holds the given directory, which is the data directory or the store of a
-     * {@code DiskStateMachine}. A node aborts a member's catch-up before that disk is full. Completes empty if the
-     * store cannot measure the disk. For a member that receives a snapshot, the node then retains 256 MiB of log or
-     * twice the snapshot's size, whichever is larger.
+     * Measures the disk that holds the given directory, which is the data directory or the directory of a {@code DiskStateMachine}. A node
+     * aborts a member's catch-up before that disk is full. Completes empty if the store cannot measure the disk. For a member that receives
+     * a snapshot, the node then retains 256 MiB of log or twice the snapshot's size, whichever is larger.
      */
     default Mono<Space> space(Path folder) {
         return Mono.empty();

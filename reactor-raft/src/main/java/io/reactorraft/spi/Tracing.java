@@ -76,7 +76,10 @@ public interface Tracing {
         /** Reports that the proposal was committed and applied. The index is that of its last entry. */
         void applied(long term, long index);
 
-        /** Reports that the proposal was not applied or has an unknown outcome, depending on the failure's type. */
+        /**
+         * Reports that the proposal failed. After {@code RaftException.OutcomeUnknown}, the command may still be applied. After any other
+         * {@code RaftException}, it was not applied.
+         */
         void failed(Throwable failure);
 
         /** Reports that the subscriber cancelled before anything was appended. */

@@ -46,8 +46,9 @@ public interface Transport {
     }
 
     /**
-     * Returns whether a group may have its own data id, reported in its {@link Receiver#standing}. The id is constant
-     * while a receiver is joined, but may differ for the group's next receiver. Such a transport guarantees that:
+     * Returns whether a group may have its own data id, reported in its {@link Receiver#standing}. A data id identifies a member's stored
+     * data, and is normally the id of the data directory. The id is constant while a receiver is joined, but may differ for the group's
+     * next receiver. Such a transport guarantees that:
      *
      * <ul>
      *   <li>The members that it passes to a receiver include their standings for the receiver's group.
@@ -96,8 +97,8 @@ public interface Transport {
     Disposable join(String groupId, Receiver receiver);
 
     /**
-     * Sets the group's peers. The transport connects to new peers and gracefully disconnects from removed peers. The
-     * group must have joined first, because the handshake includes its {@link Receiver#standing}.
+     * Sets the group's peers. The transport connects to new peers and gracefully disconnects from removed peers. The group must have joined
+     * first, because the handshake includes its {@linkplain Receiver#standing status}.
      */
     void peers(String groupId, Collection<Member> peers);
 
@@ -145,7 +146,7 @@ public interface Transport {
         });
     }
 
-    /** Asks the group's peers for their current standing. The responses appear in a later {@link #status}. */
+    /** Asks the group's peers for their current role, term and leader. The responses appear in a later {@link #status}. */
     default void ask(String groupId) {}
 
     /** Returns the status of each of the group's peers. May be empty if the transport does not track peers. */
@@ -159,15 +160,15 @@ public interface Transport {
     /**
      * The identity that this node presents to its peers, which every handshake checks.
      *
-     * @param generation how many times a new cluster was forced, according to this node's log. A peer from an earlier
-     *     generation is rejected unless the group {@link Receiver#knows} it. A generation in {@link Receiver#standing}
-     *     takes precedence, because each group that shares the transport has its own
+     * @param generation how many times an operator has recovered the group from a lost majority, according to this node's log. A peer from
+     *     an earlier generation is rejected unless the group {@link Receiver#knows} it. A generation in {@link Receiver#standing} takes
+     *     precedence, because each group that shares the transport has its own
      * @param self this member, with its address and the id of its data directory
      * @param bootId 16 random bytes that identify this start of the process
      */
     record Identity(String clusterId, long generation, Member self, ByteString bootId) {
 
-        /** The generation of a node that does not belong to a group yet. */
+        /** The value of {@link #generation} for a node that does not belong to a group yet. */
         public static final long NO_GENERATION = -1;
     }
 
@@ -191,10 +192,10 @@ public interface Transport {
         default void gone(String peerId) {}
 
         /**
-         * Returns why the group rejects a peer with this id and data id, or null to accept the peer. Called at every
-         * handshake, and for all connected peers whenever the group calls {@link Transport#peers}. A connected peer
-         * that is rejected is disconnected gracefully, and receives the reason when it reconnects. The verdict is
-         * {@link HelloReply.Verdict#NOT_YET} until a group has joined and has read its members.
+         * Returns why the group rejects a peer with this member id and data directory id, or null to accept the peer. Called at every
+         * handshake, and for all connected peers whenever the group calls {@link Transport#peers}. A connected peer that is rejected is
+         * disconnected gracefully, and receives the reason when it reconnects. The handshake response is {@link HelloReply.Verdict#NOT_YET}
+         * until a group has joined and has read its members.
          *
          * <p>If several groups share the transport, each decides independently, and only that group is notified.
          */
@@ -203,30 +204,30 @@ public interface Transport {
         }
 
         /**
-         * Returns whether the peer with this id and data id is a current member of the group. Such a peer may not have
-         * learned of the group's new generation yet.
+         * Returns whether the peer with this member id and data directory id is a current member of the group. Such a peer may not have
+         * learned yet that the group was recovered from a lost majority, and then still reports an older generation.
          */
         default boolean knows(Member peer) {
             return false;
         }
 
         /**
-         * Reports that a peer, which has identified itself as the member that this node dialled, rejects this node.
-         * Each verdict is reported once until the peer accepts this node, and again if it carries
-         * {@linkplain Refusal#isNewsAfter new information}. An undecided response is reported every time. The transport
-         * keeps reconnecting periodically, because a verdict may change.
+         * Reports that a peer, which has identified itself as the member that this node dialled, rejects this node. Each kind of rejection
+         * is reported once until the peer accepts this node, and again if it carries {@linkplain Refusal#isNewsAfter new information}. An
+         * undecided response is reported every time. The transport keeps reconnecting periodically, because the peer may accept this node
+         * later.
          */
         default void refused(String peerId, Refusal refusal) {}
 
         /**
-         * Returns the group's <em>standing</em>: its status on this node, which peers receive on request. Returning the
-         * same object while nothing changes saves work.
+         * Returns the group's <em>standing</em>: its status on this node, such as the role, term and leader, which peers receive on
+         * request. Returning the same object while nothing changes saves work.
          */
         default Standing standing() {
             return Standing.getDefaultInstance();
         }
 
-        /** Reports a successful handshake and the peer's own description, which may omit other groups' standings. */
+        /** Reports a successful handshake and the peer's own description, which may omit its status in other groups. */
         void met(Member peer);
 
         /** Handles a {@link Transport#request}. The caller sees an error as a request with an unknown outcome. */
@@ -269,8 +270,8 @@ public interface Transport {
         }
 
         /**
-         * Returns whether this refusal adds information to the previous refusal: the verdict differs, it is based on
-         * more of the log, or the peer is no longer certain.
+         * Returns whether this refusal adds information to the previous refusal: the kind of rejection differs, it is based on more of the
+         * log, or the peer is no longer certain.
          *
          * @param last the same peer's previous refusal, or null if there was none
          */

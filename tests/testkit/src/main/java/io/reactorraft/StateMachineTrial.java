@@ -27,7 +27,7 @@ import reactor.core.scheduler.Scheduler;
 
 /** Calls a state machine in the same way as a node does, using the calling thread as the apply thread. */
 public final class StateMachineTrial {
-    /** More than any state machine of a simulation needs to restore its snapshot. */
+    /** The timeout for restoring a snapshot, which is longer than any state machine in a simulation needs. */
     private static final long PATIENCE_SECONDS = 30;
 
     private StateMachineTrial() {}
@@ -88,7 +88,10 @@ public final class StateMachineTrial {
         }
     }
 
-    /** A store that its owner has opened. The runtime takes it for an ordinary state machine, and leaves its files alone. */
+    /**
+     * Wraps a {@link DiskStateMachine} that the caller has opened, so that the runtime treats it as an ordinary one and leaves its files
+     * alone.
+     */
     private static final class OpenStore<C, R> extends ForwardingMachine<C, R> {
         private final StateMachine<C, R> store;
 
@@ -99,7 +102,7 @@ public final class StateMachineTrial {
 
         @Override
         public Flux<ByteBuffer> snapshot() {
-            return Flux.empty(); // the runtime asks for a state to go back to, and nothing goes back here
+            return Flux.empty(); // the runtime wants a state for rollbacks, which never occur here
         }
 
         @Override

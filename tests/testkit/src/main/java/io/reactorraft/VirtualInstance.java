@@ -99,7 +99,7 @@ public final class VirtualInstance {
         return log.view(GROUP).firstIndex();
     }
 
-    /** Reads a state to its end, and names a file that it does not write. */
+    /** A workspace without files. To save a state, it consumes the buffers and returns a path, but writes nothing. */
     private static final class NoFiles implements Workspace {
         @Override
         public Mono<Path> create(String id) {

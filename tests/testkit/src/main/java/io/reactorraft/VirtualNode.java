@@ -66,9 +66,9 @@ public final class VirtualNode {
             long seed) {}
 
     /**
-     * What simulations leave as it is, and tests of this package do not.
+     * Additional settings, which most simulations leave at their defaults.
      *
-     * @param dataDir a real directory; null: the node has no files
+     * @param dataDir a real directory, or null if the node has no files
      */
     record Special(
             Set<String> foundWithout,

@@ -55,7 +55,10 @@ public interface Keys<V> {
     /** Deletes the key only if its last change has the given revision, which must be positive. */
     Mono<Written> deleteIf(String key, long revision);
 
-    /** Emits the store's current revision, which covers every write acknowledged before the subscription. */
+    /**
+     * Emits the key-value store's current revision (the number of its latest change), which covers every write acknowledged before the
+     * subscription.
+     */
     Mono<Long> revision();
 
     /**

@@ -43,8 +43,8 @@ public interface RaftClient {
     String id();
 
     /**
-     * Returns the locks, leaderships, maps, instances and jobs of the client's namespace. The first call opens the
-     * session. Never blocks.
+     * Returns the locks, named leaderships, maps, instances and jobs of the client's namespace. The first call opens the session that holds
+     * this client's locks. Never blocks.
      */
     Coordination coordination();
 
@@ -68,16 +68,16 @@ public interface RaftClient {
     ClientStatus status();
 
     /**
-     * Returns the reason, if any, why locks, jobs or maps cannot work even if the client is
-     * {@linkplain ClientStatus#available available}: it could not open a session, or the store is full. Never blocks.
+     * Returns the reason, if any, why locks, jobs or maps cannot work even if the client is {@linkplain ClientStatus#available available}:
+     * it could not open a session, or the servers' key-value store is full. Never blocks.
      */
     default Optional<String> obstacle() {
         return Optional.empty();
     }
 
     /**
-     * Cancels all work under locks and leaderships, ends the session, and closes the connection. You must subscribe to
-     * the returned Mono, or the client stays open and logs a reminder. Waits at most 3 s for the work and the servers,
+     * Cancels all publishers that run under this client's locks and named leaderships, ends the session, and closes the connection. You
+     * must subscribe to the returned Mono, or the client stays open and logs a reminder. Waits at most 3 s for the work and the servers,
      * and never fails. Later requests fail with {@link RaftException.Stopped}.
      */
     Mono<Void> close();

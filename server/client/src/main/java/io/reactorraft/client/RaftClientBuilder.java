@@ -24,15 +24,18 @@ public final class RaftClientBuilder {
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration SILENCE_TIMEOUT = Duration.ofSeconds(3);
 
-    /** Servers refuse a keepalive more often than every 100 ms, and a client sends three in this time. */
+    /** A client sends three keepalives per silence timeout, and servers reject a keepalive interval below 100 ms. */
     private static final Duration MIN_SILENCE_TIMEOUT = Duration.ofMillis(300);
 
     private static final Duration MAX_TIMEOUT = Duration.ofHours(1);
 
-    /** A silent server must be replaced well before the session is lost. */
+    /**
+     * By default, the session timeout spans at least this many silence timeouts, so that the client leaves an unresponsive server well
+     * before its session expires.
+     */
     private static final int SILENCES_IN_A_SESSION = 5;
 
-    /** Characters of a namespace, and of an id. */
+    /** The maximum length of a namespace or a client id, in characters. */
     private static final int MAX_NAME = 128;
 
     private final List<HostPort> addresses;
@@ -161,7 +164,7 @@ public final class RaftClientBuilder {
         return Objects.requireNonNullElse(files, ClientTls.PemFiles.NONE);
     }
 
-    /** Asking the system for the name of the host may block. */
+    /** Creates the default client id. Uses {@code $HOSTNAME}, because looking up the machine's name may block. */
     private static String randomId() {
         String host = Objects.requireNonNullElse(System.getenv("HOSTNAME"), "");
         return (host.isBlank() ? "client" : host)

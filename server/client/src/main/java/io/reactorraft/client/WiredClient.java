@@ -26,12 +26,15 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
 
-/** Puts the parts of a client together, and closes them in order. */
+/** Implements {@link RaftClient}. Assembles the client's components, and closes them in order. */
 final class WiredClient implements RaftClient {
-    /** For work to end, and for the servers to hear of it. After this time, the session expires by itself. */
+    /**
+     * How long {@link #close} waits for tasks that hold locks to stop, and for the servers to end the session. If that takes longer, the
+     * session expires by its timeout.
+     */
     static final Duration CLOSE_GRACE = Duration.ofSeconds(3);
 
-    /** So long after {@link #close}, the log says that nobody has subscribed. */
+    /** The delay after which the client logs a reminder if nobody has subscribed to the Mono that {@link #close} returned. */
     static final Duration UNSUBSCRIBED = Duration.ofSeconds(1);
 
     private static final Logger LOG = LoggerFactory.getLogger(WiredClient.class);
@@ -68,7 +71,7 @@ final class WiredClient implements RaftClient {
                 .then(connections.close())
                 .doOnTerminate(network::close)
                 .doFirst(() -> isClosing = true)
-                .cache(); // goes on if the subscriber cancels
+                .cache(); // closing continues if the subscriber cancels
     }
 
     @Override

@@ -28,7 +28,7 @@ import java.util.function.Function;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
-/** Implements {@link CoordinationAdmin} with queries and commands of the backend. */
+/** Implements {@link CoordinationAdmin} with queries and commands that go to the local node or, for a client, to the servers. */
 final class BackendAdmin implements CoordinationAdmin {
     private static final int FORGET_TRIES = 3;
     private static final Duration FORGET_PAUSE = Duration.ofMillis(500);
@@ -53,7 +53,10 @@ final class BackendAdmin implements CoordinationAdmin {
         return list(Queries.jobsAfter(id), Answer::getJobsList, BackendAdmin::job);
     }
 
-    /** The version rises a moment after the request for it, and a leadership is free a moment after the end of its job. */
+    /**
+     * Tries several times, because two preconditions may be met only after a short delay: the group must move to version 3 of the
+     * coordination state machine, and a job that has just stopped must release its named leadership.
+     */
     @Override
     public Mono<Boolean> forget(String job) {
         JobCommand forget = JobCommand.newBuilder().setId(job).setForget(true).build();
@@ -118,7 +121,7 @@ final class BackendAdmin implements CoordinationAdmin {
                 : change(Commands.job(command.setId(job).build()));
     }
 
-    /** Names the grant that it found. So a command that comes twice does not hit the next holder. */
+    /** The command includes the current holder's fencing token, so that a duplicate cannot take the lock from the next holder. */
     @Override
     public Mono<Boolean> freeLock(String name) {
         return backend.ask(Queries.holder(Kind.LOCK, name), Consistency.LINEARIZABLE)

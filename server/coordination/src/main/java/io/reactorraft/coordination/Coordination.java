@@ -75,9 +75,9 @@ public interface Coordination {
      * Runs a job on one instance, at most once for each firing (scheduled time). Every instance subscribes to the
      * returned Flux with the same job.
      *
-     * <p>The instance that owns the job records each firing in the group before it starts the work. No firing starts
-     * while a run is in progress. The next owner runs a missed firing, and merges several missed firings into one run.
-     * Nothing runs until {@link CoordinationAdmin#remembersJobs} is true.
+     * <p>The instance that owns the job records each firing in the group before it starts the work. No firing starts while a run is in
+     * progress. The next owner runs a missed firing, and merges several missed firings into one run. Nothing runs until all members support
+     * jobs ({@link CoordinationAdmin#remembersJobs}).
      *
      * <p>The work starts on {@link reactor.core.scheduler.Schedulers#parallel()}. If the work fails, the run is
      * recorded as failed and the job continues. A {@link java.util.concurrent.CancellationException} marks the run as

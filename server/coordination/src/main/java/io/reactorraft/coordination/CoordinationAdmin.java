@@ -8,8 +8,8 @@ import reactor.core.publisher.Mono;
 /**
  * Lets an operator inspect and manage jobs, locks and sessions. Thread-safe.
  *
- * <p>Listings are linearizable and fail like {@link RaftNode#read}. Changes fail like {@link RaftNode#propose}, and
- * fail with {@code Rejected} until {@link #remembersJobs} is true.
+ * <p>Listings are linearizable and fail like {@link RaftNode#read}. Changes fail like {@link RaftNode#propose}, and fail with
+ * {@code Rejected} until all members support jobs ({@link #remembersJobs}).
  */
 public interface CoordinationAdmin {
 
@@ -22,8 +22,8 @@ public interface CoordinationAdmin {
     }
 
     /**
-     * Deletes the group's record of a job now, instead of 7 days after the job's last instance has gone. This moves the
-     * group to version 3 of the coordination rules.
+     * Deletes the group's record of a job now, instead of 7 days after the job's last instance has gone. This moves the group to version 3
+     * of the coordination state machine, which release 0.4 does not support.
      *
      * @return false if the job is kept because a run is in progress, an instance holds the leadership with the job's
      *     name, or a member does not support version 3
@@ -35,15 +35,15 @@ public interface CoordinationAdmin {
     /** Lists the held locks, sorted by name. A running job holds a lock named "ID (run)". */
     Mono<Listing<HeldName>> locks();
 
-    /** Lists the held leaderships, sorted by name. */
+    /** Lists the named leaderships that are held, sorted by name. */
     Mono<Listing<HeldName>> leaderships();
 
-    /** Lists the sessions, oldest first. */
+    /** Lists the sessions through which instances hold locks and named leaderships, oldest first. */
     Mono<Listing<SessionStatus>> sessions();
 
     /**
-     * Asks the job's owner to run the job once, even if it is paused. A run in progress finishes first. The schedule
-     * does not change. Requests made before the run starts are merged into one run.
+     * Asks the instance that owns the job to run the job once, even if it is paused. A run in progress finishes first. The schedule does
+     * not change. Requests made before the run starts are merged into one run.
      *
      * @return false if the job does not exist
      */
@@ -84,14 +84,14 @@ public interface CoordinationAdmin {
     record Listing<T>(List<T> items, int total) {}
 
     /**
-     * A lock or leadership that is currently held.
+     * A lock or named leadership that is currently held.
      *
      * @param waiting the first 10 waiters
      * @param waitingCount the total number of waiters
      */
     record HeldName(String name, Party holder, long fencingToken, List<Party> waiting, int waitingCount) {}
 
-    /** A session that holds or is waiting for a lock or leadership. */
+    /** A session that holds or is waiting for a lock or named leadership. */
     record Party(String instance, long session) {}
 
     /**

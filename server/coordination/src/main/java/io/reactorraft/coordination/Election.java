@@ -13,10 +13,10 @@ import reactor.core.publisher.Flux;
 public interface Election {
 
     /**
-     * Runs work only while this instance holds the leadership, as {@link RaftNode#whileLeader} does for the Raft
-     * leadership. The work starts on {@link reactor.core.scheduler.Schedulers#parallel()} each time the leadership is
-     * acquired. When it is lost, the work is cancelled on a separate thread, and {@code cancel()} returns before
-     * {@link #leader} reports the loss.
+     * Runs the publisher that {@code work} returns only while this instance holds this named leadership, as {@link RaftNode#whileLeader}
+     * does for the Raft leadership. The work starts on {@link reactor.core.scheduler.Schedulers#parallel()} each time the leadership is
+     * acquired. When it is lost, the work is cancelled on a separate thread, and {@code cancel()} returns before {@link #leader} reports
+     * the loss.
      *
      * <p>All subscribers for the same name in one process share the leadership, which is released when the last of them
      * cancels. A later subscriber must acquire it again. Work that completes is not restarted until the leadership is
@@ -26,12 +26,15 @@ public interface Election {
     <T> Flux<T> whileLeader(Function<? super Grant, ? extends Publisher<? extends T>> work);
 
     /**
-     * Returns the grant with the fencing token if, judging by its own clock, this instance currently holds the
-     * leadership. Always empty unless {@link #whileLeader} is active on this instance. Never blocks.
+     * Returns this leadership's name and fencing token if, judging by its own clock, this instance currently holds the leadership. Always
+     * empty unless {@link #whileLeader} is active on this instance. Never blocks.
      */
     Optional<Grant> grant();
 
-    /** Emits this instance's view of the leader's id, or empty for no leader, on subscription and after each change. */
+    /**
+     * Emits this instance's view of which instance holds this named leadership, or empty if none does, on subscription and after each
+     * change.
+     */
     Flux<Optional<String>> leader();
 
     /** Like {@link #leader}, but with the fencing token. Also emits when the same instance is elected again. */

@@ -16,8 +16,8 @@ import reactor.core.publisher.Mono;
 public interface FencedLock {
 
     /**
-     * Acquires the lock, subscribes to the work, and releases the lock when the work completes, fails or is cancelled.
-     * The work starts on {@link reactor.core.scheduler.Schedulers#parallel()}.
+     * Acquires the lock, subscribes to the Mono that {@code work} returns, and releases the lock when the work completes, fails or is
+     * cancelled. The work starts on {@link reactor.core.scheduler.Schedulers#parallel()}.
      *
      * <p>If the lock is lost, the work is cancelled on a separate thread, and {@code cancel()} returns before the loss
      * is reported. Cancelling does not stop a blocking call on another thread, such as a JDBC statement. Use

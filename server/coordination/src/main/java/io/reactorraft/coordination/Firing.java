@@ -9,7 +9,7 @@ import java.time.Instant;
  *
  * @param job the id of the job
  * @param scheduledTime when the firing was due. If several firings were merged, the time of the latest
- * @param fencingToken a number above that of every earlier run and grant. Pass it to any system that the job writes to
+ * @param fencingToken a number above that of every earlier run, lock and named leadership. Pass it to any system that the job writes to
  * @param attempt the attempt number, which starts at 1 and increases each time an aborted or failed run is retried
  * @param manual whether an operator requested the run. If so, the scheduled time is the time of the request
  */
@@ -19,7 +19,7 @@ public record Firing(String job, Instant scheduledTime, long fencingToken, int a
         return new Firing(job, scheduledTime, 1, 1, false);
     }
 
-    /** The grant of the lock that this run holds, for {@link Transaction#ifHeld}. */
+    /** Returns the name and fencing token of the lock that this run holds, for {@link Transaction#ifHeld}. */
     public Grant grant() {
         return new Grant(Rules.lockOfRun(job), fencingToken);
     }

@@ -4,12 +4,12 @@ import java.time.Duration;
 import java.time.Instant;
 
 /**
- * A schedule that counts from the group's last run, and not from the calendar.
+ * A fixed-delay or fixed-rate schedule. The next firing is relative to the job's last run on any instance.
  *
- * @param fromEnd whether the length counts from the end of a run; else from its scheduled time
+ * @param fromEnd true if the interval starts when a run ends (fixed delay), false if it starts at the run's scheduled time
  */
 record Interval(Duration length, Duration initialDelay, boolean fromEnd) implements Schedule {
-    /** Sums of times cannot overflow. */
+    /** Durations are capped at this value, so that adding them to a timestamp cannot overflow. */
     private static final Duration MAX_DURATION = Duration.ofDays(1_000 * 365L);
 
     Interval {

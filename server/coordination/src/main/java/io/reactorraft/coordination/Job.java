@@ -18,21 +18,21 @@ public final class Job {
     /** The maximum length of a job id, in characters. */
     public static final int MAX_ID = 400;
 
-    /** The maximum number of times that an aborted run can be repeated. */
+    /** The maximum number of times that a run can be repeated after it was aborted, for example by a crash. */
     public static final int MAX_REPEATS = 10;
 
-    /** The maximum number of times that a failed run can be retried. */
+    /** The maximum number of times that a run can be retried after an error or a timeout. */
     public static final int MAX_RETRIES = 100;
 
-    /** Longer than a deployment, and too short to move a night's work into the day. */
+    /** How late a firing may start by default. An hour outlasts a deployment, but does not move a nightly job into the day. */
     private static final Duration DEFAULT_LATENESS = Duration.ofHours(1);
 
-    /** Every run begins a little late. */
+    /** The lowest limit for lateness. Every run starts slightly late, so a lower limit would report normal firings as missed. */
     private static final Duration MIN_LATENESS = Duration.ofSeconds(1);
 
     private static final Duration ANY_LATENESS = Duration.ofDays(1_000 * 365L);
 
-    /** Timers count in nanoseconds. */
+    /** The longest timeout of a run. Timers count in nanoseconds, so a much longer timeout would overflow. */
     private static final Duration MAX_TIMEOUT = Duration.ofDays(100 * 365L);
 
     private final String id;
@@ -42,7 +42,7 @@ public final class Job {
     private final Times times;
     private final Attempts attempts;
 
-    /** @param given null: whoever has the leadership owns the job */
+    /** Decides which instance runs the job: one on which {@code given} emits true or, if that is null, the named leadership's holder. */
     record Ownership(String leadership, @Nullable Publisher<Boolean> given) {}
 
     /** The signals and callbacks that tie the job to its instance. */
@@ -83,9 +83,9 @@ public final class Job {
     }
 
     /**
-     * Makes the holder of the given leadership the job's owner. Several jobs may share a leadership. To balance the
-     * load, the leadership moves to an instance that holds at least two fewer leaderships. It does not move while one
-     * of its jobs is running, or while the holder runs {@link Election#whileLeader} for the same name.
+     * Runs the job on the instance that holds the given named leadership. Several jobs may share a leadership. To balance the load, the
+     * leadership moves to an instance that holds at least two fewer leaderships. It does not move while one of its jobs is running, or
+     * while the holder runs {@link Election#whileLeader} for the same name.
      */
     public Job ownedBy(String leadership) {
         requireLength("the name of a leadership", leadership, Limits.MAX_NAME);
@@ -103,18 +103,17 @@ public final class Job {
     }
 
     /**
-     * Stops the job gracefully on this instance when the publisher emits or completes. The instance starts no more
-     * firings, waits for a run in progress, records its outcome, and releases the leadership. The Flux of
-     * {@link Coordination#schedule} then completes.
+     * Stops the job gracefully on this instance when the publisher emits or completes. The instance starts no more firings, waits for a run
+     * in progress, records its outcome, and releases the job's named leadership. The Flux of {@link Coordination#schedule} then completes.
      */
     public Job until(Publisher<?> signal) {
         return with(new Hooks(hooks.ready, signal, hooks.turns));
     }
 
     /**
-     * Lets this instance own the job only while the publisher's latest value is true. The job is registered in the
-     * group even before that, so firings missed in the meantime run later. After false, the instance finishes a run in
-     * progress and then releases the leadership.
+     * Lets this instance own the job only while the publisher's latest value is true. The job is registered in the group even before that,
+     * so firings missed in the meantime run later. After false, the instance finishes a run in progress and then releases the job's named
+     * leadership.
      */
     public Job readyWhile(Publisher<Boolean> ready) {
         return with(new Hooks(ready, hooks.stop, hooks.turns));
@@ -157,8 +156,8 @@ public final class Job {
     }
 
     /**
-     * Sets how many times an aborted run is repeated, for example after a crash: from 0 (the default) to
-     * {@link #MAX_REPEATS}. For failed runs, see {@link #retries(int, Duration)}.
+     * Sets how many times an aborted run is repeated, for example after a crash: from 0 (the default) to {@link #MAX_REPEATS}. For runs
+     * that end with an error or a timeout, see {@link #retries(int, Duration)}.
      */
     public Job repeats(int times) {
         if (times < 0 || times > MAX_REPEATS) {
@@ -168,8 +167,9 @@ public final class Job {
     }
 
     /**
-     * Retries a failed run after the delay, on the instance that owns the job at that time. Later firings wait for the
-     * retries. This moves the group to version 3 of the coordination rules, which release 0.4 does not support.
+     * Retries a run that ended with an error or a timeout. The retry starts after the delay, on the instance that owns the job at that
+     * time. Later firings wait for the retries. This moves the group to version 3 of the coordination state machine, which release 0.4 does
+     * not support.
      *
      * @param times the maximum number of retries, from 0 (the default) to {@link #MAX_RETRIES}
      */
@@ -252,7 +252,7 @@ public final class Job {
         return fields().hashCode();
     }
 
-    /** The group knows a calendar by its description, too. */
+    /** The values that define equality. A calendar schedule, such as cron, is compared by its description, as the group also does. */
     private List<Object> fields() {
         return List.of(
                 id, schedule.isInterval() ? schedule : schedule.description(), ownership, hooks, times, attempts);

@@ -40,13 +40,13 @@ public record JobEvent(
         /** Firings were later than {@link Job#maxLateness}, and do not run. */
         MISSED,
         /**
-         * Firings were due before {@link JobStatus#rememberedSince}, or the group does not know how their run ended.
-         * They may have run, and do not run now.
+         * Firings were due before the group started to record the job ({@link JobStatus#rememberedSince}), or the group does not know how
+         * their run ended. They may have run, and do not run now.
          */
         UNKNOWN,
         /** Firings were due while the job was paused, and do not run. */
         SKIPPED,
-        /** This owner waited for a previous owner's run to finish. The duration is the waiting time. */
+        /** This instance took over the job, and waited for the previous owner's run to finish. The duration is the waiting time. */
         WAITED
     }
 }

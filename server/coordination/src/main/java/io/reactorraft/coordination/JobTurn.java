@@ -10,7 +10,7 @@ import reactor.core.publisher.Mono;
  * Reactor's {@code Context} under the key {@code JobTurn.class}.
  */
 public interface JobTurn {
-    /** Emits true once a thread is reserved, which lets the firing start. After false, a new turn is tried in 1 s. */
+    /** Emits true once a thread is reserved, which lets the firing start. After false, a new reservation is tried in 1 s. */
     Mono<Boolean> begin();
 
     /** Called when the run has exceeded its timeout and is about to be cancelled. May block. */
@@ -28,7 +28,7 @@ public interface JobTurn {
     }
 
     /**
-     * Called exactly once when the turn is over, whatever the outcome. The work can still be running only if an
+     * Called exactly once when the reserved thread is no longer needed, whatever the outcome. The work can still be running only if an
      * operator has freed the run's lock. Must not block.
      */
     default void end() {}

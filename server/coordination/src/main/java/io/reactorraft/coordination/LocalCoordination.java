@@ -33,7 +33,7 @@ import reactor.core.publisher.Mono;
  */
 final class LocalCoordination implements Coordination, OnBackend {
 
-    /** A shorter session would not outlast an election. */
+    /** The minimum session timeout. With a shorter timeout, a session would not survive a Raft election. */
     static final Duration MIN_SESSION_TIME = Duration.ofSeconds(1);
 
     private final Backend backend;
@@ -45,7 +45,7 @@ final class LocalCoordination implements Coordination, OnBackend {
     private final Jobs jobs;
     private final Registrations registrations;
 
-    /** On a replica of this process. */
+    /** Creates a coordination that uses a Raft node in this process, rather than remote servers. */
     LocalCoordination(Group group, Workers workers, Duration sessionTime) {
         this(new ReplicaBackend(group, workers, sessionTime).start(), workers, sessionTime);
     }
@@ -80,7 +80,7 @@ final class LocalCoordination implements Coordination, OnBackend {
         }
     }
 
-    /** Does nothing until the backend is ready, and ends with the backend. */
+    /** Starts the coordination. It is idle until its backend (the local node or the client) is ready, and stops when the backend stops. */
     LocalCoordination start() {
         backend.ready().subscribe(nothing -> {}, impossible -> {}, owner::start);
         backend.ended().subscribe(nothing -> {}, impossible -> {}, owner::end);
@@ -117,7 +117,7 @@ final class LocalCoordination implements Coordination, OnBackend {
         return jobs.schedule(specOf(job), work);
     }
 
-    /** A copy, so that the getters of {@link Job} need not become API. */
+    /** Copies the job's settings for the internal packages, so that the getters of {@link Job} need not be public. */
     static JobSpec specOf(Job job) {
         JobSpec.Pace pace = job.schedule() instanceof Interval fixed
                 ? new JobSpec.Pace(fixed.length(), fixed.initialDelay(), fixed.fromEnd())

@@ -26,7 +26,10 @@ public final class RemoteCoordination {
 
     private RemoteCoordination() {}
 
-    /** Creates a coordination that opens a session once the backend is ready, and stops when the backend stops. */
+    /**
+     * Creates a coordination that opens a session once the backend (the client's link to the servers) is ready, and stops when the backend
+     * stops.
+     */
     public static Coordination over(Backend backend, Duration sessionTime) {
         return new LocalCoordination(backend, Workers.start(backend.id()), requireSessionTime(sessionTime)).start();
     }

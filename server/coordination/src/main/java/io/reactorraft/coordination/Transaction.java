@@ -15,7 +15,7 @@ import reactor.core.publisher.Mono;
  * each key only once.
  */
 public interface Transaction<V> {
-    /** Requires that the lock or leadership is still held under this grant, and that no operator has freed it. */
+    /** Requires that the lock or named leadership is still held with this fencing token, and that no operator has freed it. */
     Transaction<V> ifHeld(Grant grant);
 
     /** Requires that the key's last change has this revision. Revision 0 requires that the key does not exist. */

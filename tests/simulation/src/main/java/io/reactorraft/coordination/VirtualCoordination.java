@@ -18,13 +18,16 @@ public final class VirtualCoordination {
         return of(node, process, Limits.DEFAULT_SESSION_TIME);
     }
 
-    /** The same, with this time of the session. */
+    /** Creates a coordination in the simulated process, with the given session timeout. */
     public static Coordination of(RaftNode<?, ?> node, SimulatedProcess process, Duration sessionTime) {
         Workers workers = new Workers(process.newThread(), process.newThread(), process.newThread(), process::nanoTime);
         return new LocalCoordination(new PartGroup(node), workers, sessionTime).start();
     }
 
-    /** The state of an upgraded group, which begins later versions of the rules at their first use. So faults hit those changes, too. */
+    /**
+     * Returns the coordination state machine of an upgraded group, which moves to a later version only when a feature first needs it.
+     * Simulated faults can therefore also occur during version changes.
+     */
     public static StateMachine<?, ?> upgradedState() {
         return new CoordinationState(2);
     }

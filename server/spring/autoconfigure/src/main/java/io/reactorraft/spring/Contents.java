@@ -50,7 +50,7 @@ final class Contents {
                 && field.trySetAccessible();
     }
 
-    /** What a container holds; null for any other object. */
+    /** Returns the elements of a container, such as a collection, or null if the value is not a container. */
     static @Nullable Collection<?> elements(Object value) {
         if (value instanceof Collection<?> collection) {
             return collection;
@@ -70,7 +70,7 @@ final class Contents {
         return value instanceof Object[] array ? Arrays.asList(array) : null;
     }
 
-    /** Whether it is null, zero, false, or without elements. */
+    /** Whether the value is null, zero, false, or without elements. */
     static boolean isEmpty(@Nullable Object value) {
         if (value == null || value instanceof Number) {
             return value == null || ((Number) value).doubleValue() == 0;
@@ -79,7 +79,10 @@ final class Contents {
         return elements == null ? Set.of(false, '\0', "").contains(value) : elements.isEmpty();
     }
 
-    /** Equal for objects with the same contents. It ignores what JSON does not keep: the class of a number, and the offset of a time. */
+    /**
+     * Returns a hash that is equal for objects with the same field values. It ignores what JSON does not keep: the class of a number, and
+     * the offset of a time.
+     */
     static long hash(@Nullable Object value) {
         return new Contents().hash(value, 0);
     }
@@ -117,7 +120,7 @@ final class Contents {
     }
 
     private static Object plain(Object value) {
-        // The hash of a URL asks the name service, which blocks.
+        // URL.hashCode() must be avoided, because it performs a blocking DNS lookup.
         if (value instanceof Number
                 || value instanceof CharSequence
                 || value instanceof AtomicBoolean
@@ -138,7 +141,7 @@ final class Contents {
                     .mapToObj(index -> Array.get(value, index))
                     .toList();
         }
-        // A lock, for instance, has no contents.
+        // An object with an identity hash code, such as a lock, has no value to compare.
         boolean hasNoContents = value.hashCode() == System.identityHashCode(value) && !(value instanceof Enum<?>);
         return hasNoContents ? value.getClass() : value;
     }

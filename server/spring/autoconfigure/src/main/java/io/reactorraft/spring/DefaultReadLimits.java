@@ -5,9 +5,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The warning of one codec about values beyond the default limits of its parser. Jackson writes values that
- * it refuses to read by default. The codecs read such values all the same, since a saved state would otherwise be lost.
- * Releases up to 0.6 do not, so a command has to stay within the default limits.
+ * Logs a warning when a codec writes a value that exceeds Jackson's default read limits. The codecs can still read such values, because a
+ * saved state would otherwise be lost. Releases up to 0.6 cannot, so a command must stay within the default limits.
  *
  * <p><b>Threads.</b> Any.
  */
@@ -16,7 +15,7 @@ final class DefaultReadLimits {
     /** The deepest nesting that a codec reads. Parsers recurse, so the depth must be limited. */
     static final int MAX_DEPTH = 1_000;
 
-    /** A value that is nested deeper may overflow the stack of its reader, so the writer tries to read it. */
+    /** Deeper nesting may overflow the stack during decoding, so the codec test-decodes such a value when it encodes it. */
     static final int SAFE_DEPTH = 100;
 
     private static final Logger LOG = LoggerFactory.getLogger(DefaultReadLimits.class);
@@ -28,7 +27,7 @@ final class DefaultReadLimits {
         this.type = type;
     }
 
-    /** Warns once that a value was written which the parser's defaults refuse with this error. */
+    /** Warns, once per codec, that an encoded value exceeds Jackson's default read limits. {@code refusal} is the parser's error. */
     void exceeded(Throwable refusal) {
         if (!hasWarned.getAndSet(true)) {
             LOG.warn(

@@ -15,31 +15,34 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the parts of one command that this release would drop. It needs no hook in Jackson, so it holds for every mapper, annotation and
- * custom deserializer.
+ * Finds the JSON values of a command that this release of the application would drop when decoding it. The search needs no hook in Jackson,
+ * so it works with every mapper, annotation and custom deserializer.
  *
- * <p>The command is read and written again, and whatever comes back is kept. What does not come back may still have been read, for instance
- * under an alias. A probe decides: the part is replaced by nonsense, and was dropped if the command is then read alike.
+ * <p>The command is decoded and encoded again, and values that survive this round trip are not dropped. A missing value may still have been
+ * read, for example under an alias. A <em>probe</em> decides: it replaces the value with nonsense and decodes the command again. If the
+ * result is unchanged, the value was dropped.
  */
 final class DroppedProperties<T> {
-    /** The search ends when it has found this many. */
+    /** The search ends when it has found this many dropped properties. */
     static final int MAX_NAMES = 20;
 
-    /** Each probe reads the whole command. A part that is still in doubt after these counts as dropped. */
+    /** The maximum number of trial decodings of one command. A value that is still undecided after these counts as dropped. */
     static final int MAX_PROBES = 200;
 
-    /** How often in one command a part is compared with a candidate, in the search for its counterpart. */
+    /** The maximum number of comparisons, per command, for matching values in the original JSON with values in the re-encoded JSON. */
     private static final int MAX_COMPARISONS = 1_000_000;
 
-    /** An object with more properties is taken for a map, whose entries share their probes. */
+    /** A JSON object with more properties is treated as a map, whose entries share the results of trial decodings. */
     private static final int MAX_PROPERTIES = 32;
 
-    /** A site at which this many different values were kept holds free text or numbers, and is probed no more. */
+    /**
+     * Once this many different values of a property were decoded without loss, it counts as free text or a number and is not tested again.
+     */
     private static final int ENOUGH_VALUES = 16;
 
     private static final String NO_NAME = "?no such name?";
 
-    /** No deserializer takes this, unless it takes anything. */
+    /** A nonsense value that every deserializer rejects, except one that accepts arbitrary JSON. */
     private static final Object NO_TYPE = List.of(List.of(NO_NAME), Map.of(NO_NAME, true), true);
 
     private final JsonBinding<T> binding;
@@ -60,7 +63,10 @@ final class DroppedProperties<T> {
         this.contents = Contents.hash(reader.apply(command));
     }
 
-    /** Returns paths such as {@code lines[].gift}. Fails as the reader does if the command cannot be read at all. */
+    /**
+     * Returns the paths of the properties that decoding drops, such as {@code lines[].gift}. Fails as the reader does if the command cannot
+     * be read at all.
+     */
     static <T> List<String> of(
             byte[] json, JsonBinding<T> binding, Function<byte[], T> reader, Set<String> typeIdProperties) {
         T value = reader.apply(json);
@@ -72,7 +78,7 @@ final class DroppedProperties<T> {
             }
             again = binding.readTree(written);
         } catch (IllegalArgumentException unwritable) {
-            // For instance, a key was read as null. The probes decide alone.
+            // For example, a map key was decoded as null. Without re-encoded JSON, only trial decodings can decide.
             again = null;
         }
         Object tree = binding.readTree(json);
@@ -90,7 +96,7 @@ final class DroppedProperties<T> {
         if (written instanceof List<?> list) {
             List<?> back = again instanceof List<?> other ? other : List.of();
             Set<String> names = inList(place, list, back);
-            // A set has dropped duplicates, or an array its end.
+            // Detects a list that became shorter, because a set dropped duplicates or an array was truncated.
             boolean isCut = names.isEmpty()
                     && !back.isEmpty()
                     && list.stream().filter(Objects::nonNull).count() > back.size()
@@ -100,7 +106,7 @@ final class DroppedProperties<T> {
         if (written == null || written instanceof Boolean || StoredJson.isAlike(written, again)) {
             return Set.of();
         }
-        // An enum constant or a type id that is read like nonsense has become null or a default.
+        // If nonsense decodes to the same result, this enum constant or type id was read as null or a default.
         Supplier<Object> probe = () -> place.with(written instanceof Number number ? other(number, again) : NO_NAME);
         Set<Object> kept = keptValues.computeIfAbsent(place.site(), first -> new HashSet<>());
         if (kept.size() >= ENOUGH_VALUES) {
@@ -113,7 +119,10 @@ final class DroppedProperties<T> {
         return Set.of();
     }
 
-    /** A number that is read like the one that came back has been rounded. */
+    /**
+     * Chooses the replacement for a number in a trial decoding. If the re-encoded number is close to the original, it is used, because an
+     * unchanged result then shows that decoding rounds the original.
+     */
     private static Number other(Number written, @Nullable Object again) {
         return again instanceof Number back
                         && (Math.abs(written.doubleValue() - back.doubleValue()) < 1
@@ -162,7 +171,7 @@ final class DroppedProperties<T> {
         return names;
     }
 
-    /** A hash of the plain values that both releases write, by which an element of a reordered set is found again. */
+    /** Hashes an element's strings and numbers under the shared property names, to find the element again in a reordered set. */
     private static int sketch(@Nullable Object element, Set<Object> shared) {
         return element instanceof Map<?, ?> object
                 ? object.entrySet().stream()
@@ -198,7 +207,7 @@ final class DroppedProperties<T> {
                         ? new Place(below.path(), place.site() + "*", below.command())
                         : below;
                 Set<String> within = dropped(entry, value, again.get(name));
-                // This release writes the property, so it is a derived one if it is not read.
+                // A property that this release writes but never reads is derived from others, so it is not lost.
                 if (!within.isEmpty() && (typeIdProperties.contains(name) || !isIgnored(below))) {
                     names.addAll(within);
                 }
@@ -226,7 +235,7 @@ final class DroppedProperties<T> {
         return effect("type " + place.site(), () -> place.with(NO_TYPE));
     }
 
-    /** Whether the entry counts, but its key does not: the key is an enum constant or a type id that has become null or a default. */
+    /** Whether decoding keeps a map entry but loses its key, because an unknown enum constant or type id becomes null or a default. */
     private boolean isDefaultKey(Place place, Place below, Map<?, ?> written, String name) {
         Map<Object, Object> without = new LinkedHashMap<>(written);
         Object value = without.remove(name);
@@ -241,7 +250,7 @@ final class DroppedProperties<T> {
         return changed;
     }
 
-    /** What was written for this value the second time. A set may have changed its order, and an alias its name. */
+    /** Finds the value's counterpart in the re-encoded JSON, where a set may have another order and an aliased property another name. */
     private @Nullable Object counterpart(@Nullable Object value, @Nullable Object likely, Iterable<?> others) {
         if (value == null || fits(value, likely)) {
             return likely;
@@ -267,7 +276,10 @@ final class DroppedProperties<T> {
         return value instanceof List<?> ? other instanceof List<?> : Objects.equals(value, other);
     }
 
-    /** The elements of a list share a site if they look alike, so a long list needs no more probes than a short one. */
+    /**
+     * Returns how a change to the JSON affects the decoded command. The result is cached under {@code site}. Similar elements of a list
+     * share that key, so a long list needs no more trial decodings than a short one.
+     */
     private Effect effect(String site, Supplier<Object> changedCommand) {
         return effects.computeIfAbsent(
                 site, first -> probes++ < MAX_PROBES ? probe(changedCommand.get()) : Effect.NONE);
@@ -276,7 +288,7 @@ final class DroppedProperties<T> {
     private Effect probe(Object changedCommand) {
         try {
             long changed = Contents.hash(reader.apply(binding.writeTree(changedCommand)));
-            // A class that reads the clock is never read alike, and then a change proves nothing.
+            // If the same JSON decodes differently each time, as when a class reads the clock, a change proves nothing.
             boolean isChanged = changed != contents && Contents.hash(reader.apply(command)) == contents;
             return isChanged ? Effect.CHANGES : Effect.NONE;
         } catch (RuntimeException refused) {
@@ -290,7 +302,7 @@ final class DroppedProperties<T> {
         FAILS
     }
 
-    /** A part of the command, and the way to make a command with something else in its place. */
+    /** A location in the command's JSON, with a function that returns the command with another value at that location. */
     private record Place(String path, String site, Function<Object, Object> command) {
         Object with(Object replacement) {
             return command.apply(replacement);

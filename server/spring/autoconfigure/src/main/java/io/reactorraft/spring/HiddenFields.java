@@ -29,11 +29,12 @@ import org.slf4j.LoggerFactory;
 import org.springframework.util.ReflectionUtils;
 
 /**
- * Finds the fields of a command that never reach its JSON, by comparing the command with its decoded copy. A field that the copy has
- * alike is derived from the others, and not lost.
+ * Finds the fields of a command that never reach its JSON, by comparing the command with its decoded copy. An unwritten field that has the
+ * same value in the copy is derived from other fields, and is not lost.
  *
- * <p>A field that differs may still be a cache, or be meant for the proposer alone. So the loss is certain only if its object is written
- * as {@code {}}, and the copy's field is empty. Otherwise a lenient codec warns.
+ * <p>A field that differs may still be a cache, or be meant for the proposer alone. So the loss is certain only if its object is written as
+ * {@code {}}, and the copy's field is empty. In other cases, a codec from {@link JsonCodecs#of(Class)} only logs a warning. A
+ * {@linkplain JsonCodecs#strict(Class) strict} codec rejects the command in all cases.
  *
  * <p><b>Threads.</b> Any.
  */
@@ -49,10 +50,11 @@ final class HiddenFields {
     }
 
     /**
-     * Refuses the command, or warns once for each field, if the copy lacks something that the command has.
+     * Checks whether the decoded copy has lost a field of the command. If so, throws an {@link IllegalArgumentException} if
+     * {@code isStrict} is set or the loss is certain, and otherwise warns once per field.
      *
-     * @param emptyObjects counts those of the JSON. A class without properties may still be written as a key, or by a serializer, so
-     *     the JSON shows a loss only if it has more of them than the command has empty maps.
+     * @param emptyObjects counts the empty objects in the JSON. A class without properties may still be written as a key, or by a
+     *     serializer, so the JSON shows a loss only if it has more empty objects than the command has empty maps.
      */
     void check(@Nullable Object command, @Nullable Object copy, boolean isStrict, LongSupplier emptyObjects) {
         for (Loss loss : losses(command, copy, isStrict)) {
@@ -80,7 +82,7 @@ final class HiddenFields {
                 suspects.forEach((suspect, owners) -> compare(suspect, owners, read, losses));
             }
         } catch (RuntimeException | LinkageError | StackOverflowError failure) {
-            // The application's own code runs here, such as an iterator. Its failure proves no loss.
+            // The application's own code runs here, such as an iterator. Its failure does not mean that data is lost.
             LOG.debug("The fields of a command could not be compared with those of its decoded copy", failure);
         }
         return losses;
@@ -108,11 +110,11 @@ final class HiddenFields {
         }
     }
 
-    /** Sets have no order, so a value is kept if any copy has it. */
+    /** Whether a value of the field is missing from the decoded copies. Any copy may have the value, because sets have no order. */
     private static boolean differs(Field field, List<Object> owners, List<Object> copies) {
         Set<@Nullable Object> kept = Collections.newSetFromMap(new IdentityHashMap<>());
         values(field, copies).forEach(kept::add);
-        // A shared object, such as a logger, is not searched.
+        // An object that the original and the copy share, such as a logger, needs no comparison.
         List<?> others =
                 values(field, owners).filter(each -> !kept.contains(each)).toList();
         if (others.isEmpty()) {
@@ -122,16 +124,16 @@ final class HiddenFields {
         return !others.stream().map(Contents::hash).allMatch(hashes::contains);
     }
 
-    /** Fills the usual caches, which one side may have filled already. */
+    /** Calls {@code hashCode} and {@code toString}, so that fields which cache their results are set in both the original and the copy. */
     private static List<Object> withCaches(List<Object> owners) {
         for (Object owner : owners) {
             try {
-                // The hash of a URL asks the name service, which blocks.
+                // URL.hashCode() must be avoided, because it performs a blocking DNS lookup.
                 boolean hasUrl =
                         Contents.fields(owner.getClass()).stream().anyMatch(each -> each.getType() == URL.class);
                 var unused = (hasUrl ? 0 : owner.hashCode()) + owner.toString();
             } catch (RuntimeException | StackOverflowError incompleteOrCyclic) {
-                // It would fail for the others too, and an overflow is slow.
+                // Stop here: the remaining objects would fail too, and stack overflows are slow.
                 LOG.trace("The hashCode or toString of a command failed", incompleteOrCyclic);
                 break;
             }
@@ -147,7 +149,7 @@ final class HiddenFields {
         return owners.stream().map(owner -> ReflectionUtils.getField(field, owner));
     }
 
-    /** Follows the fields that are written. */
+    /** Walks the object graph along the fields that Jackson writes, and collects the fields that might be lost. */
     private Survey survey(@Nullable Object root) {
         Survey survey = new Survey(new LinkedHashMap<>(), new HashSet<>(), new ArrayList<>());
         Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>(8));
@@ -189,7 +191,7 @@ final class HiddenFields {
         try {
             writing = types.writing(type);
         } catch (RuntimeException notByItself) {
-            // The property that holds it has a serializer of its own.
+            // Jackson cannot write this class by itself, so the enclosing property must have a custom serializer.
             return layout;
         }
         if (writing == null) {
@@ -228,9 +230,9 @@ final class HiddenFields {
     private enum Kind {
         /** Jackson does not write the field. */
         HIDDEN,
-        /** Jackson writes nothing of the field's class. */
+        /** Jackson writes neither this field nor any other property of the object. */
         ONLY_HIDDEN,
-        /** Jackson writes the field, unless it takes the object for one of its superclass. */
+        /** Jackson writes the field, but it is lost if Jackson treats the object as an instance of its superclass. */
         OF_SUBCLASS
     }
 

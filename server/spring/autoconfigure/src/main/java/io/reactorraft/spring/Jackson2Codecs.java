@@ -39,10 +39,13 @@ public final class Jackson2Codecs implements JsonCodecs {
     private final Map<Type, JsonCodec.LazyShape> shapes = new ConcurrentHashMap<>();
     private final ObjectMapper mapper;
 
-    /** Read what exceeds Jackson's default limits, or was written with other names for the same properties. */
+    /** Fallback mappers for JSON that exceeds Jackson's default limits, or was written with another property naming strategy. */
     private final Supplier<List<ObjectMapper>> others;
 
-    /** Jackson writes a map's key with half a surrogate pair, but reads it only from text. Released members cannot read such a key. */
+    /**
+     * Whether the fallback mappers parse a String instead of bytes. Jackson writes a map key with an unpaired surrogate, but can read it
+     * only from a String. Members of earlier releases cannot read such a key.
+     */
     private final boolean othersReadText;
 
     private final Supplier<ObjectMapper> trees;
@@ -78,7 +81,10 @@ public final class Jackson2Codecs implements JsonCodecs {
                 Jackson2Format.mapper(names), SingletonSupplier.of(() -> Jackson2Format.fallbacks(names)));
     }
 
-    /** The codecs of a {@link JsonMachine}. The released format must stay as it is. */
+    /**
+     * Returns separate codecs for a {@link JsonMachine}, because its additions, such as type ids, must not change the format of existing
+     * logs.
+     */
     Jackson2Codecs forMachines() {
         return new Jackson2Codecs(
                 Jackson2MachineFormat.addTo(mapper),

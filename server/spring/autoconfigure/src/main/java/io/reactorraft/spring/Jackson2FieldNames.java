@@ -49,7 +49,7 @@ final class Jackson2FieldNames extends DefaultAccessorNamingStrategy.Provider {
         private final AccessorNamingStrategy standard;
         private final Set<String> fields = new HashSet<>();
 
-        /** The names of the fields and constructor parameters for which the standard finds no getter or setter. */
+        /** The names of the fields and constructor parameters for which Jackson's standard naming finds no getter or setter. */
         private final Set<String> unmatched = new TreeSet<>();
 
         AfterFields(AccessorNamingStrategy standard, AnnotatedClass type) {

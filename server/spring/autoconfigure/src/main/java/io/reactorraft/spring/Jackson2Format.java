@@ -34,8 +34,8 @@ final class Jackson2Format {
     private Jackson2Format() {}
 
     /**
-     * Mappers for what the usual one cannot read. They read values of any length. The first has these names, and the others have each way
-     * in which Jackson can name properties.
+     * Returns fallback mappers for JSON that the main mapper cannot read. They have no length limits. The first uses the given naming
+     * strategy, and the others use Jackson's built-in strategies.
      */
     static List<ObjectMapper> fallbacks(@Nullable PropertyNamingStrategy names) {
         return Stream.of(
@@ -51,12 +51,12 @@ final class Jackson2Format {
                 .toList();
     }
 
-    /** Names are null for those that the class has. */
+    /** Creates the main mapper. If the naming strategy is null, properties keep their Java names. */
     static ObjectMapper mapper(@Nullable PropertyNamingStrategy names) {
         return mapper(JsonMapper.builder(), names);
     }
 
-    /** A mapper with the syntax and the limits of this one, but without its settings, which could change a tree. */
+    /** Returns a mapper for raw JSON trees. It has the given mapper's syntax and limits, but not its settings, which could alter values. */
     static ObjectMapper forTrees(ObjectMapper mapper) {
         return new ObjectMapper(mapper.getFactory().copy()).enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS);
     }
@@ -106,7 +106,9 @@ final class Jackson2Format {
             return former == null || given != null ? given : List.of(PropertyName.construct(former));
         }
 
-        /** Else {@link FormerFormats} would not be asked. */
+        /**
+         * Disables {@code ignoreUnknown}. Otherwise {@link FormerFormats} could not detect properties written with another naming strategy.
+         */
         @Override
         public JsonIgnoreProperties.Value findPropertyIgnoralByName(MapperConfig<?> config, Annotated type) {
             return super.findPropertyIgnoralByName(config, type).withoutIgnoreUnknown();

@@ -52,7 +52,9 @@ final class Jackson2MachineFormat extends NopAnnotationIntrospector {
                 : null;
     }
 
-    /** A mix-in's annotation shows only here. */
+    /**
+     * Whether the type needs an automatic type id. Checks Jackson's view of the class too, because only that includes mix-in annotations.
+     */
     private static boolean needsId(Annotated type) {
         return type instanceof AnnotatedClass
                 && !type.hasAnnotation(JsonTypeInfo.class)

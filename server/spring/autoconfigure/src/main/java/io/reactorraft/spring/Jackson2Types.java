@@ -60,8 +60,8 @@ record Jackson2Types(ObjectMapper mapper) implements JsonTypes {
         BeanDescription bean = config.introspect(resolved);
         Object reader = orFail(() -> context.findNonContextualValueDeserializer(resolved));
         List<Part> properties = new ArrayList<>();
-        // Only the deserializer knows the properties of a builder, and only the description knows those that are
-        // unwrapped or derived.
+        // Both sources are needed: only the deserializer lists a builder's properties, and only the bean description
+        // lists unwrapped or derived properties.
         if (reader instanceof BeanDeserializerBase beans) {
             beans.properties()
                     .forEachRemaining(each -> properties.add(part(each.getName(), each.getType(), each.getMember())));

@@ -38,10 +38,13 @@ public final class Jackson3Codecs implements JsonCodecs {
     private final Map<Type, JsonCodec.LazyShape> shapes = new ConcurrentHashMap<>();
     private final JsonMapper mapper;
 
-    /** Read what exceeds Jackson's default limits, or was written with other names for the same properties. */
+    /** Fallback mappers for JSON that exceeds Jackson's default limits, or was written with another property naming strategy. */
     private final Supplier<List<JsonMapper>> others;
 
-    /** Jackson writes a map's key with half a surrogate pair, but reads it only from text. Released members cannot read such a key. */
+    /**
+     * Whether the fallback mappers parse a String instead of bytes. Jackson writes a map key with an unpaired surrogate, but can read it
+     * only from a String. Members of earlier releases cannot read such a key.
+     */
     private final boolean othersReadText;
 
     private final Supplier<JsonMapper> trees;
@@ -77,7 +80,10 @@ public final class Jackson3Codecs implements JsonCodecs {
                 Jackson3Format.mapper(names), SingletonSupplier.of(() -> Jackson3Format.fallbacks(names)));
     }
 
-    /** The codecs of a {@link JsonMachine}. The released format must stay as it is. */
+    /**
+     * Returns separate codecs for a {@link JsonMachine}, because its additions, such as type ids, must not change the format of existing
+     * logs.
+     */
     Jackson3Codecs forMachines() {
         return new Jackson3Codecs(
                 Jackson3MachineFormat.addTo(mapper),

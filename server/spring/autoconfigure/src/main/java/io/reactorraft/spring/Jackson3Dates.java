@@ -8,7 +8,7 @@ import tools.jackson.databind.cfg.PackageVersion;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.util.StdDateFormat;
 
-/** Ends a {@link Date} in UTC with {@code +00:00}. Jackson 3.0 alone would write {@code Z}, and has no feature against that. */
+/** Writes the UTC offset of a {@link Date} as {@code +00:00}. Otherwise Jackson 3.0 would write {@code Z}, and no setting changes that. */
 final class Jackson3Dates extends StdDateFormat {
     private static final long serialVersionUID = 1;
 

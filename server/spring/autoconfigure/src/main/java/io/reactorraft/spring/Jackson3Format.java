@@ -42,8 +42,8 @@ final class Jackson3Format {
     private Jackson3Format() {}
 
     /**
-     * Mappers for what the usual one cannot read. They read values of any length. The first has these names, and the others have each way
-     * in which Jackson can name properties.
+     * Returns fallback mappers for JSON that the main mapper cannot read. They have no length limits. The first uses the given naming
+     * strategy, and the others use Jackson's built-in strategies.
      */
     static List<JsonMapper> fallbacks(@Nullable PropertyNamingStrategy names) {
         return Stream.of(
@@ -59,12 +59,12 @@ final class Jackson3Format {
                 .toList();
     }
 
-    /** Names are null for those that the class has. */
+    /** Creates the main mapper. If the naming strategy is null, properties keep their Java names. */
     static JsonMapper mapper(@Nullable PropertyNamingStrategy names) {
         return mapper(JsonMapper.builderWithJackson2Defaults(), names);
     }
 
-    /** A mapper with the syntax and the limits of this one, but without its settings, which could change a tree. */
+    /** Returns a mapper for raw JSON trees. It has the given mapper's syntax and limits, but not its settings, which could alter values. */
     static JsonMapper forTrees(JsonMapper mapper) {
         return JsonMapper.builder(mapper.tokenStreamFactory())
                 .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
@@ -120,7 +120,9 @@ final class Jackson3Format {
             return former == null || given != null ? given : List.of(PropertyName.construct(former));
         }
 
-        /** Else {@link FormerFormats} would not be asked. */
+        /**
+         * Disables {@code ignoreUnknown}. Otherwise {@link FormerFormats} could not detect properties written with another naming strategy.
+         */
         @Override
         public JsonIgnoreProperties.Value findPropertyIgnoralByName(MapperConfig<?> config, Annotated type) {
             return super.findPropertyIgnoralByName(config, type).withoutIgnoreUnknown();

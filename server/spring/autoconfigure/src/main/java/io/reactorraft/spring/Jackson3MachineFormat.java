@@ -21,7 +21,7 @@ final class Jackson3MachineFormat extends NopAnnotationIntrospector {
     @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = SealedTypes.PROPERTY)
     private interface WithId {}
 
-    /** Comes before Jackson's own search for the subtypes of a sealed type, which gives them other names. */
+    /** Returns a mapper with this format. It overrides Jackson's own detection of sealed subtypes, which assigns different type ids. */
     static JsonMapper addTo(JsonMapper mapper) {
         JsonMapper.Builder builder = mapper.rebuild();
         return builder.annotationIntrospector(AnnotationIntrospectorPair.create(
@@ -45,7 +45,9 @@ final class Jackson3MachineFormat extends NopAnnotationIntrospector {
                 : null;
     }
 
-    /** A mix-in's annotation shows only here. */
+    /**
+     * Whether the type needs an automatic type id. Checks Jackson's view of the class too, because only that includes mix-in annotations.
+     */
     private static boolean needsId(Annotated type) {
         return type instanceof AnnotatedClass
                 && !type.hasAnnotation(JsonTypeInfo.class)

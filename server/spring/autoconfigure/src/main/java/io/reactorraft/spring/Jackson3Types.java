@@ -57,8 +57,8 @@ record Jackson3Types(JsonMapper mapper) implements JsonTypes {
         BeanDescription bean = context.introspectBeanDescription(resolved);
         Object reader = context.findNonContextualValueDeserializer(resolved);
         List<Part> properties = new ArrayList<>();
-        // Only the deserializer knows the properties of a builder, and only the description knows those that are
-        // unwrapped or derived.
+        // Both sources are needed: only the deserializer lists a builder's properties, and only the bean description
+        // lists unwrapped or derived properties.
         if (reader instanceof BeanDeserializerBase beans) {
             beans.properties()
                     .forEachRemaining(each -> properties.add(part(each.getName(), each.getType(), each.getMember())));

@@ -16,20 +16,23 @@ interface JsonBinding<T> {
 
     T read(byte[] json);
 
-    /** These read what exceeds Jackson's default limits, or was written with other names for the same properties. */
+    /** Returns fallback readers for JSON that exceeds Jackson's default limits, or was written with another property naming strategy. */
     List<Function<byte[], T>> otherReaders();
 
     /** Reads maps, lists and plain values, whatever the mapper's settings are. */
     @Nullable
     Object readTree(byte[] json);
 
-    /** Reads them as the mapper does, which by default rounds each fraction to a double. */
+    /** Like {@link #readTree}, but with the mapper's settings, which by default round each decimal number to a double. */
     @Nullable
     Object readTreeWithSettings(byte[] json);
 
     byte[] writeTree(@Nullable Object tree);
 
-    /** A scan is cheaper than building the value, but cannot decide: binary data is exempt from the limit of strings. */
+    /**
+     * Scans the JSON cheaply for values that may exceed a parser limit. Only decoding can confirm this, because binary data is exempt from
+     * the limit for strings.
+     */
     boolean mayExceedLimit(byte[] json);
 
     /** Whether a limit of the parser caused this error. */

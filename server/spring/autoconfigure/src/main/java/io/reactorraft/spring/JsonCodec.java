@@ -24,7 +24,7 @@ final class JsonCodec<T> implements EvolvingCodec<T> {
     private final DefaultReadLimits limits;
     private final boolean isStrict;
 
-    /** {@code shapes}: those of the codecs of the same mapper. Each is computed once, since that reads class files. */
+    /** {@code shapes} caches the type descriptions for all codecs of one mapper, because computing their fingerprints reads class files. */
     JsonCodec(Type type, JsonBinding<T> binding, JsonTypes types, Map<Type, LazyShape> shapes) {
         this(
                 binding,
@@ -33,7 +33,7 @@ final class JsonCodec<T> implements EvolvingCodec<T> {
                 false);
     }
 
-    /** The shape of a type and its fingerprint, each computed at its first use. */
+    /** The description of how a type is decoded, and its fingerprint. Each is computed on first use. */
     static final class LazyShape {
         private final Supplier<JsonShape> described;
         private final Supplier<Long> fingerprint;
@@ -56,7 +56,7 @@ final class JsonCodec<T> implements EvolvingCodec<T> {
         return new JsonCodec<>(binding, shape, hiddenFields, true);
     }
 
-    /** Refuses a state of which JSON would lose a part. */
+    /** Throws an {@link IllegalArgumentException} if encoding and decoding the state would lose some of its data. */
     void requireWholeState(T state) {
         byte[] json = binding.write(state);
         T copy = read(json);
@@ -109,7 +109,10 @@ final class JsonCodec<T> implements EvolvingCodec<T> {
         hiddenFields.check(value, copy, isStrict, () -> emptyObjects(binding.readTree(json)));
     }
 
-    /** A lenient codec accepts what earlier releases accepted, such as a decimal that an {@code Object} property reads as a double. */
+    /**
+     * Throws if the re-encoded JSON has lost data. Unless the codec is strict, it tolerates what earlier releases tolerated, such as a
+     * decimal that an {@code Object} property rounds to a double.
+     */
     private void requireAll(byte[] json, byte[] again) {
         if (isStrict) {
             StoredJson.requireSame(binding.typeName(), binding.readTree(json), binding.readTree(again));
@@ -124,7 +127,7 @@ final class JsonCodec<T> implements EvolvingCodec<T> {
         return read(bytes(bytes));
     }
 
-    /** A type id is no data. */
+    /** Counts the empty objects in a JSON tree. An object that has only a type id counts as empty. */
     private long emptyObjects(@Nullable Object tree) {
         if (tree instanceof Map<?, ?> object) {
             return object.isEmpty() || shape.described.get().typeIdProperties().containsAll(object.keySet())
@@ -150,7 +153,10 @@ final class JsonCodec<T> implements EvolvingCodec<T> {
         }
     }
 
-    /** Members of earlier releases would halt at a command beyond the limits. */
+    /**
+     * Decodes a new command and enforces Jackson's read limits. Otherwise members of earlier releases would fail on it and stop applying
+     * entries.
+     */
     private T readCommand(byte[] json) {
         try {
             return binding.read(json);

@@ -20,10 +20,14 @@ import org.springframework.core.ParameterizedTypeReference;
  */
 public interface JsonCodecs {
 
-    /** Returns a lenient codec for a class. For commands, prefer {@link #strict(Class)}. */
+    /**
+     * Returns a JSON codec for a class. If a command has a field that Jackson does not write, or a property that a member of another
+     * release would drop, this codec generally accepts the command with a warning. For commands, prefer {@link #strict(Class)}, which
+     * rejects it in both cases.
+     */
     <T> Codec<T> of(Class<T> type);
 
-    /** Returns a codec for a generic type, such as {@code new ParameterizedTypeReference<List<Order>>() {}}. */
+    /** Like {@link #of(Class)}, but for a generic type, such as {@code new ParameterizedTypeReference<List<Order>>() {}}. */
     <T> Codec<T> of(ParameterizedTypeReference<T> type);
 
     /**
@@ -40,7 +44,7 @@ public interface JsonCodecs {
         return asStrict(of(type));
     }
 
-    /** Returns a {@linkplain #strict(Class) strict} codec for a generic type. */
+    /** Like {@link #strict(Class)}, but for a generic type. The codec rejects a command if some of its data would be lost. */
     default <T> Codec<T> strict(ParameterizedTypeReference<T> type) {
         return asStrict(of(type));
     }

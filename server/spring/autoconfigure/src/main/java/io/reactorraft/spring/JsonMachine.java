@@ -27,9 +27,9 @@ import org.springframework.util.function.SingletonSupplier;
  * }
  * }</pre>
  *
- * <p>Commands use a {@linkplain JsonCodecs#strict(Class) strict} codec. A sealed interface or abstract class needs no
- * annotations, because the property {@code @type} stores the simple name of the value's class. Logs and snapshots keep
- * that name, so if you rename a class, add {@code @JsonTypeName} with its former name. Tests can create the state
+ * <p>Commands use a {@linkplain JsonCodecs#strict(Class) strict} codec, which rejects a command if some of its data would be lost. A sealed
+ * interface or abstract class needs no annotations, because the property {@code @type} stores the simple name of the value's class. Logs
+ * and snapshots keep that name, so if you rename a class, add {@code @JsonTypeName} with its former name. Tests can create the state
  * machine with {@code new}, without a Spring context.
  *
  * @param <S> the type of the state, which must be immutable
@@ -99,7 +99,7 @@ public abstract class JsonMachine<S, C, R> extends PureMachine<S, C, R> {
         return ParameterizedTypeReference.forType(type);
     }
 
-    /** The same type without variables, which a class between the two may have declared. */
+    /** Resolves the type's variables, which a class between {@code JsonMachine} and the concrete subclass may have declared. */
     private static ResolvableType resolved(ResolvableType type, Class<?> machine) {
         Class<?> raw = type.resolve();
         if (raw == null) {

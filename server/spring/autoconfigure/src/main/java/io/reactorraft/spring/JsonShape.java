@@ -44,15 +44,17 @@ import org.springframework.util.DigestUtils;
 import org.springframework.util.ReflectionUtils;
 
 /**
- * What a mapper reads for a type. Code decides that too, as when a constructor checks its arguments, so the class files count: those in the
- * package of each class that is read. A needless difference costs a round trip, but a missed one switches the guard off.
+ * Describes how a mapper decodes a type. Members compare fingerprints of this description, and a member whose fingerprint differs is asked
+ * to test-decode a command before it is proposed. Code affects decoding too, as when a constructor checks its arguments, so the fingerprint
+ * covers the class files in the package of each decoded class. A needless difference only costs a round trip, but a missed difference skips
+ * the check.
  *
  * @param description what the mapper knows about the types, which its modules and mix-ins can change
- * @param code one class of each package that counts
+ * @param code one class of each package that the fingerprint covers
  * @param typeIdProperties the names of the properties that hold type ids
  */
 record JsonShape(String description, List<Class<?>> code, Set<String> typeIdProperties) {
-    /** A generic type can expand without end. */
+    /** Limits the number of described types, because a recursive generic type can expand without end. */
     static final int MAX_TYPES = 1_000;
 
     private static final List<Class<? extends Annotation>> ANNOTATIONS = List.of(
@@ -80,7 +82,7 @@ record JsonShape(String description, List<Class<?>> code, Set<String> typeIdProp
                 Set.copyOf(description.typeIdProperties));
     }
 
-    /** Reads files, so it blocks. */
+    /** Hashes the description and the class files. Blocks while it reads the files. */
     long fingerprint() {
         // A sum does not depend on the order of the files.
         long sum = hash(description.getBytes(StandardCharsets.UTF_8));
@@ -95,7 +97,7 @@ record JsonShape(String description, List<Class<?>> code, Set<String> typeIdProp
             }
             return sum;
         } catch (IOException | RuntimeException unreadable) {
-            // Nothing is known about this code, so no other process may seem to have the same.
+            // The code is unknown, so return a fingerprint that matches no other process.
             LoggerFactory.getLogger(JsonShape.class)
                     .warn("Other members read each command first, because class files cannot be read", unreadable);
             return System.nanoTime();

@@ -25,12 +25,12 @@ interface JsonTypes {
 
     Class<?> classOf(Type type);
 
-    /** The types of its keys and its contents, and its type arguments. */
+    /** Returns the key type and element type of a container type, and the type arguments. */
     List<Type> parameters(Type type);
 
     Reading reading(Type type);
 
-    /** Returns null for a class that is not written property by property. */
+    /** Returns which fields and methods Jackson writes, or null for a class that is not written property by property. */
     @Nullable
     Writing writing(Class<?> type);
 

@@ -7,8 +7,8 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Runs a method only on the instance that is the group's leader. On a class, the annotation applies to all methods that
- * other classes can call. This job runs once a night, on one instance:
+ * Runs a method only on the instance that is the Raft group's leader. On a class, the annotation applies to all methods that other classes
+ * can call. This job runs once a night, on one instance:
  *
  * <pre>
  * &#64;LeaderOnly
@@ -18,8 +18,8 @@ import java.lang.annotation.Target;
  * }
  * </pre>
  *
- * <p>With a name, as in {@code @LeaderOnly("invoices")}, the method runs on the instance that holds that named
- * leadership. Use different names to spread jobs over your instances. The name may contain placeholders and
+ * <p>With a name, as in {@code @LeaderOnly("invoices")}, the method runs on the instance that holds that named leadership, which is a
+ * separate election among the instances. Use different names to spread jobs over your instances. The name may contain placeholders and
  * expressions, as in {@code @LeaderOnly("sync-${region}")}.
  *
  * <p>On the other instances, a call does nothing and returns null, an empty {@code Optional}, or an empty publisher. A
@@ -31,9 +31,9 @@ import java.lang.annotation.Target;
  * with {@code reactor-raft.jobs.memory=true}. If jobs are not recorded, each instance has its own timer, and only the
  * leader's calls do the work.
  *
- * <p>A returned publisher is subscribed to only while this instance is the leader, and is cancelled when it loses the
- * leadership. However, if only the group's database lease expires, a run of a remembered job continues for as long as
- * this instance's session lasts.
+ * <p>A returned publisher is subscribed to only while this instance is the leader, and is cancelled when it loses the leadership. However,
+ * if only the group's lease in its discovery database expires, a run of a remembered job continues for as long as this instance's session
+ * lasts.
  *
  * <p>A method that does not return a publisher runs to completion even if the leadership is lost, so calls on two
  * instances may overlap. If that is harmful, read {@link RaftLeadership#current} once at the start of the method, and
@@ -49,7 +49,7 @@ import java.lang.annotation.Target;
 @Retention(RetentionPolicy.RUNTIME)
 public @interface LeaderOnly {
 
-    /** The name of the leadership that the method needs. By default, the method needs the leadership of the group. */
+    /** The name of a separate election, whose winner runs the method. By default, the method runs on the Raft leader. */
     String value() default "";
 
     /**
@@ -70,7 +70,9 @@ public @interface LeaderOnly {
      */
     int repeats() default 0;
 
-    /** How many times a failed run is retried, even across a leader change: 0 to 100. Later firings wait meanwhile. */
+    /**
+     * How many times a run is retried after an exception or a timeout, even across a leader change: 0 to 100. Later firings wait meanwhile.
+     */
     int retries() default 0;
 
     /** The delay before each retry, with a unit. The default is {@code 10s}. Supports placeholders and expressions. */

@@ -3,7 +3,7 @@ package io.reactorraft.spring;
 import io.reactorraft.Leadership;
 
 /**
- * An application event that is published when this instance becomes the leader.
+ * An application event that is published when this instance becomes the Raft leader.
  *
  * @param leadership the new leadership, whose term is a fencing token
  */

@@ -5,18 +5,18 @@ import io.reactorraft.RaftNode;
 import reactor.core.publisher.Flux;
 
 /**
- * Reports whether this instance is the leader. {@link LeaderOnly} and the leadership events use the bean of this type,
- * which a test or an application can replace.
+ * Reports whether this instance is the Raft leader. {@link LeaderOnly} and the leadership events use the bean of this type, which a test or
+ * an application can replace.
  */
 public interface RaftLeadership {
 
-    /** Returns the current leadership. Never blocks. */
+    /** Returns this instance's view of the Raft leader and term. Never blocks. */
     Leadership current();
 
     /** Emits the current leadership and each change. Completes when shutdown starts or the node terminates. */
     Flux<Leadership> changes();
 
-    /** Returns whether this instance is currently the leader. */
+    /** Returns whether this instance is currently the Raft leader. */
     default boolean isLeader() {
         return current().leading();
     }

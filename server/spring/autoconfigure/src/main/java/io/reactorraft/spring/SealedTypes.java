@@ -15,7 +15,7 @@ final class SealedTypes {
 
     private SealedTypes() {}
 
-    /** A type that says by an annotation how it is read is left alone. So is a type of the JDK, some of which are sealed. */
+    /** Whether the type is sealed and needs an automatic type id. JDK types and types whose annotations define their decoding do not. */
     static boolean needsId(Class<?> type) {
         return type.isSealed()
                 && Modifier.isAbstract(type.getModifiers())

@@ -16,19 +16,19 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.util.ReflectionUtils;
 
 /**
- * Finds what a state has beyond its JSON: a comparator, a time zone, or the class of a value that is declared as {@code Object}. Only a
- * member that loads a snapshot would lose that, and would then decide otherwise than the rest. Commands need no such check, because every
- * member decodes them. The search covers records, collections and maps.
+ * Finds traits of a state that JSON does not preserve: a comparator, a time zone, or the class of a value that is declared as
+ * {@code Object}. Only a member that loads a snapshot loses these traits, and could then apply commands differently from the other members.
+ * Commands need no such check, because every member decodes them. The search covers records, collections and maps.
  */
 final class StateTraits {
-    /** How often each trait occurs. Sets and maps may list their elements in any order. */
+    /** Counts each comparator, time zone and value class. Counts are compared because the order in sets and maps may change. */
     private final Map<String, Integer> counts = new TreeMap<>();
 
     private StateTraits(Object state) {
         add("the state", state);
     }
 
-    /** Throws an {@link IllegalArgumentException} if the decoded copy lacks such a trait of the state. */
+    /** Throws an {@link IllegalArgumentException} if the decoded copy has lost a comparator, a time zone or a value's class. */
     static void requireSame(Object state, Object copy) {
         Map<String, Integer> kept = new StateTraits(copy).counts;
         new StateTraits(state).counts.forEach((trait, count) -> {

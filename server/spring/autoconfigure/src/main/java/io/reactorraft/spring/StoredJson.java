@@ -37,13 +37,13 @@ final class StoredJson {
                         escape.group(1) == null ? "$0" : String.valueOf((char) Integer.parseInt(escape.group(1), 16)));
     }
 
-    /** Whether a module of Jackson brings further types. Others change names, for instance by the annotations of XML. */
+    /** Whether a Jackson module only adds support for more types. Other modules may rename properties, for example by XML annotations. */
     static boolean isForTypes(Class<?> module) {
         return FOR_TYPES.matcher(module.getName()).matches();
     }
 
     /**
-     * Refuses a value that JSON would lose a part of. Times may change their offset, and sets their order.
+     * Throws an {@link IllegalArgumentException} if a JSON round trip has lost data. Changed time offsets and element orders are tolerated.
      *
      * @param written the value as JSON has it
      * @param again the same after it was read and written once more
@@ -58,7 +58,7 @@ final class StoredJson {
         }
     }
 
-    /** Also refuses a value in which a property was left out, and then got something else than nothing, zero or false. */
+    /** Like {@link #requireAll}, but also throws if an omitted property is decoded to anything other than null, empty, zero or false. */
     static void requireSame(String type, @Nullable Object written, @Nullable Object again) {
         requireAll(type, written, again);
         requireNoDefaults(type, "", written, again);
@@ -82,7 +82,7 @@ final class StoredJson {
         return Objects.equals(one, other) || Objects.equals(plain(one), plain(other));
     }
 
-    /** The path of what is missing or different; null: nothing is. */
+    /** Returns the path of the first value that is missing or different after the round trip, or null if there is none. */
     private static @Nullable String lost(String path, @Nullable Object written, @Nullable Object again) {
         if (written instanceof Map<?, ?> before && again instanceof Map<?, ?> after) {
             return before.entrySet().stream()
@@ -98,7 +98,7 @@ final class StoredJson {
         return path.isEmpty() ? String.valueOf(key) : path + "." + key;
     }
 
-    /** Equal for equal meanings. */
+    /** Normalises a JSON value for comparison, ignoring the order of elements, the format of numbers and the offset of times. */
     private static @Nullable Object plain(@Nullable Object value) {
         if (value instanceof List<?> list) {
             Map<Object, Integer> counts = new HashMap<>();
@@ -124,7 +124,7 @@ final class StoredJson {
         }
     }
 
-    /** Finds a constant that Jackson 3 wrote by its {@code toString()}; null: there is none. */
+    /** Returns the enum constant that Jackson 3 wrote as its {@code toString()}, or null if there is none. */
     static @Nullable Object constant(Class<?> type, String text) {
         Object[] constants = type.getEnumConstants();
         return constants == null
@@ -135,7 +135,7 @@ final class StoredJson {
                         .orElse(null);
     }
 
-    /** Finds a constant by its number. Jackson 3 counts months from 1, and all others from 0; null: there is none. */
+    /** Returns the enum constant with this number, or null. Jackson 3 counts months from 1, and all other enums from 0. */
     static @Nullable Object constant(Class<?> type, Number number) {
         Object[] constants = type.getEnumConstants();
         int index = number.intValue() - (type == Month.class ? 1 : 0);
@@ -143,10 +143,10 @@ final class StoredJson {
     }
 
     /**
-     * Says why a property is unknown that has the name of a known one, written otherwise: {@code unit_count} where the class has
-     * {@code unitCount}. To pass over it would change the state in silence.
+     * Returns an error message if an unknown property is a known property under another naming strategy, such as {@code unit_count} for
+     * {@code unitCount}. Ignoring such a property would silently change the state.
      *
-     * @return null: it is another property, which an earlier version of the class had
+     * @return null if no known property matches, for example because only an earlier version of the class had the property
      */
     static @Nullable String otherNaming(String unknown, @Nullable Collection<Object> known) {
         String name = bare(unknown);
