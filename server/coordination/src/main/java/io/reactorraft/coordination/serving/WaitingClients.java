@@ -43,11 +43,6 @@ final class WaitingClients implements StateListener {
         });
     }
 
-    /** How many requests wait here. */
-    int size() {
-        return waiting.size();
-    }
-
     /** The node has ended. */
     void end() {
         ended = true;

@@ -37,16 +37,8 @@ public final class Digest {
         return this;
     }
 
-    Digest add(byte[] bytes) {
-        return add(ByteBuffer.wrap(bytes));
-    }
-
-    public Digest add(ByteString bytes) {
-        return add(bytes.asReadOnlyByteBuffer());
-    }
-
-    private Digest add(ByteBuffer bytes) {
-        bytes.order(ByteOrder.LITTLE_ENDIAN);
+    public Digest add(ByteString value) {
+        ByteBuffer bytes = value.asReadOnlyByteBuffer().order(ByteOrder.LITTLE_ENDIAN);
         add(bytes.remaining()); // the length makes ("ab", "c") differ from ("a", "bc")
         while (bytes.remaining() >= Long.BYTES) {
             state = Long.rotateLeft((state ^ bytes.getLong()) * SPREAD, 29) * SPREAD_AGAIN;

@@ -125,10 +125,6 @@ public final class Connections {
         return leaderships.asFlux().onBackpressureLatest().doFirst(() -> loop.schedule(this::start));
     }
 
-    boolean isClosed() {
-        return isClosed;
-    }
-
     public Mono<Void> closed() {
         return closed.asMono();
     }
