@@ -1,7 +1,5 @@
 package io.reactorraft.internal.node;
 
-import io.reactorraft.Applied;
-import io.reactorraft.Committed;
 import io.reactorraft.Consistency;
 import io.reactorraft.Ending;
 import io.reactorraft.Leadership;
@@ -11,7 +9,6 @@ import io.reactorraft.RaftException;
 import io.reactorraft.RaftNode;
 import io.reactorraft.RaftPart;
 import io.reactorraft.RaftStatus;
-import io.reactorraft.Session;
 import io.reactorraft.SnapshotMeta;
 import io.reactorraft.StateMachine;
 import io.reactorraft.internal.apply.Applier;
@@ -31,9 +28,6 @@ import io.reactorraft.proto.ForwardReply;
 import io.reactorraft.proto.ForwardRequest;
 import io.reactorraft.proto.LeaseQuestion;
 import io.reactorraft.proto.LeaseReport;
-import io.reactorraft.stream.Position;
-import io.reactorraft.stream.Positioned;
-import io.reactorraft.stream.Update;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.Set;
@@ -51,7 +45,7 @@ import reactor.core.publisher.Mono;
  * ({@link NodeComponents}) that does the work. {@link NodeStart} says how the node starts, and {@link NodeStop} how it
  * ends.
  */
-public final class LocalNode<C, R> implements RaftNode<C, R> {
+public final class LocalNode<C, R> extends PartBackedNode<C, R> {
     private final NodeContext node;
     private final NodeComponents<C, R> parts;
     private final LocalPart<?, C, R> own;
@@ -170,28 +164,8 @@ public final class LocalNode<C, R> implements RaftNode<C, R> {
     }
 
     @Override
-    public Mono<Applied<R>> propose(C command) {
-        return own.propose(command);
-    }
-
-    @Override
-    public Flux<Applied<R>> proposeAll(Publisher<? extends C> commands) {
-        return own.proposeAll(commands);
-    }
-
-    @Override
-    public Mono<Session<C, R>> session() {
-        return own.session();
-    }
-
-    @Override
     public <S extends StateMachine<A, B>, A, B> RaftPart<S, A, B> part(Class<S> type) {
         return LocalPart.of(parts, type);
-    }
-
-    @Override
-    public Mono<Void> skip(long index) {
-        return skip(index, Set.of());
     }
 
     @Override
@@ -244,37 +218,6 @@ public final class LocalNode<C, R> implements RaftNode<C, R> {
         return parts.reader().read(consistency, index -> index);
     }
 
-    @Override
-    public <T> Flux<T> watch(Supplier<? extends @Nullable T> query) {
-        return own.watch(machine -> query.get());
-    }
-
-    @Override
-    public <S extends @Nullable Object> Flux<Update<S, C>> follow(
-            @Nullable Position after, Supplier<? extends S> state) {
-        return own.follow(after, machine -> state.get());
-    }
-
-    @Override
-    public Flux<Committed<C>> committed(Position after) {
-        return own.committed(after);
-    }
-
-    @Override
-    public <T extends @Nullable Object> Mono<Positioned<T>> readAt(Supplier<? extends T> query) {
-        return own.readAt(state -> query.get());
-    }
-
-    @Override
-    public <T extends @Nullable Object> Mono<Positioned<T>> readAt(Position atLeast, Supplier<? extends T> query) {
-        return own.readAt(atLeast, state -> query.get());
-    }
-
-    @Override
-    public Mono<Positioned<R>> proposeAt(C command) {
-        return own.proposeAt(command);
-    }
-
     /** For the node that runs this one as one of its memberships, as are the methods below. */
     public GroupMembers groupMembers() {
         return parts.members();
@@ -284,6 +227,7 @@ public final class LocalNode<C, R> implements RaftNode<C, R> {
         return parts.applier();
     }
 
+    @Override
     public RaftPart<?, C, R> ownPart() {
         return own;
     }

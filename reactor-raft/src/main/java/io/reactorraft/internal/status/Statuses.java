@@ -9,14 +9,14 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /** Builds the status of a node for the times when its loop does not produce one. */
-final class Statuses {
+public final class Statuses {
     private static final Set<Alarm.Kind> OF_HANGING_WORK =
             Set.of(Alarm.Kind.SLOW_APPLY, Alarm.Kind.DISK_STALLED, Alarm.Kind.SUBSCRIBER_BLOCKS);
 
     private Statuses() {}
 
     /** The status of a node that has not read its log yet, or searches for its group. */
-    static RaftStatus withoutLog(Leadership leadership, List<Alarm> alarms, long takenNanos) {
+    public static RaftStatus withoutLog(Leadership leadership, List<Alarm> alarms, long takenNanos) {
         return new RaftStatus(leadership, 0, 0, 0, 0, List.of(), alarms, null, takenNanos);
     }
 
@@ -45,7 +45,7 @@ final class Statuses {
         return with(status, status.leadership(), status.alarms(), nanos);
     }
 
-    private static RaftStatus with(RaftStatus status, Leadership leadership, List<Alarm> alarms, long takenNanos) {
+    public static RaftStatus with(RaftStatus status, Leadership leadership, List<Alarm> alarms, long takenNanos) {
         return new RaftStatus(
                 leadership,
                 status.firstIndex(),

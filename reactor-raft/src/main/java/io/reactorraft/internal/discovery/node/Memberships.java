@@ -21,6 +21,7 @@ import io.reactorraft.internal.leadership.HandoverDrains;
 import io.reactorraft.internal.node.LocalNode;
 import io.reactorraft.internal.state.DiskStore;
 import io.reactorraft.internal.state.Machines;
+import io.reactorraft.internal.status.Statuses;
 import io.reactorraft.proto.GroupOrigin;
 import java.time.Duration;
 import java.time.Instant;
@@ -380,21 +381,13 @@ final class Memberships<C, R> implements SelfManagedGroup, MembershipRun.Owner<C
         LocalNode<C, R> member = current.member();
         List<Alarm> alarms = instanceState.reports().alarms();
         if (member == null) {
-            return new RaftStatus(withoutLeader(highestTerm), 0, 0, 0, 0, List.of(), alarms, null, instance.nanoTime());
+            return Statuses.withoutLog(withoutLeader(highestTerm), alarms, instance.nanoTime());
         }
         RaftStatus status = member.status();
-        return new RaftStatus(
+        return Statuses.with(
+                status,
                 withRisingTerm(status.leadership()),
-                status.firstIndex(),
-                status.lastIndex(),
-                status.commitIndex(),
-                status.appliedIndex(),
-                status.peers(),
                 Stream.concat(status.alarms().stream(), alarms.stream()).toList(),
-                status.timers(),
-                status.parts(),
-                status.rules(),
-                status.catchUps(),
                 status.takenNanos());
     }
 

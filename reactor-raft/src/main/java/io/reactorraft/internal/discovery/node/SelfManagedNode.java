@@ -1,7 +1,5 @@
 package io.reactorraft.internal.discovery.node;
 
-import io.reactorraft.Applied;
-import io.reactorraft.Committed;
 import io.reactorraft.Consistency;
 import io.reactorraft.Ending;
 import io.reactorraft.Leadership;
@@ -10,7 +8,6 @@ import io.reactorraft.RaftNode;
 import io.reactorraft.RaftPart;
 import io.reactorraft.RaftStatus;
 import io.reactorraft.SelfManagedGroup;
-import io.reactorraft.Session;
 import io.reactorraft.SnapshotMeta;
 import io.reactorraft.StateMachine;
 import io.reactorraft.internal.context.LastWork;
@@ -20,12 +17,10 @@ import io.reactorraft.internal.discovery.Instance;
 import io.reactorraft.internal.discovery.InstanceServices;
 import io.reactorraft.internal.discovery.InstanceSettings;
 import io.reactorraft.internal.node.LocalNode;
+import io.reactorraft.internal.node.PartBackedNode;
 import io.reactorraft.internal.standalone.NoTransport;
 import io.reactorraft.internal.state.Machines;
 import io.reactorraft.internal.threads.NodeThreads;
-import io.reactorraft.stream.Position;
-import io.reactorraft.stream.Positioned;
-import io.reactorraft.stream.Update;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
@@ -50,7 +45,7 @@ import reactor.core.scheduler.Scheduler;
  *
  * <p><b>Threads.</b> Any.
  */
-public final class SelfManagedNode<C, R> implements RaftNode<C, R> {
+public final class SelfManagedNode<C, R> extends PartBackedNode<C, R> {
 
     private final Instance instance;
     private final Memberships<C, R> memberships;
@@ -92,6 +87,11 @@ public final class SelfManagedNode<C, R> implements RaftNode<C, R> {
     @SuppressWarnings("unchecked") // every member has the state machines of this node
     private static <C, R> RaftPart<StateMachine<C, R>, C, R> ownPartOf(LocalNode<?, ?> member) {
         return (RaftPart<StateMachine<C, R>, C, R>) member.ownPart();
+    }
+
+    @Override
+    protected RaftPart<?, C, R> ownPart() {
+        return own;
     }
 
     @Override
@@ -173,30 +173,10 @@ public final class SelfManagedNode<C, R> implements RaftNode<C, R> {
     }
 
     @Override
-    public Mono<Applied<R>> propose(C command) {
-        return own.propose(command);
-    }
-
-    @Override
-    public Flux<Applied<R>> proposeAll(Publisher<? extends C> commands) {
-        return own.proposeAll(commands);
-    }
-
-    @Override
-    public Mono<Session<C, R>> session() {
-        return own.session();
-    }
-
-    @Override
     public <S extends StateMachine<A, B>, A, B> RaftPart<S, A, B> part(Class<S> type) {
         // This call throws at once if the node has no such part, even while there is no member.
         instance.machines().partOf(type);
         return new SelfManagedPart<>(requests, lastWork, member -> member.part(type));
-    }
-
-    @Override
-    public Mono<Void> skip(long index) {
-        return skip(index, Set.of());
     }
 
     @Override
@@ -246,37 +226,6 @@ public final class SelfManagedNode<C, R> implements RaftNode<C, R> {
     @Override
     public Mono<Long> readIndex(Consistency consistency) {
         return requests.mono(member -> member.readIndex(consistency));
-    }
-
-    @Override
-    public <T> Flux<T> watch(Supplier<? extends @Nullable T> query) {
-        return own.watch(machine -> query.get());
-    }
-
-    @Override
-    public <S extends @Nullable Object> Flux<Update<S, C>> follow(
-            @Nullable Position after, Supplier<? extends S> state) {
-        return own.follow(after, machine -> state.get());
-    }
-
-    @Override
-    public Flux<Committed<C>> committed(Position after) {
-        return own.committed(after);
-    }
-
-    @Override
-    public <T extends @Nullable Object> Mono<Positioned<T>> readAt(Supplier<? extends T> query) {
-        return own.readAt(state -> query.get());
-    }
-
-    @Override
-    public <T extends @Nullable Object> Mono<Positioned<T>> readAt(Position atLeast, Supplier<? extends T> query) {
-        return own.readAt(atLeast, state -> query.get());
-    }
-
-    @Override
-    public Mono<Positioned<R>> proposeAt(C command) {
-        return own.proposeAt(command);
     }
 
     /** Returns the member of the latest membership, even if it joins or has ended. Returns null during a search. */
