@@ -1,10 +1,10 @@
 package io.reactorraft.spring.boot.internal.client;
 
+import io.reactorraft.spring.boot.internal.lifecycle.LeadershipLifecycle;
 import io.reactorraft.spring.boot.internal.lifecycle.Leaving;
 import io.reactorraft.spring.boot.internal.lifecycle.Shutdown;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
-import org.springframework.context.SmartLifecycle;
 import reactor.core.publisher.Mono;
 
 /**
@@ -12,7 +12,7 @@ import reactor.core.publisher.Mono;
  * leaderships when all else has started, and gives them up before all else stops. The client keeps its locks until
  * {@code NodeShutdown} closes it.
  */
-public final class ClientLifecycle implements SmartLifecycle {
+public final class ClientLifecycle extends LeadershipLifecycle {
     /** So no job misses its first run. An application starts without its servers, too, and its health says why they do not answer. */
     private static final Duration FIRST_DECISIONS = Duration.ofSeconds(5);
 
@@ -20,7 +20,6 @@ public final class ClientLifecycle implements SmartLifecycle {
     private final @Nullable ApplicationLeadership leadership;
     private final Shutdown shutdown;
     private final Leaving leaving;
-    private volatile boolean running;
 
     /** {@code leadership}: null if the application has a {@code RaftLeadership} of its own. */
     public ClientLifecycle(
@@ -33,7 +32,7 @@ public final class ClientLifecycle implements SmartLifecycle {
 
     /** On the main thread, which may wait. */
     @Override
-    public void start() {
+    protected void onStart() {
         if (leadership != null) {
             leadership.stand();
         }
@@ -45,38 +44,13 @@ public final class ClientLifecycle implements SmartLifecycle {
                 .timeout(FIRST_DECISIONS, Mono.empty())
                 .onErrorComplete()
                 .block();
-        running = true;
     }
 
     @Override
-    public void stop() {
-        stop(() -> {});
-    }
-
-    @Override
-    public void stop(Runnable callback) {
-        running = false;
+    protected Mono<Void> giveUpLeadership() {
         shutdown.begin();
         shutdown.beforeNodeStops(leaving::awaitLastCalls);
-        leaving.begin(leadership == null ? Mono.empty() : Mono.fromRunnable(leadership::withdraw))
-                .onErrorComplete() // is logged there
-                .doFinally(signal -> callback.run())
-                .subscribe();
-    }
-
-    @Override
-    public boolean isRunning() {
-        return running;
-    }
-
-    /** What starts last stops first. */
-    @Override
-    public int getPhase() {
-        return Integer.MAX_VALUE;
-    }
-
-    /** For Spring 7, which pauses the contexts of tests: leaderships that were given up are not wanted again. */
-    public boolean isPauseable() {
-        return false;
+        return leaving.begin(leadership == null ? Mono.empty() : Mono.fromRunnable(leadership::withdraw))
+                .onErrorComplete(); // is logged there
     }
 }

@@ -4,30 +4,23 @@ import io.reactorraft.client.ClientStatus;
 import io.reactorraft.client.ClusterLeadership;
 import io.reactorraft.client.RaftClient;
 import io.reactorraft.spring.boot.internal.form.HealthReport;
-import io.reactorraft.spring.boot.internal.form.KeepAlive;
 import io.reactorraft.spring.boot.internal.form.Runner;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.beans.factory.DisposableBean;
-import org.springframework.context.SmartLifecycle;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /** Keeps the process alive while the client runs, reports the client's health, and closes the client after all else. */
-public final class ClientRunner implements Runner, SmartLifecycle, DisposableBean {
+public final class ClientRunner extends Runner {
     private static final Logger LOG = LoggerFactory.getLogger(ClientRunner.class);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
     private final RaftClient client;
     private final Duration stopGrace;
     private final boolean keepsAlive;
-    private final KeepAlive keepAlive = new KeepAlive();
-    private volatile boolean inItsPhase;
-    private volatile boolean pastItsPhase;
-    private volatile boolean ended;
 
     public ClientRunner(RaftClient client, Duration stopGrace, boolean keepsAlive) {
         this.client = client;
@@ -37,14 +30,14 @@ public final class ClientRunner implements Runner, SmartLifecycle, DisposableBea
 
     @Override
     public void start() {
-        if (ended) {
+        if (hasEnded()) {
             throw new IllegalStateException(
                     "The Raft client was closed with its application context, and cannot start again."
                             + " Close this context and make a new one.");
         }
-        inItsPhase = true;
+        super.start();
         if (keepsAlive) {
-            keepAlive.begin();
+            keepProcessAlive();
         }
     }
 
@@ -90,8 +83,7 @@ public final class ClientRunner implements Runner, SmartLifecycle, DisposableBea
 
     @Override
     public Mono<Void> end() {
-        ended = true;
-        keepAlive.end();
+        markEnded();
         return client.close()
                 .timeout(stopGrace)
                 .doOnError(failed -> LOG.warn(
@@ -99,41 +91,11 @@ public final class ClientRunner implements Runner, SmartLifecycle, DisposableBea
                 .onErrorComplete();
     }
 
-    @Override
-    public boolean hasEnded() {
-        return ended;
-    }
-
-    @Override
-    public boolean isPastItsPhase() {
-        return pastItsPhase;
-    }
-
     /** The start of the application may fail before anybody else would close the client. */
     @Override
     public void destroy() {
-        if (!ended) {
+        if (!hasEnded()) {
             end().toFuture().join();
         }
-    }
-
-    @Override
-    public void stop() {
-        pastItsPhase = true;
-    }
-
-    @Override
-    public boolean isRunning() {
-        return inItsPhase && !pastItsPhase && !ended;
-    }
-
-    @Override
-    public int getPhase() {
-        return Integer.MIN_VALUE;
-    }
-
-    /** For Spring 7, which pauses the contexts of tests: a client that was closed cannot start again. */
-    public boolean isPauseable() {
-        return false;
     }
 }

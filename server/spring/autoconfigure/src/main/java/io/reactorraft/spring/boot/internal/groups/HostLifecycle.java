@@ -2,12 +2,12 @@ package io.reactorraft.spring.boot.internal.groups;
 
 import io.reactorraft.RaftHost;
 import io.reactorraft.RaftNode;
+import io.reactorraft.spring.boot.internal.lifecycle.LeadershipLifecycle;
 import io.reactorraft.spring.boot.internal.node.Handover;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.ApplicationArguments;
 import org.springframework.boot.ApplicationRunner;
-import org.springframework.context.SmartLifecycle;
 import org.springframework.core.Ordered;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -16,13 +16,12 @@ import reactor.core.publisher.Mono;
  * Keeps the application unready until the nodes of its host have started. Hands their leaderships over before everything else stops. The
  * nodes continue as followers, so requests under way get their answers.
  */
-public final class HostLifecycle implements SmartLifecycle, ApplicationRunner, Ordered {
+public final class HostLifecycle extends LeadershipLifecycle implements ApplicationRunner, Ordered {
     private final RaftHost host;
     private final HostRunner runner;
     private final @Nullable RaftNode<?, ?> ofApplication;
     private final Duration grace;
     private final boolean hasRunners;
-    private volatile boolean running;
 
     /**
      * A life cycle that has not started.
@@ -44,11 +43,10 @@ public final class HostLifecycle implements SmartLifecycle, ApplicationRunner, O
     }
 
     @Override
-    public void start() {
+    protected void onStart() {
         if (!hasRunners) {
             runner.awaitStarted();
         }
-        running = true;
     }
 
     @Override
@@ -57,19 +55,12 @@ public final class HostLifecycle implements SmartLifecycle, ApplicationRunner, O
     }
 
     @Override
-    public void stop() {
-        stop(() -> {});
-    }
-
-    @Override
-    public void stop(Runnable callback) {
-        running = false;
-        Flux.fromIterable(host.nodes().values())
+    protected Mono<Void> giveUpLeadership() {
+        return Flux.fromIterable(host.nodes().values())
                 .filter(node -> !isOfApplication(node))
                 .flatMap(HostLifecycle::handOver, Integer.MAX_VALUE)
                 .take(grace)
-                .doFinally(signal -> callback.run())
-                .subscribe();
+                .then();
     }
 
     /** By its ids, since the bean may be a proxy. */
@@ -87,25 +78,9 @@ public final class HostLifecycle implements SmartLifecycle, ApplicationRunner, O
                 .onErrorComplete();
     }
 
-    @Override
-    public boolean isRunning() {
-        return running;
-    }
-
-    /** What starts last stops first. */
-    @Override
-    public int getPhase() {
-        return Integer.MAX_VALUE;
-    }
-
     /** Before the application's own runners. */
     @Override
     public int getOrder() {
         return HIGHEST_PRECEDENCE;
-    }
-
-    /** For Spring 7, which pauses the contexts of tests: a node that has prepared to stop gets no leadership back. */
-    public boolean isPauseable() {
-        return false;
     }
 }

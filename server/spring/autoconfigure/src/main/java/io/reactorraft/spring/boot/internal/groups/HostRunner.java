@@ -4,7 +4,6 @@ import io.reactorraft.RaftHost;
 import io.reactorraft.RaftNode;
 import io.reactorraft.spring.boot.InvalidRaftPropertyException;
 import io.reactorraft.spring.boot.internal.form.HealthReport;
-import io.reactorraft.spring.boot.internal.form.KeepAlive;
 import io.reactorraft.spring.boot.internal.form.Runner;
 import io.reactorraft.spring.boot.internal.lifecycle.Shutdown;
 import io.reactorraft.spring.boot.internal.node.NodeHealth;
@@ -14,8 +13,6 @@ import java.util.List;
 import java.util.Objects;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.beans.factory.DisposableBean;
-import org.springframework.context.SmartLifecycle;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -25,18 +22,14 @@ import reactor.core.publisher.Mono;
  * <p>A failed node neither fails the start nor ends the application, since the other groups still serve, and the application may build
  * the node again.
  */
-public final class HostRunner implements Runner, SmartLifecycle, DisposableBean {
+public final class HostRunner extends Runner {
     private static final Logger LOG = LoggerFactory.getLogger(HostRunner.class);
 
     private final RaftHost host;
     private final Shutdown shutdown;
     private final Duration startTimeout;
     private final boolean keepsAlive;
-    private final KeepAlive keepAlive = new KeepAlive();
     private volatile List<RaftNode<?, ?>> first = List.of();
-    private volatile boolean inItsPhase;
-    private volatile boolean pastItsPhase;
-    private volatile boolean stopped;
 
     public HostRunner(RaftHost host, Shutdown shutdown, Duration startTimeout, boolean keepsAlive) {
         this.host = host;
@@ -51,14 +44,14 @@ public final class HostRunner implements Runner, SmartLifecycle, DisposableBean 
 
     @Override
     public void start() {
-        if (pastItsPhase) {
+        if (isPastItsPhase()) {
             throw new IllegalStateException(
                     "The RaftHost was stopped with its application context, and cannot start again."
                             + " Close this context and make a new one.");
         }
-        inItsPhase = true;
+        super.start();
         if (keepsAlive) {
-            keepAlive.begin();
+            keepProcessAlive();
         }
         first = List.copyOf(host.nodes().values());
         NodeRunner.asLibrary(() -> first.forEach(node -> node.start().subscribe(nothing -> {}, failed -> {})));
@@ -105,33 +98,22 @@ public final class HostRunner implements Runner, SmartLifecycle, DisposableBean 
 
     @Override
     public HealthReport health() {
-        return HostHealth.of(host.nodes().values(), stopped);
+        return HostHealth.of(host.nodes().values(), hasEnded());
     }
 
     /** The host limits the time of its stop by itself. */
     @Override
     public Mono<Void> end() {
-        stopped = true;
-        keepAlive.end();
+        markEnded();
         return Mono.defer(host::stop)
                 .doOnError(failed -> LOG.warn("The RaftHost has not stopped cleanly: {}", failed.toString()))
                 .onErrorComplete();
     }
 
-    @Override
-    public boolean hasEnded() {
-        return stopped;
-    }
-
-    @Override
-    public boolean isPastItsPhase() {
-        return pastItsPhase;
-    }
-
     /** The start of the application may fail before there is a {@code NodeShutdown}. */
     @Override
     public void destroy() {
-        if (!stopped) {
+        if (!hasEnded()) {
             shutdown.begin();
             end().toFuture().join();
         }
@@ -140,21 +122,6 @@ public final class HostRunner implements Runner, SmartLifecycle, DisposableBean 
     @Override
     public void stop() {
         shutdown.begin();
-        pastItsPhase = true;
-    }
-
-    @Override
-    public boolean isRunning() {
-        return inItsPhase && !pastItsPhase && !stopped;
-    }
-
-    @Override
-    public int getPhase() {
-        return Integer.MIN_VALUE;
-    }
-
-    /** For Spring 7, which pauses the contexts of tests: a host that was stopped cannot start again. */
-    public boolean isPauseable() {
-        return false;
+        super.stop();
     }
 }

@@ -1,11 +1,11 @@
 package io.reactorraft.spring.boot.internal.node;
 
 import io.reactorraft.RaftNode;
+import io.reactorraft.spring.boot.internal.lifecycle.LeadershipLifecycle;
 import io.reactorraft.spring.boot.internal.lifecycle.Leaving;
 import io.reactorraft.spring.boot.internal.lifecycle.Shutdown;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.context.SmartLifecycle;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 
@@ -16,7 +16,7 @@ import reactor.core.publisher.Sinks;
  *
  * <p>Where {@link NodeReadiness} does not wait until the node has started, this does.
  */
-public final class NodeLifecycle implements SmartLifecycle {
+public final class NodeLifecycle extends LeadershipLifecycle {
     private static final Logger LOG = LoggerFactory.getLogger(NodeLifecycle.class);
 
     private final RaftNode<?, ?> node;
@@ -25,7 +25,6 @@ public final class NodeLifecycle implements SmartLifecycle {
     private final Leaving leaving;
     private final FirstDecisions decisions;
     private final boolean waits;
-    private volatile boolean running;
 
     /** {@code waits}: whether the start of the context waits until the node has started. */
     public NodeLifecycle(
@@ -45,7 +44,7 @@ public final class NodeLifecycle implements SmartLifecycle {
 
     /** On the main thread, which may wait. An application whose node cannot start does not start. */
     @Override
-    public void start() {
+    protected void onStart() {
         runner.requireNotStopped();
         if (waits) {
             runner.awaitOpened();
@@ -53,22 +52,13 @@ public final class NodeLifecycle implements SmartLifecycle {
         }
         leaving.guards().stand();
         decisions.await();
-        running = true;
     }
 
     @Override
-    public void stop() {
-        stop(() -> {});
-    }
-
-    @Override
-    public void stop(Runnable callback) {
-        running = false;
+    protected Mono<Void> giveUpLeadership() {
         shutdown.begin();
-        leaving.begin(node.selfManaged().isPresent() ? giveTheVoteAway() : handOver())
-                .onErrorComplete() // is logged there
-                .doFinally(signal -> callback.run())
-                .subscribe();
+        return leaving.begin(node.selfManaged().isPresent() ? giveTheVoteAway() : handOver())
+                .onErrorComplete(); // is logged there
     }
 
     /**
@@ -98,21 +88,5 @@ public final class NodeLifecycle implements SmartLifecycle {
                 .takeUntilOther(node.closed().onErrorComplete());
         return handover.doOnSuccess(first -> repeats.subscribe(
                 nothing -> {}, failed -> LOG.warn("Leadership is handed over when the node stops", failed)));
-    }
-
-    @Override
-    public boolean isRunning() {
-        return running;
-    }
-
-    /** What starts last stops first. */
-    @Override
-    public int getPhase() {
-        return Integer.MAX_VALUE;
-    }
-
-    /** For Spring 7, which pauses the contexts of tests: a node that was stopped cannot start again. */
-    public boolean isPauseable() {
-        return false;
     }
 }

@@ -10,7 +10,6 @@ import io.reactorraft.spring.boot.internal.discovery.DiscoveryReport;
 import io.reactorraft.spring.boot.internal.discovery.GroupOutlook;
 import io.reactorraft.spring.boot.internal.form.Form;
 import io.reactorraft.spring.boot.internal.form.HealthReport;
-import io.reactorraft.spring.boot.internal.form.KeepAlive;
 import io.reactorraft.spring.boot.internal.form.Runner;
 import io.reactorraft.spring.boot.internal.lifecycle.Shutdown;
 import java.time.Duration;
@@ -18,8 +17,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.springframework.beans.factory.DisposableBean;
-import org.springframework.context.SmartLifecycle;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -31,7 +28,7 @@ import reactor.core.publisher.Mono;
  *
  * <p>Only an {@link EarlyStart} opens the node while the context is built: builds that only process or train an application end before it starts.
  */
-public final class NodeRunner implements Runner, SmartLifecycle, DisposableBean {
+public final class NodeRunner extends Runner {
     /** Those that have started, of all contexts of this process. */
     private static final Set<NodeRunner> NODES = ConcurrentHashMap.newKeySet();
 
@@ -44,7 +41,6 @@ public final class NodeRunner implements Runner, SmartLifecycle, DisposableBean 
     private static final Duration LAST_REBUILD = Duration.ofSeconds(10);
 
     private final RaftNode<?, ?> node;
-    private final KeepAlive keepAlive = new KeepAlive();
     private final Timeouts timeouts;
     private final Shutdown shutdown;
     private final FirstGroup firstGroup;
@@ -52,9 +48,6 @@ public final class NodeRunner implements Runner, SmartLifecycle, DisposableBean 
     private final Consumer<@Nullable Throwable> endedByItself;
     private @Nullable Mono<Void> opened;
     private volatile boolean hasOpened;
-    private volatile boolean inItsPhase;
-    private volatile boolean pastItsPhase;
-    private volatile boolean stopped;
     private volatile @Nullable String ended;
 
     /**
@@ -100,7 +93,7 @@ public final class NodeRunner implements Runner, SmartLifecycle, DisposableBean 
 
     @Override
     public void start() {
-        inItsPhase = true;
+        super.start();
         open();
     }
 
@@ -111,7 +104,7 @@ public final class NodeRunner implements Runner, SmartLifecycle, DisposableBean 
             Mono<Void> begun = node.start().doOnSuccess(nothing -> opened()).cache();
             opened = begun;
             if (timeouts.keepsAlive()) {
-                keepAlive.begin();
+                keepProcessAlive();
             }
             asLibrary(() -> {
                 begun.subscribe(nothing -> {}, error -> {}); // awaitOpened tells of the error
@@ -123,11 +116,6 @@ public final class NodeRunner implements Runner, SmartLifecycle, DisposableBean 
             return begun;
         }
         return result;
-    }
-
-    /** Whether the context still makes its beans, and so has not started the node. */
-    boolean isBeforeItsPhase() {
-        return !inItsPhase;
     }
 
     /** Opens the node, and completes once the group has a leader. Fails with the reason, after the time that the start may take. */
@@ -284,23 +272,12 @@ public final class NodeRunner implements Runner, SmartLifecycle, DisposableBean 
     @Override
     public Mono<Void> end() {
         shutdown.begin();
-        stopped = true;
+        markEnded();
         NODES.remove(this);
-        keepAlive.end();
         Duration limit = timeouts.stop()
                 .plus(node.selfManaged().isPresent() ? LAST_REBUILD : Duration.ZERO)
                 .plus(hasStore() ? LAST_SAVE : Duration.ZERO);
         return node.stop().timeout(limit, Mono.empty());
-    }
-
-    @Override
-    public boolean hasEnded() {
-        return stopped;
-    }
-
-    @Override
-    public boolean isPastItsPhase() {
-        return pastItsPhase;
     }
 
     /** The start of the application may fail before there is a {@code NodeShutdown}. */
@@ -312,21 +289,6 @@ public final class NodeRunner implements Runner, SmartLifecycle, DisposableBean 
     @Override
     public void stop() {
         shutdown.begin();
-        pastItsPhase = true;
-    }
-
-    @Override
-    public boolean isRunning() {
-        return inItsPhase && !pastItsPhase && !stopped;
-    }
-
-    @Override
-    public int getPhase() {
-        return Integer.MIN_VALUE;
-    }
-
-    /** For Spring 7, which pauses the contexts of tests: a node that was stopped cannot start again. */
-    public boolean isPauseable() {
-        return false;
+        super.stop();
     }
 }
