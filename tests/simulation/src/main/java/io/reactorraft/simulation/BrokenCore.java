@@ -27,7 +27,7 @@ final class BrokenCore extends ClassLoader implements AutoCloseable {
     private final Map<String, byte[]> compiled;
     private final @Nullable Path tests;
 
-    /** {@code tests}: compiled classes that are not on the class path, the core's own tests; null: none. */
+    /** {@code tests}: compiled classes that are not on the class path, such as the core's tests; null: none. */
     BrokenCore(Map<String, byte[]> compiled, @Nullable Path tests) {
         super(BrokenCore.class.getClassLoader());
         this.compiled = Map.copyOf(compiled);

@@ -141,7 +141,9 @@ final class BugReport {
                                 BugResult.STORE,
                                 BugResult.FAILOVER,
                                 BugResult.WRONG,
-                                BugResult.CANARY),
+                                BugResult.CANARY,
+                                BugResult.JOBS,
+                                BugResult.HANDOVERS),
                         Trials.all().stream().map(Trials::toString))
                 .toList();
         text.append("\n| | the bug | ").append(String.join(" | ", suites)).append(" |\n|---|---|");

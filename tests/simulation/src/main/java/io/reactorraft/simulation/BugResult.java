@@ -39,6 +39,13 @@ record BugResult(String id, String digest, List<Finding> findings) {
 
     static final String CANARY = "canary";
 
+    static final String JOBS = "jobs";
+
+    static final String HANDOVERS = "handovers";
+
+    /** The simulations that are among the coordination's tests, and so are not on the class path. */
+    static final List<String> OF_JOBS = List.of(JOBS, HANDOVERS);
+
     /**
      * What one suite found.
      *

@@ -34,8 +34,9 @@ final class BugTrial {
      * @param testClasses the folder of the core's compiled tests; null: these are left out
      * @param tests those tests; null as well
      * @param scripts conformance scripts; empty: these are left out
+     * @param jobTests the directory of the coordination's compiled tests, or null if they are missing
      */
-    record Materials(@Nullable Path testClasses, @Nullable UnitTests tests, List<ScriptFile> scripts) {}
+    record Materials(@Nullable Path testClasses, @Nullable UnitTests tests, List<ScriptFile> scripts, @Nullable Path jobTests) {}
 
     /**
      * How long the search for one bug goes on.
@@ -53,7 +54,7 @@ final class BugTrial {
 
     BugResult run(String id, CoreSources sources) throws IOException, BugException, InterruptedException {
         List<Finding> findings = new ArrayList<>();
-        try (BrokenCore core = new BrokenCore(CoreCompiler.compile(sources), materials.testClasses);
+        try (BrokenCore core = new BrokenCore(CoreCompiler.compile(sources), testsFor(id));
                 Patience patience = new Patience()) {
             if (sources.hasBrokenRuntime()
                     || List.of(BugResult.DISK, BugResult.HOSTS, BugResult.SLEEP, BugResult.FAILOVER)
@@ -74,6 +75,16 @@ final class BugTrial {
             }
         }
         return new BugResult(id, sources.digest(), findings);
+    }
+
+    private @Nullable Path testsFor(String id) throws BugException {
+        if (!BugResult.OF_JOBS.contains(simulationOf(id))) {
+            return materials.testClasses;
+        }
+        if (materials.jobTests == null) {
+            throw new BugException("needs the coordination's compiled tests: see --job-tests");
+        }
+        return materials.jobTests;
     }
 
     /** A patch that only makes the simulation throw or hang does not show that any check guards its rule. */
@@ -125,6 +136,14 @@ final class BugTrial {
                 runtime(suite, seedsOfControl(List.of(suite), bugs), core, patience, findings);
             }
         }
+        if (materials.jobTests != null) {
+            try (BrokenCore core = new BrokenCore(Map.of(), materials.jobTests);
+                    Patience patience = new Patience()) {
+                for (String suite : BugResult.OF_JOBS) {
+                    runtime(suite, seedsOfControl(List.of(suite), bugs), core, patience, findings);
+                }
+            }
+        }
         return new BugResult(BugCampaign.CONTROL, sources.digest(), findings);
     }
 
@@ -140,10 +159,12 @@ final class BugTrial {
         return switch (id.charAt(0)) {
             case 'B' -> BugResult.DEPLOYMENT;
             case 'D' -> BugResult.STORE;
+            case 'J' -> BugResult.JOBS;
             case 'K' -> BugResult.DISK;
             case 'M' -> BugResult.FAILOVER;
             case 'N' -> BugResult.CANARY;
             case 'U' -> BugResult.HOSTS;
+            case 'V' -> BugResult.HANDOVERS;
             case 'W' -> BugResult.WRONG;
             case 'Z' -> BugResult.SLEEP;
             default -> BugResult.REPLICAS;

@@ -48,6 +48,12 @@ final class BugsCommand implements Callable<Integer> {
     private Path unitTests = Path.of("reactor-raft/target/test-classes");
 
     @Option(
+            names = "--job-tests",
+            paramLabel = "DIR",
+            description = "the compiled tests that hold the simulation of jobs; unless given, ${DEFAULT-VALUE}")
+    private Path jobTests = Path.of("server/coordination/target/test-classes");
+
+    @Option(
             names = "--scripts",
             paramLabel = "PATH",
             description = "conformance scripts, left out where there are none; unless given, ${DEFAULT-VALUE}")
@@ -131,7 +137,7 @@ final class BugsCommand implements Callable<Integer> {
             out.println("without the core's own tests: there is no " + unitTests);
         }
         return new BugTrial.Materials(
-                tested ? unitTests : null, tested ? UnitTests.in(unitTests) : null, List.copyOf(found));
+                tested ? unitTests : null, tested ? UnitTests.in(unitTests) : null, List.copyOf(found), Files.isDirectory(jobTests) ? jobTests : null);
     }
 
     private @Nullable Path kept() throws IOException {

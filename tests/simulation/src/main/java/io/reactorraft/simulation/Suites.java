@@ -11,6 +11,8 @@ import io.reactorraft.simulation.replicas.ReplicaRun;
 import io.reactorraft.simulation.sleep.SleepRun;
 import io.reactorraft.spi.RaftSchedulers;
 import io.reactorraft.testkit.FaultMode;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.MethodType;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -83,6 +85,29 @@ final class Suites {
     /** What this seed of {@code deployment --canary} violates; null: nothing. */
     static @Nullable String canary(long seed) {
         return CanaryRun.run(seed, null).violation();
+    }
+
+    /** Returns what this seed of the simulation of jobs violates, or null. */
+    static @Nullable String jobs(long seed) throws Throwable {
+        return seedOfTest("JobSimulationTest", seed);
+    }
+
+    /** Returns what this seed of the simulation of handovers violates, or null. */
+    static @Nullable String handovers(long seed) throws Throwable {
+        return seedOfTest("HandoverSimulationTest", seed);
+    }
+
+    /** Only {@link BrokenCore} can load the coordination's tests, so the test is called by its name. */
+    private static @Nullable String seedOfTest(String name, long seed) throws Throwable {
+        Class<?> test = Class.forName("io.reactorraft.coordination.internal.job." + name);
+        try {
+            MethodHandles.privateLookupIn(test, MethodHandles.lookup())
+                    .findStatic(test, "runSeed", MethodType.methodType(void.class, long.class))
+                    .invoke(seed);
+            return null;
+        } catch (AssertionError violation) {
+            return String.valueOf(violation.getMessage());
+        }
     }
 
     /** Runs the script to its end; null, or why it cannot be read. */
