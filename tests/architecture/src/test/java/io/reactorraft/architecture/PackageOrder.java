@@ -19,7 +19,7 @@ record PackageOrder(String top, List<String> packages, String wiring) {
             of(
                     "coordination",
                     "store backend internal.rules API internal.state internal.threads internal.replica internal.session"
-                            + " internal.lock internal.map internal.job serving",
+                            + " internal.lock internal.map internal.job placement serving",
                     "(Local|Remote)?Coordination|BackendAdmin|BlockHoundRules"),
             of(
                     "client",
@@ -28,7 +28,7 @@ record PackageOrder(String top, List<String> packages, String wiring) {
             of(
                     "spring.boot",
                     "internal.runs internal.schedules API internal.form internal.host internal.leader internal.jobs"
-                            + " internal.placement internal.lifecycle internal.database internal.discovery internal.node"
+                            + " internal.lifecycle internal.database internal.discovery internal.node"
                             + " internal.groups internal.client internal.locks internal.integration internal.shedlock internal.monitoring"
                             + " internal.web internal.diagnostics",
                     ".*AutoConfiguration|.*Beans|FrozenChoices.*|ActuatorProcedures|RaftLockProvider"),

@@ -13,6 +13,7 @@ import java.util.Objects;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /**
  * Bugs one at a time, and the source as it is, each in its own copy of the core. What is done is kept in a file as it is
@@ -57,6 +58,8 @@ final class BugCampaign {
     }
 
     void run(List<SeededBug> bugs, boolean control, int jobs) throws InterruptedException {
+        // While one thread initializes SLF4J, others get substitute loggers, whose level a simulation cannot set.
+        LoggerFactory.getILoggerFactory();
         ConcurrentLinkedQueue<Runnable> work = new ConcurrentLinkedQueue<>();
         bugs.stream().filter(bug -> !results.containsKey(bug.id())).forEach(bug -> work.add(() -> run(bug.id(), bug)));
         List<Thread> threads = new ArrayList<>();

@@ -36,7 +36,11 @@ final class BugTrial {
      * @param scripts conformance scripts; empty: these are left out
      * @param jobTests the directory of the coordination's compiled tests, or null if they are missing
      */
-    record Materials(@Nullable Path testClasses, @Nullable UnitTests tests, List<ScriptFile> scripts, @Nullable Path jobTests) {}
+    record Materials(
+            @Nullable Path testClasses,
+            @Nullable UnitTests tests,
+            List<ScriptFile> scripts,
+            @Nullable Path jobTests) {}
 
     /**
      * How long the search for one bug goes on.

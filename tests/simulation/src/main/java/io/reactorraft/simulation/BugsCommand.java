@@ -137,7 +137,10 @@ final class BugsCommand implements Callable<Integer> {
             out.println("without the core's own tests: there is no " + unitTests);
         }
         return new BugTrial.Materials(
-                tested ? unitTests : null, tested ? UnitTests.in(unitTests) : null, List.copyOf(found), Files.isDirectory(jobTests) ? jobTests : null);
+                tested ? unitTests : null,
+                tested ? UnitTests.in(unitTests) : null,
+                List.copyOf(found),
+                Files.isDirectory(jobTests) ? jobTests : null);
     }
 
     private @Nullable Path kept() throws IOException {

@@ -75,7 +75,8 @@ class SeededBugsTest {
 
     @Test
     void theControlRunsEverySeedThatNoticedABug() throws Exception {
-        BugTrial trial = new BugTrial(new BugTrial.Materials(null, null, List.of(), null), new BugTrial.Effort(100, 0, true));
+        BugTrial trial =
+                new BugTrial(new BugTrial.Materials(null, null, List.of(), null), new BugTrial.Effort(100, 0, true));
         List<BugResult> bugs = List.of(
                 new BugResult("A01", "", List.of(new BugResult.Finding(BugResult.REPLICAS, 3, "lost"))),
                 new BugResult("A02", "", List.of(new BugResult.Finding(BugResult.REPLICAS, 100, null))),

@@ -8,7 +8,6 @@ import io.reactorraft.coordination.internal.threads.Workers;
 import io.reactorraft.coordination.proto.Answer;
 import io.reactorraft.coordination.proto.Query;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -21,9 +20,10 @@ import reactor.core.Disposables;
 import reactor.core.publisher.Flux;
 
 /**
- * Campaigns for the named leaderships of this process's jobs, and spreads these leaderships evenly over the instances.
- * Otherwise the instance that starts first would keep all jobs. {@link Jobs} adds each job that is ready, and the
- * balancer tells the job's {@link JobRunner} whether this process leads.
+ * Campaigns for the named leaderships of this process's jobs, and releases them between two runs for either of two
+ * reasons. The jobs may no longer be ready, as when {@code JobPlacement} has found an instance with more of them. Or
+ * the leaderships may be spread unevenly, since the instance that starts first gets them all. The balancer tells each
+ * {@link JobRunner} whether this process leads.
  *
  * <p>A leadership is <em>surplus</em> if an instance that waits for it has at least two leaderships fewer. The balancer
  * gives a surplus leadership up between two runs. The group grants it to the instance with the fewest, so each move
@@ -70,7 +70,7 @@ final class JobBalancer {
     /** One named leadership for which this process campaigns, with the jobs that run under it. */
     private final class JobLeadership {
         private final String name;
-        private final List<JobRunner> jobs = new ArrayList<>();
+        private final Set<JobRunner> jobs = new LinkedHashSet<>();
         private final Candidate candidate;
 
         /** The fencing token of the present grant, or 0 if this process does not lead. */
@@ -110,14 +110,18 @@ final class JobBalancer {
         this.thread = thread;
     }
 
-    /** Adds a job to a leadership. The first job starts the campaign. */
-    void add(String name, JobRunner job) {
-        JobLeadership leadership = byName.computeIfAbsent(name, JobLeadership::new);
-        leadership.jobs.add(job);
-        if (leadership.jobs.size() == 1) {
-            leadership.candidate.stand();
+    /** Campaigns for the job's leadership while the job is ready. An open run delays the withdrawal. */
+    void update(String name, JobRunner job) {
+        if (job.isReady()) {
+            JobLeadership leadership = byName.computeIfAbsent(name, JobLeadership::new);
+            if (leadership.jobs.add(job)) {
+                leadership.candidate.stand();
+                job.own(leadership.fence != 0);
+            }
+        } else if (job.isBetweenRuns()) {
+            job.own(false);
+            remove(name, job);
         }
-        job.own(leadership.fence != 0);
     }
 
     /** Removes a job from a leadership. The removal of the last job ends the campaign. */

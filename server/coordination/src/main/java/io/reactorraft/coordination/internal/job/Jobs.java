@@ -83,7 +83,6 @@ public final class Jobs {
         private final Disposable.Composite signals = Disposables.composite();
         private final Supplier<JobRun> runs;
         private boolean isStarted;
-        private boolean campaigns;
 
         Scheduled(JobSpec job, Function<? super Firing, ? extends Publisher<?>> work, FluxSink<JobEvent> sink) {
             this.job = job;
@@ -119,18 +118,9 @@ public final class Jobs {
             updateCampaign();
         }
 
-        /** Campaigns for the job's leadership while the job is ready. An open run delays the withdrawal. */
         private void updateCampaign() {
-            if (!isStarted || job.owns() != null) {
-                return;
-            }
-            if (runner.isReady() && !campaigns) {
-                campaigns = true;
-                balancer.add(job.leadership(), runner);
-            } else if (!runner.isReady() && campaigns && runner.isBetweenRuns()) {
-                campaigns = false;
-                runner.own(false);
-                balancer.remove(job.leadership(), runner);
+            if (isStarted && job.owns() == null) {
+                balancer.update(job.leadership(), runner);
             }
         }
 

@@ -106,6 +106,10 @@ final class JobInstance {
         return Mono.delay(time, threads);
     }
 
+    Scheduler timers() {
+        return threads;
+    }
+
     void stopJobs() {
         stop.tryEmitEmpty();
     }

@@ -2,8 +2,8 @@ package io.reactorraft.spring.boot;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.reactorraft.coordination.Coordination;
+import io.reactorraft.coordination.placement.JobList;
 import io.reactorraft.spring.boot.internal.form.Instance;
-import io.reactorraft.spring.boot.internal.jobs.JobList;
 import io.reactorraft.spring.boot.internal.jobs.JobProperties;
 import io.reactorraft.spring.boot.internal.jobs.RememberedJobs;
 import io.reactorraft.spring.boot.internal.jobs.RunningJobs;

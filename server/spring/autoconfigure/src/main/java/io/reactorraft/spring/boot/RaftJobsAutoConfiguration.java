@@ -2,9 +2,9 @@ package io.reactorraft.spring.boot;
 
 import io.reactorraft.RaftNode;
 import io.reactorraft.coordination.Coordination;
+import io.reactorraft.coordination.placement.LeaderMoves;
 import io.reactorraft.spring.RaftLeadership;
 import io.reactorraft.spring.boot.internal.client.ApplicationLeadership;
-import io.reactorraft.spring.boot.internal.client.ClientMoves;
 import io.reactorraft.spring.boot.internal.form.Form;
 import io.reactorraft.spring.boot.internal.form.Instance;
 import io.reactorraft.spring.boot.internal.form.OnJobMemory;
@@ -15,11 +15,9 @@ import io.reactorraft.spring.boot.internal.jobs.SchedulingTakeover;
 import io.reactorraft.spring.boot.internal.leader.LeaderGuards;
 import io.reactorraft.spring.boot.internal.leader.LeaderOnlyProcessor;
 import io.reactorraft.spring.boot.internal.leader.LeaderOnlyProperties;
+import io.reactorraft.spring.boot.internal.lifecycle.PlacementLifecycle;
 import io.reactorraft.spring.boot.internal.lifecycle.Shutdown;
 import io.reactorraft.spring.boot.internal.node.NodeRunner;
-import io.reactorraft.spring.boot.internal.placement.JobPlacement;
-import io.reactorraft.spring.boot.internal.placement.LeaderMoves;
-import io.reactorraft.spring.boot.internal.placement.PlacementLifecycle;
 import io.reactorraft.spring.boot.internal.runs.Interruptions;
 import java.time.Duration;
 import java.util.Optional;
@@ -78,7 +76,7 @@ public class RaftJobsAutoConfiguration {
             return new PlacementLifecycle(() -> moves(beans, instance)
                     .flatMap(moves -> Optional.ofNullable(
                                     beans.getBeanProvider(Coordination.class).getIfUnique())
-                            .map(group -> new JobPlacement(group, instance, leaderOnly.guards(), moves))));
+                            .map(group -> leaderOnly.guards().placement().run(group, instance::id, moves))));
         }
 
         private static Optional<LeaderMoves> moves(ListableBeanFactory beans, Instance instance) {
@@ -88,7 +86,7 @@ public class RaftJobsAutoConfiguration {
             if (instance.form() == Form.SERVERS) {
                 return Optional.of(
                         beans.getBean(RaftLeadership.class) instanceof ApplicationLeadership leadership
-                                ? new ClientMoves(beans.getBean(Coordination.class), leadership, instance)
+                                ? leadership.moves(beans.getBean(Coordination.class))
                                 : LeaderMoves.NONE);
             }
             RaftNode<?, ?> node = beans.getBeanProvider(RaftNode.class).getIfUnique();

@@ -24,7 +24,6 @@
  * <li>{@code internal.discovery}: the properties and reports of discovery.
  * <li>{@code internal.database}: the choice of the application's database, and the table in which the group meets.
  * <li>{@code internal.lifecycle}: the events of leadership, and the order of a shutdown.
- * <li>{@code internal.placement}: moving a leadership to an instance that has the job.
  * <li>{@code internal.jobs}: turning scheduled methods into jobs, and giving each firing a thread.
  * <li>{@code internal.leader}: finding, checking and guarding {@code @LeaderOnly} methods.
  * <li>{@code internal.host}: the application's libraries, beans and listeners.

@@ -2,10 +2,12 @@ package io.reactorraft.spring.boot.internal.client;
 
 import io.reactorraft.Leadership;
 import io.reactorraft.Role;
+import io.reactorraft.coordination.Coordination;
 import io.reactorraft.coordination.Election;
 import io.reactorraft.coordination.Grant;
 import io.reactorraft.coordination.Leader;
 import io.reactorraft.coordination.backend.Candidate;
+import io.reactorraft.coordination.placement.LeaderMoves;
 import io.reactorraft.spring.RaftLeadership;
 import io.reactorraft.spring.boot.internal.lifecycle.LeadershipStreams;
 import io.reactorraft.spring.boot.internal.runs.OwnThreads;
@@ -35,7 +37,7 @@ import reactor.util.retry.Retry;
  */
 public final class ApplicationLeadership implements RaftLeadership, AutoCloseable {
     /** Within the application's namespace. */
-    public static final String NAME = "reactor-raft.leader";
+    public static final String NAME = LeaderMoves.OF_CLIENTS;
 
     private static final Logger LOG = LoggerFactory.getLogger(ApplicationLeadership.class);
     private static final Duration PAUSE_AFTER_FAILURE = Duration.ofSeconds(1);
@@ -116,11 +118,24 @@ public final class ApplicationLeadership implements RaftLeadership, AutoCloseabl
         }
     }
 
-    /** Leaves the queue for a while, so that another instance is next. May block. */
-    public void stepAside(Duration time) {
-        if (!isLeader()) {
-            candidate.stepAside(time);
-        }
+    /** Returns the means to hand this leadership to a chosen instance. */
+    public LeaderMoves moves(Coordination coordination) {
+        return LeaderMoves.ofClient(
+                coordination,
+                instance,
+                Flux.defer(this::changes),
+                this::standBack,
+                this::stepAside,
+                Schedulers.parallel());
+    }
+
+    /** Leaves the queue for a while, so that another instance is next. Leaving may block, so it changes the thread. */
+    private Mono<Void> stepAside(Duration time) {
+        return OwnThreads.after(Mono.just(time)).doOnSuccess(now -> {
+            if (!isLeader()) {
+                candidate.stepAside(time);
+            }
+        });
     }
 
     /** Gives the leadership up for good, or the wish for it. */

@@ -2,7 +2,6 @@ package io.reactorraft.spring.boot.internal.jobs;
 
 import io.reactorraft.coordination.Job;
 import io.reactorraft.spring.LeaderOnly;
-import io.reactorraft.spring.boot.internal.leader.JobOffer;
 import io.reactorraft.spring.boot.internal.leader.LeaderGuards;
 import io.reactorraft.spring.boot.internal.leader.LeaderOnlyMethods;
 import io.reactorraft.spring.boot.internal.leader.LeaderOnlyProcessor;
@@ -137,12 +136,10 @@ public final class JobSchedulingProcessor extends ScheduledAnnotationBeanPostPro
     /** Announces that this instance can run a job without the memory, so that the job's leadership can move here. */
     private void offer(ScheduledMethod method, MarkedMethod marked) {
         LeaderGuards guards = guards();
-        JobOffer.Item job = new JobOffer.Item(
-                guards.nameOf(method.leadership()),
-                ClassUtils.getUserClass(marked.type()).getName() + "."
-                        + marked.method().getName());
+        String id = ClassUtils.getUserClass(marked.type()).getName() + "."
+                + marked.method().getName();
         guards.ready()
-                .then(guards.offering(job))
+                .then(guards.placement().offering(guards.nameOf(method.leadership()), id))
                 .or(method.handle().cancelled())
                 .subscribe();
     }

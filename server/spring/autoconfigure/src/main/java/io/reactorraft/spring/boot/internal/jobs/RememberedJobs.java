@@ -5,7 +5,6 @@ import io.reactorraft.Leadership;
 import io.reactorraft.coordination.Job;
 import io.reactorraft.spring.RaftLeadership;
 import io.reactorraft.spring.boot.internal.leader.CampaignPolicy;
-import io.reactorraft.spring.boot.internal.leader.JobOffer;
 import io.reactorraft.spring.boot.internal.leader.LeaderGuards;
 import io.reactorraft.spring.boot.internal.leader.LeaderGuards.Guard;
 import io.reactorraft.spring.boot.internal.leader.RunLeadership;
@@ -123,12 +122,13 @@ public final class RememberedJobs {
         // A job without a name follows the group's leader. Any other job follows its named leadership.
         Job owned = standing == null
                 ? job.ownedWhile(leadsAndTakesCalls(guard)).readyWhile(canRun.thenReturn(true))
-                : job.ownedBy(name).readyWhile(canRun.thenMany(standing.fit()));
+                : job.ownedBy(name)
+                        .readyWhile(canRun.thenMany(guards.placement().fit(name)));
         ThreadTurn.Place place = new ThreadTurn.Place(
                 pool.threads, guard.calls(), interruptions, method.method(), () -> timerRuns.get() == 0);
         JobWork work = work(job.id(), method, guard, spring.getObservationRegistry());
         guards.awaitAtShutdown(jobs.run(owned, place, () -> work, mayRegister, end));
-        canRun.then(guards.offering(new JobOffer.Item(name, job.id()))).or(end).subscribe();
+        canRun.then(guards.placement().offering(name, job.id())).or(end).subscribe();
         if (standing != null) {
             // Leave the campaign to the job, since the guard's own campaign would keep the leadership from moving.
             Mono.when(remembered, mayRegister, canRun)

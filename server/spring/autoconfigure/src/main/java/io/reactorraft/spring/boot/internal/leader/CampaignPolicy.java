@@ -1,9 +1,7 @@
 package io.reactorraft.spring.boot.internal.leader;
 
 import java.util.function.UnaryOperator;
-import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
-import reactor.core.publisher.Sinks;
 
 /**
  * Decides whether this instance campaigns for one named leadership: always, never, or only while no other instance
@@ -23,7 +21,6 @@ public final class CampaignPolicy {
      */
     private final UnaryOperator<Mono<Void>> afterCalls;
 
-    private final Sinks.Many<Boolean> fit = Sinks.many().replay().latestOrDefault(true);
     private Wish wish = Wish.NONE;
     private boolean isStarted;
     private boolean hasLeft;
@@ -66,16 +63,8 @@ public final class CampaignPolicy {
 
     /** Sets whether another instance can run all of this instance's jobs of this name, and at least one more. */
     synchronized void outrank(boolean now) {
-        if (now != isOutranked) {
-            isOutranked = now;
-            fit.tryEmitNext(!now);
-            update();
-        }
-    }
-
-    /** Emits true while no other instance outranks this instance, at once and at each change. */
-    public Flux<Boolean> fit() {
-        return fit.asFlux();
+        isOutranked = now;
+        update();
     }
 
     /**

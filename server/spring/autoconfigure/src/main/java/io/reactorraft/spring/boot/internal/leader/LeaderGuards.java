@@ -1,5 +1,6 @@
 package io.reactorraft.spring.boot.internal.leader;
 
+import io.reactorraft.coordination.placement.JobPlacement;
 import io.reactorraft.spring.LeaderOnly;
 import java.lang.reflect.Method;
 import java.time.Duration;
@@ -10,13 +11,13 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
+import reactor.core.scheduler.Schedulers;
 import reactor.util.context.Context;
 
 /**
@@ -25,7 +26,7 @@ import reactor.util.context.Context;
  *
  * <p>The rest of the starter controls all leader-only work through this class. The start begins the campaigns for the
  * named leaderships. A shutdown or a handover waits here for running calls, so that they do not overlap with the calls
- * of the next leader. {@code JobPlacement} reads which jobs this instance can run. Thread-safe.
+ * of the next leader. {@link JobPlacement} decides which leaderships this instance yields. Thread-safe.
  */
 public final class LeaderGuards {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderGuards.class);
@@ -38,18 +39,13 @@ public final class LeaderGuards {
     private final Guard group;
     private final Map<String, Guard> named = new ConcurrentHashMap<>();
     private final LeaderCalls ofRuntimeJobs;
-
-    /** The jobs that this instance can run, with one key for each subscription to {@link #offering}. */
-    private final Map<Object, JobOffer.Item> runnable = new ConcurrentHashMap<>();
-
+    private final JobPlacement placement = new JobPlacement(this::holds, this::betweenGroupCalls, Schedulers::parallel);
     private final Sinks.One<Mono<Void>> readiness = Sinks.one();
 
     /** The ends of the remembered jobs, for which a shutdown waits. */
     private final Set<Mono<Void>> jobs = ConcurrentHashMap.newKeySet();
 
     private volatile CallListener listener = (method, runs) -> {};
-    private volatile Mono<Void> workAtClose = Mono.empty();
-    private volatile Predicate<String> hasTheJobs = instance -> true;
     private State state = State.WAITING;
 
     private enum State {
@@ -117,39 +113,14 @@ public final class LeaderGuards {
         return ofRuntimeJobs;
     }
 
-    /** Includes the job in this instance's {@link #offer} for as long as the result is subscribed to. */
-    public Mono<Void> offering(JobOffer.Item job) {
-        return Mono.using(
-                Object::new,
-                key -> {
-                    runnable.put(key, job);
-                    return Mono.never();
-                },
-                runnable::remove);
-    }
-
-    /** Returns the jobs that this instance can run at present. */
-    public JobOffer offer() {
-        return isClosed() ? JobOffer.NONE : new JobOffer(Set.copyOf(runnable.values()));
-    }
-
-    /**
-     * Sets the names under which another instance can run all jobs of this instance and at least one more. This
-     * instance yields these leaderships.
-     */
-    public void outrank(Set<String> leaderships) {
-        named.forEach((name, guard) -> Objects.requireNonNull(guard.standing).outrank(leaderships.contains(name)));
+    public JobPlacement placement() {
+        return placement;
     }
 
     /** Returns whether this instance holds the leadership. The empty name means the group's leadership. */
     public boolean holds(String name) {
         Guard guard = name.isEmpty() ? group : named.get(name);
         return guard != null && guard.leadership.isHeld();
-    }
-
-    /** Returns whether the shutdown has begun. */
-    public synchronized boolean isClosed() {
-        return state == State.LEFT;
     }
 
     /** Makes jobs wait for this signal. Has no effect after {@link #stand}. */
@@ -209,8 +180,10 @@ public final class LeaderGuards {
         if (known != null) {
             return known;
         }
-        if (state == State.CAMPAIGNING && added.standing != null) {
-            added.standing.start();
+        CampaignPolicy standing = Objects.requireNonNull(added.standing);
+        placement.fit(name).subscribe(isFit -> standing.outrank(!isFit));
+        if (state == State.CAMPAIGNING) {
+            standing.start();
         }
         if (state == State.LEFT) {
             added.calls.close();
@@ -241,6 +214,7 @@ public final class LeaderGuards {
         synchronized (this) {
             state = State.LEFT;
         }
+        Mono<Void> offerRemoved = placement.close();
         standings().forEach(CampaignPolicy::leave);
         ofRuntimeJobs.close();
         for (Guard guard : all()) {
@@ -252,7 +226,7 @@ public final class LeaderGuards {
                         .subscribe();
             }
         }
-        return group.callsEnded().and(workAtClose);
+        return group.callsEnded().and(offerRemoved);
     }
 
     /**
@@ -299,23 +273,10 @@ public final class LeaderGuards {
      * run or fetch the leadership back.
      */
     public Mono<Void> whenNoGroupCallRuns(String successor, Mono<Void> handover) {
-        Mono<Void> stillDue = Mono.defer(() -> hasTheJobs.test(successor) ? handover : Mono.empty());
-        return hasTheJobs.test(successor)
+        Mono<Void> stillDue = Mono.defer(() -> placement.canTakeOver(successor) ? handover : Mono.empty());
+        return placement.canTakeOver(successor)
                 ? afterRunners(group.calls).then(group.calls.whenIdle(stillDue))
                 : Mono.empty();
-    }
-
-    /** Sets the test of whether an instance can run all of this instance's jobs that need the group's leadership. */
-    public void judgeSuccessorsBy(Predicate<String> canRunTheJobs) {
-        hasTheJobs = canRunTheJobs;
-    }
-
-    /**
-     * Sets work that a shutdown does before it hands the group's leadership over. The work must limit its own time, and
-     * must never fail.
-     */
-    public void atClose(Mono<Void> work) {
-        workAtClose = work;
     }
 
     /**

@@ -1,4 +1,4 @@
-package io.reactorraft.spring.boot.internal.jobs;
+package io.reactorraft.coordination.placement;
 
 import io.reactorraft.RaftException;
 import io.reactorraft.coordination.CoordinationAdmin;
