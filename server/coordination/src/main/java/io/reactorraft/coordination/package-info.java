@@ -14,6 +14,7 @@
  *     operator's requests.
  * <li>{@code serving}: the sessions and locks of a server's HTTP clients.
  * <li>{@code placement}: moving a leadership to an instance that can run its jobs.
+ * <li>{@code leadership}: the calls that run under a leadership, their cancel at a loss, and draining.
  * <li>{@code internal.job}: planning and running jobs, and spreading them over the instances.
  * <li>{@code internal.map}: the shared map, its events, and registered keys.
  * <li>{@code internal.lock}: locks and named leaderships.

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import reactor.core.Disposable;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
+import reactor.core.scheduler.Schedulers;
 
 /** A {@code cancel()} that blocks holds up nothing but its own name. On real threads. */
 class SlowCancelTest {
@@ -102,7 +103,7 @@ class SlowCancelTest {
 
     @Test
     void atTheLimitATaskTakesTheFirstThreadThatComesFree() throws InterruptedException {
-        Scheduler threads = CancelThreads.start("one", 2);
+        Scheduler threads = Schedulers.fromExecutor(CancelThreads.pool("raft-cancel-one", 2));
         CountDownLatch blocked = new CountDownLatch(2);
         CompletableFuture<Boolean> secondMayReturn = new CompletableFuture<>();
         CompletableFuture<Thread> second = new CompletableFuture<>();

@@ -202,6 +202,7 @@ final class HouseRules {
             "sql",
             "coordination",
             "coordination.backend",
+            "coordination.leadership",
             "coordination.placement",
             "client",
             "testkit");

@@ -19,7 +19,7 @@ record PackageOrder(String top, List<String> packages, String wiring) {
             of(
                     "coordination",
                     "store backend internal.rules API internal.state internal.threads internal.replica internal.session"
-                            + " internal.lock internal.map internal.job placement serving",
+                            + " internal.lock internal.map internal.job leadership placement serving",
                     "(Local|Remote)?Coordination|BackendAdmin|BlockHoundRules"),
             of(
                     "client",

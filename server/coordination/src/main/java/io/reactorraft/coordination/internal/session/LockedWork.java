@@ -1,6 +1,7 @@
 package io.reactorraft.coordination.internal.session;
 
 import io.reactorraft.coordination.Grant;
+import io.reactorraft.coordination.internal.threads.CancelThreads;
 import io.reactorraft.coordination.internal.threads.Workers;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
@@ -10,8 +11,6 @@ import org.reactivestreams.Subscriber;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
-import reactor.core.scheduler.Scheduler;
-import reactor.core.scheduler.Schedulers;
 
 /**
  * One run of the application's work under a request. The work has ended when the call that subscribes to it has
@@ -19,9 +18,6 @@ import reactor.core.scheduler.Schedulers;
  * Thread-safe.
  */
 public final class LockedWork<T> {
-    /** Cancels on the calling thread. A {@code cancel()} that throws is logged, and counts as returned. */
-    private static final Scheduler CANCELLING = Schedulers.fromExecutor(Runnable::run);
-
     private final LockRequest request;
     private final Function<? super Grant, ? extends Publisher<? extends T>> source;
     private final Workers workers;
@@ -53,7 +49,7 @@ public final class LockedWork<T> {
         return Flux.defer(() ->
                         request.state() == LockRequest.State.HELD && phase.compareAndSet(Phase.WAITING, Phase.BEGUN)
                                 ? Flux.<T>from(subscriber -> subscribe(grant, subscriber))
-                                        .cancelOn(CANCELLING)
+                                        .cancelOn(CancelThreads.CALLER)
                                         .doFinally(signal -> finishOne())
                                 : Flux.<T>never())
                 .subscribeOn(workers.signals());

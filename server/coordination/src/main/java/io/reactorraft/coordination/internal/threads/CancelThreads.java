@@ -17,14 +17,15 @@ public final class CancelThreads {
 
     private static final long IDLE_SECONDS = 1;
 
+    /** The one pool of the process. Idle threads end by themselves, so it needs no shutdown. */
+    public static final Scheduler SHARED = Schedulers.fromExecutor(pool("raft-cancel", MAX_THREADS));
+
+    /** Cancels on the calling thread. A {@code cancel()} that throws is logged, and counts as returned. */
+    public static final Scheduler CALLER = Schedulers.fromExecutor(Runnable::run);
+
     private CancelThreads() {}
 
-    /** Idle threads end by themselves. A running task is never interrupted. */
-    public static Scheduler start(String instance, int maxThreads) {
-        return Schedulers.fromExecutor(pool("raft-cancel-" + instance, maxThreads));
-    }
-
-    /** The same threads under another name. */
+    /** Creates a pool of this kind. A running task is never interrupted. */
     public static Executor pool(String name, int maxThreads) {
         HandOver queue = new HandOver();
         Executor pool = new ThreadPoolExecutor(
@@ -43,7 +44,7 @@ public final class CancelThreads {
         pool.execute(task);
     }
 
-    private static Thread daemon(Runnable task, String name) {
+    public static Thread daemon(Runnable task, String name) {
         Thread thread = new Thread(task, name);
         thread.setDaemon(true);
         return thread;

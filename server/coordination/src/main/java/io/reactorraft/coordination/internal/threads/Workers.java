@@ -2,6 +2,7 @@ package io.reactorraft.coordination.internal.threads;
 
 import java.time.Duration;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import reactor.core.scheduler.NonBlocking;
@@ -18,7 +19,7 @@ import reactor.util.retry.Retry;
  * @param nanoTime never falls, whatever becomes of the clock of the machine
  */
 public record Workers(Scheduler owner, Scheduler signals, Scheduler cancels, LongSupplier nanoTime) {
-    private static final long IDLE_SECONDS = 10;
+    private static final Duration IDLE_TIME = Duration.ofSeconds(10);
     private static final Duration RETRY_DELAY = Duration.ofMillis(100);
 
     /** For work whose {@code cancel()} never blocks. */
@@ -28,16 +29,22 @@ public record Workers(Scheduler owner, Scheduler signals, Scheduler cancels, Lon
 
     /** The threads end by themselves once nothing is left to do. */
     public static Workers start(String instance) {
-        ScheduledThreadPoolExecutor executor =
-                new ScheduledThreadPoolExecutor(1, work -> new OwnerThread(work, instance));
-        executor.setKeepAliveTime(IDLE_SECONDS, TimeUnit.SECONDS);
+        Scheduler owner = timer(work -> new OwnerThread(work, instance), IDLE_TIME);
+        return new Workers(owner, ofTheApplication(), CancelThreads.SHARED, System::nanoTime);
+    }
+
+    /** Returns the scheduler on which the application's own work runs. */
+    public static Scheduler ofTheApplication() {
+        return Schedulers.parallel();
+    }
+
+    /** Creates a timer with one thread, which ends after it has been idle for the given time. */
+    public static Scheduler timer(ThreadFactory thread, Duration idleTime) {
+        ScheduledThreadPoolExecutor executor = new ScheduledThreadPoolExecutor(1, thread);
+        executor.setKeepAliveTime(idleTime.toSeconds(), TimeUnit.SECONDS);
         executor.allowCoreThreadTimeOut(true);
         executor.setRemoveOnCancelPolicy(true);
-        return new Workers(
-                Schedulers.fromExecutorService(executor),
-                Schedulers.parallel(),
-                CancelThreads.start(instance, CancelThreads.MAX_THREADS),
-                System::nanoTime);
+        return Schedulers.fromExecutorService(executor);
     }
 
     /** Tries again for ever, with a pause. */

@@ -5,7 +5,6 @@ import io.reactorraft.StateMachine;
 import io.reactorraft.coordination.Coordination;
 import io.reactorraft.spring.boot.internal.form.Instance;
 import io.reactorraft.spring.boot.internal.form.OnCoordination;
-import io.reactorraft.spring.boot.internal.leader.NamedCandidate;
 import io.reactorraft.spring.boot.internal.leader.NamedLeaderships;
 import io.reactorraft.spring.boot.internal.lifecycle.Shutdown;
 import io.reactorraft.spring.boot.internal.locks.CoordinationCalls;
@@ -101,6 +100,6 @@ public class RaftCoordinationAutoConfiguration {
     /** For methods with {@code @LeaderOnly("name")}. */
     @Bean
     NamedLeaderships raftNamedLeaderships(ObjectProvider<Coordination> coordination, Instance instance) {
-        return name -> new NamedCandidate(name, coordination.getObject().leadership(name), instance::id, leads -> {});
+        return new NamedLeaderships(name -> coordination.getObject().leadership(name), instance::id);
     }
 }

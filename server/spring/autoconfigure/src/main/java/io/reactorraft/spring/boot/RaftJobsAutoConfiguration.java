@@ -107,7 +107,6 @@ public class RaftJobsAutoConfiguration {
         @Lazy
         RememberedJobs raftRememberedJobs(
                 Coordination coordination,
-                RaftLeadership leadership,
                 Instance instance,
                 LeaderOnlyProcessor leaderOnly,
                 ObjectProvider<RaftNode<?, ?>> node,
@@ -116,7 +115,6 @@ public class RaftJobsAutoConfiguration {
             RaftNode<?, ?> member = node.getIfUnique();
             return new RememberedJobs(
                     beans.getBean(RunningJobs.class),
-                    leadership,
                     leaderOnly.guards(),
                     member == null
                             ? remembers

@@ -1,7 +1,6 @@
 package io.reactorraft.spring.boot;
 
 import io.reactorraft.coordination.Coordination;
-import io.reactorraft.spring.boot.internal.form.Instance;
 import io.reactorraft.spring.boot.internal.host.FallbackBean;
 import io.reactorraft.spring.boot.internal.host.OrderedEvents;
 import io.reactorraft.spring.boot.internal.integration.GroupLockRegistry;
@@ -40,13 +39,9 @@ public class RaftLockRegistryAutoConfiguration {
 
     @Bean
     RoleLeaderships raftRoleLeaderships(
-            IntegrationProperties properties,
-            ObjectProvider<Coordination> coordination,
-            ObjectProvider<Instance> instance,
-            ApplicationContext context) {
+            IntegrationProperties properties, ObjectProvider<Coordination> coordination, ApplicationContext context) {
         OrderedEvents events = new OrderedEvents(context);
         return new RoleLeaderships(
-                properties.roles(),
-                role -> new RoleLeadership(role, () -> instance.getObject().id(), coordination.getObject(), events));
+                properties.roles(), role -> new RoleLeadership(role, coordination.getObject(), events));
     }
 }

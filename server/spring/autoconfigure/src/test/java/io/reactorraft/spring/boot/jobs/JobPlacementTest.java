@@ -219,7 +219,8 @@ class JobPlacementTest {
                 handover.set(event.getApplicationContext()
                         .getBean(LeaderOnlyProcessor.class)
                         .guards()
-                        .betweenGroupCalls(Mono.empty())
+                        .of("")
+                        .between(Mono.empty())
                         .toFuture());
                 assertThat(handover.get()).isNotDone();
             }

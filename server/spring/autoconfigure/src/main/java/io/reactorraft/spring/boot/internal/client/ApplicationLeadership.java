@@ -7,10 +7,10 @@ import io.reactorraft.coordination.Election;
 import io.reactorraft.coordination.Grant;
 import io.reactorraft.coordination.Leader;
 import io.reactorraft.coordination.backend.Candidate;
+import io.reactorraft.coordination.leadership.LeaderThreads;
 import io.reactorraft.coordination.placement.LeaderMoves;
 import io.reactorraft.spring.RaftLeadership;
 import io.reactorraft.spring.boot.internal.lifecycle.LeadershipStreams;
-import io.reactorraft.spring.boot.internal.runs.OwnThreads;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
@@ -52,7 +52,7 @@ public final class ApplicationLeadership implements RaftLeadership, AutoCloseabl
     private final String group;
     private final String instance;
     private final LeadershipStreams streams;
-    private final Scheduler thread = Schedulers.newSingle(OwnThreads.named("raft-leadership"));
+    private final Scheduler thread = Schedulers.newSingle(LeaderThreads.daemons("raft-leadership"));
     private final Sinks.Many<Leadership> changes = Sinks.many().replay().latest();
     private final Candidate candidate = new Candidate(NAME, Flux.defer(this::campaign), Schedulers.parallel());
     private final Disposable.Swap watching = Disposables.swap();
@@ -131,7 +131,7 @@ public final class ApplicationLeadership implements RaftLeadership, AutoCloseabl
 
     /** Leaves the queue for a while, so that another instance is next. Leaving may block, so it changes the thread. */
     private Mono<Void> stepAside(Duration time) {
-        return OwnThreads.after(Mono.just(time)).doOnSuccess(now -> {
+        return LeaderThreads.shared().after(Mono.just(time)).doOnSuccess(now -> {
             if (!isLeader()) {
                 candidate.stepAside(time);
             }
@@ -159,7 +159,7 @@ public final class ApplicationLeadership implements RaftLeadership, AutoCloseabl
      * and the next candidacy might then win against the instances that waited.
      */
     private Mono<Void> untilGivenUp() {
-        return OwnThreads.after(givenUp.asMono()).then(Mono.error(GivenUp::new));
+        return LeaderThreads.shared().after(givenUp.asMono()).then(Mono.error(GivenUp::new));
     }
 
     private static Retry again() {

@@ -3,7 +3,7 @@ package io.reactorraft.spring.boot.internal.discovery;
 import io.reactorraft.GroupBegan;
 import io.reactorraft.RaftNode;
 import io.reactorraft.SelfManagedGroup;
-import io.reactorraft.spring.boot.internal.runs.OwnThreads;
+import io.reactorraft.coordination.leadership.LeaderThreads;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.context.ApplicationEventPublisher;
@@ -42,7 +42,7 @@ public final class GroupEvents implements SmartLifecycle {
     }
 
     private void follow(SelfManagedGroup group) {
-        Scheduler thread = Schedulers.newSingle(OwnThreads.named("raft-group-events"));
+        Scheduler thread = Schedulers.newSingle(LeaderThreads.daemons("raft-group-events"));
         subscription.update(group.groups()
                 .onBackpressureLatest()
                 .publishOn(thread, 1)

@@ -1,13 +1,14 @@
 package io.reactorraft.spring.boot.internal.integration;
 
 import io.reactorraft.coordination.Coordination;
-import io.reactorraft.spring.boot.internal.leader.NamedCandidate;
-import io.reactorraft.spring.boot.internal.runs.OwnThreads;
+import io.reactorraft.coordination.Election;
+import io.reactorraft.coordination.Grant;
+import io.reactorraft.coordination.backend.Candidate;
+import io.reactorraft.coordination.leadership.LeaderThreads;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -15,6 +16,7 @@ import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.integration.leader.Context;
 import org.springframework.integration.leader.event.OnGrantedEvent;
 import org.springframework.integration.leader.event.OnRevokedEvent;
+import reactor.core.publisher.Flux;
 import reactor.core.scheduler.Schedulers;
 
 /**
@@ -25,19 +27,27 @@ public final class RoleLeadership implements Context {
     private static final Logger LOG = LoggerFactory.getLogger(RoleLeadership.class);
 
     private final String role;
-    private final NamedCandidate leadership;
+    private final Election election;
+    private final Candidate candidate;
     private final ApplicationEventPublisher events;
     private final ExecutorService listeners;
+    private volatile @Nullable Grant latest; // may have ended
     private volatile boolean
             isWithdrawing; // then the endpoints have stopped, and their thread must not wait for itself
     private @Nullable Boolean told; // whether it leads, as the listeners know it; null: they know nothing
 
-    public RoleLeadership(
-            String role, Supplier<String> instance, Coordination coordination, ApplicationEventPublisher events) {
+    public RoleLeadership(String role, Coordination coordination, ApplicationEventPublisher events) {
         this.role = role;
         this.events = events;
-        this.listeners = Executors.newSingleThreadExecutor(OwnThreads.named("raft-role-" + role));
-        this.leadership = new NamedCandidate(role, coordination.leadership(role), instance, this::changed);
+        this.listeners = Executors.newSingleThreadExecutor(LeaderThreads.daemons("raft-role-" + role));
+        this.election = coordination.leadership(role);
+        this.candidate = new Candidate(role, Flux.defer(() -> election.whileLeader(this::lead)), Schedulers.parallel());
+    }
+
+    private Flux<Void> lead(Grant grant) {
+        latest = grant;
+        changed(true);
+        return Flux.<Void>never().doFinally(signal -> changed(false));
     }
 
     /** The leadership is given back when this returns, so a loss waits until the endpoints have stopped. */
@@ -59,7 +69,7 @@ public final class RoleLeadership implements Context {
     void stand() {
         next(() -> {
             tell(false);
-            leadership.stand();
+            candidate.stand();
         });
     }
 
@@ -75,7 +85,7 @@ public final class RoleLeadership implements Context {
     private void withdraw() {
         tell(false);
         isWithdrawing = true;
-        leadership.withdraw();
+        candidate.withdraw();
         isWithdrawing = false;
     }
 
@@ -104,7 +114,7 @@ public final class RoleLeadership implements Context {
 
     @Override
     public boolean isLeader() {
-        return leadership.isHeld();
+        return election.grant().filter(grant -> grant.equals(latest)).isPresent();
     }
 
     @Override
@@ -112,7 +122,7 @@ public final class RoleLeadership implements Context {
         next(() -> {
             withdraw();
             if (!listeners.isShutdown()) {
-                leadership.stand();
+                candidate.stand();
             }
         });
     }

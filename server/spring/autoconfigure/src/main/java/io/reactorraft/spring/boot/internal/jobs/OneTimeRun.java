@@ -1,5 +1,6 @@
 package io.reactorraft.spring.boot.internal.jobs;
 
+import io.reactorraft.coordination.leadership.HeldLeadership;
 import io.reactorraft.spring.boot.internal.leader.LeaderGuards;
 import io.reactorraft.spring.boot.internal.schedules.ScheduledMethod;
 import java.time.Duration;
@@ -28,7 +29,7 @@ record OneTimeRun(ScheduledMethod method, LeaderGuards guards, TaskScheduler sch
     }
 
     private void becomeDue() {
-        if (!guard().leadership().isHeld()) {
+        if (!leadership().isHeld()) {
             LOG.info("The one-time task {} runs once this instance leads", method.method());
         }
         awaitLeadership(Duration.ZERO);
@@ -38,7 +39,7 @@ record OneTimeRun(ScheduledMethod method, LeaderGuards guards, TaskScheduler sch
         Executor executor = method.executor(scheduler);
         guards.ready()
                 .thenMany(Flux.interval(pause, POLL_INTERVAL))
-                .filter(tick -> guard().leadership().isHeld())
+                .filter(tick -> leadership().isHeld())
                 .next()
                 .takeUntilOther(end())
                 .subscribe(
@@ -54,11 +55,11 @@ record OneTimeRun(ScheduledMethod method, LeaderGuards guards, TaskScheduler sch
         }
     }
 
-    private LeaderGuards.Guard guard() {
+    private HeldLeadership leadership() {
         return guards.of(method.leadership());
     }
 
     private Mono<Void> end() {
-        return Mono.firstWithSignal(method.handle().cancelled(), guard().calls().closing());
+        return Mono.firstWithSignal(method.handle().cancelled(), leadership().closing());
     }
 }

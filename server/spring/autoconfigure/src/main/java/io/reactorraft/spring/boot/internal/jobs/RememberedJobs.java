@@ -3,11 +3,9 @@ package io.reactorraft.spring.boot.internal.jobs;
 import io.micrometer.observation.ObservationRegistry;
 import io.reactorraft.Leadership;
 import io.reactorraft.coordination.Job;
-import io.reactorraft.spring.RaftLeadership;
-import io.reactorraft.spring.boot.internal.leader.CampaignPolicy;
+import io.reactorraft.coordination.leadership.Campaign;
+import io.reactorraft.coordination.leadership.HeldLeadership;
 import io.reactorraft.spring.boot.internal.leader.LeaderGuards;
-import io.reactorraft.spring.boot.internal.leader.LeaderGuards.Guard;
-import io.reactorraft.spring.boot.internal.leader.RunLeadership;
 import io.reactorraft.spring.boot.internal.runs.Interruptions;
 import io.reactorraft.spring.boot.internal.runs.JobThreads;
 import io.reactorraft.spring.boot.internal.schedules.ScheduledMethod;
@@ -19,7 +17,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.springframework.scheduling.TaskScheduler;
 import org.springframework.scheduling.config.ScheduledTaskRegistrar;
@@ -45,7 +42,6 @@ public final class RememberedJobs {
     private static final Duration OVERLAP = Duration.ofSeconds(1);
 
     private final RunningJobs jobs;
-    private final RaftLeadership leadership;
     private final LeaderGuards guards;
     private final JobMemoryProbe memory;
     private final boolean othersMayNotClaim;
@@ -78,13 +74,11 @@ public final class RememberedJobs {
      */
     public RememberedJobs(
             RunningJobs jobs,
-            RaftLeadership leadership,
             LeaderGuards guards,
             Mono<Boolean> remembers,
             boolean othersMayNotClaim,
             Interruptions interruptions) {
         this.jobs = jobs;
-        this.leadership = leadership;
         this.guards = guards;
         this.memory = new JobMemoryProbe(remembers);
         this.othersMayNotClaim = othersMayNotClaim;
@@ -102,38 +96,37 @@ public final class RememberedJobs {
         Pool pool = byQualifier.computeIfAbsent(method.scheduler(), first -> Pool.of(executor));
         Job job = inZone.apply(method.clock(scheduler).getZone());
         String name = guards.nameOf(method.leadership());
-        Guard guard = name.isEmpty()
-                ? guards.of("")
-                : guards.addJob(
-                        method.leadership(),
-                        new MovableLeadership(jobs.coordination().leadership(name)));
-        CampaignPolicy standing = guard.standing();
+        HeldLeadership leadership = guards.of(method.leadership());
+        Campaign campaign = guards.campaignOf(method.leadership());
+        if (campaign != null) {
+            campaign.shareWithJobs();
+        }
         Mono<Void> canRun = guards.ready().then(pool.works);
         Mono<Void> end =
-                Mono.firstWithSignal(guard.calls().closing(), method.handle().cancelled());
-        Mono<Void> mayRegister = mayRegister(standing).takeUntilOther(end).cache();
+                Mono.firstWithSignal(leadership.closing(), method.handle().cancelled());
+        Mono<Void> mayRegister = mayRegister(campaign).takeUntilOther(end).cache();
 
         // The plain timer runs the job until the group has the memory.
         AtomicInteger timerRuns = new AtomicInteger();
-        Disposable timer = method.timer(scheduler, () -> runUnlessRemembered(method, guard, timerRuns));
-        Mono<Void> remembered = memory.begun(guard.calls().closing());
+        Disposable timer = method.timer(scheduler, () -> runUnlessRemembered(method, leadership, timerRuns));
+        Mono<Void> remembered = memory.begun(leadership.closing());
         remembered.or(end).doFinally(signal -> timer.dispose()).subscribe();
 
         // A job without a name follows the group's leader. Any other job follows its named leadership.
-        Job owned = standing == null
-                ? job.ownedWhile(leadsAndTakesCalls(guard)).readyWhile(canRun.thenReturn(true))
+        Job owned = campaign == null
+                ? job.ownedWhile(leadsAndTakesCalls(leadership)).readyWhile(canRun.thenReturn(true))
                 : job.ownedBy(name)
                         .readyWhile(canRun.thenMany(guards.placement().fit(name)));
         ThreadTurn.Place place = new ThreadTurn.Place(
-                pool.threads, guard.calls(), interruptions, method.method(), () -> timerRuns.get() == 0);
-        JobWork work = work(job.id(), method, guard, spring.getObservationRegistry());
+                pool.threads, leadership, interruptions, method.method(), () -> timerRuns.get() == 0);
+        JobWork work = work(job.id(), method, campaign == null, spring.getObservationRegistry());
         guards.awaitAtShutdown(jobs.run(owned, place, () -> work, mayRegister, end));
         canRun.then(guards.placement().offering(name, job.id())).or(end).subscribe();
-        if (standing != null) {
+        if (campaign != null) {
             // Leave the campaign to the job, since the guard's own campaign would keep the leadership from moving.
             Mono.when(remembered, mayRegister, canRun)
                     .then(Mono.delay(OVERLAP))
-                    .then(standing.leaveToJob())
+                    .then(campaign.leaveToJob())
                     .or(end)
                     .subscribe();
         }
@@ -143,10 +136,10 @@ public final class RememberedJobs {
      * Runs a firing of the plain timer, unless the memory has begun and the firing will be claimed. So the group is
      * asked at each firing. The counter keeps a claimed run from beginning beside the timer's last run.
      */
-    private void runUnlessRemembered(ScheduledMethod method, Guard guard, AtomicInteger timerRuns) {
+    private void runUnlessRemembered(ScheduledMethod method, HeldLeadership leadership, AtomicInteger timerRuns) {
         timerRuns.incrementAndGet();
         try {
-            if (guard.leadership().isHeld() && memory.isMissing()) {
+            if (leadership.isHeld() && memory.isMissing()) {
                 method.task().getRunnable().run();
             }
         } finally {
@@ -158,17 +151,14 @@ public final class RememberedJobs {
      * Returns the work of a method. The coordination cancels a run whose session is lost. A publisher that begins under
      * the group's leadership is also cancelled when this instance steps down.
      */
-    private JobWork work(String id, ScheduledMethod method, Guard guard, @Nullable ObservationRegistry observations) {
+    private JobWork work(
+            String id, ScheduledMethod method, boolean followsTheGroup, @Nullable ObservationRegistry observations) {
         ReactiveMethod reactive = ReactiveMethod.of(method, observations);
         if (reactive == null) {
             return new JobWork.Blocking(method.task().getRunnable());
         }
         Flux<?> call = JobWork.logged(id, reactive.call());
-        return new JobWork.Reactive(Mono.defer(() -> {
-            UnaryOperator<Flux<Object>> untilLoss =
-                    guard.standing() == null ? RunLeadership.ofNewRun(leadership) : null;
-            return untilLoss == null ? call.then() : JobWork.within(untilLoss, call);
-        }));
+        return new JobWork.Reactive(followsTheGroup ? JobWork.within(guards.terms()::guardRun, call) : call.then());
     }
 
     /**
@@ -176,27 +166,28 @@ public final class RememberedJobs {
      * runs firings without claiming them. If the group knew the job meanwhile, the next owner would run those firings
      * again. So if there may be such owners, only an instance that has led registers the job.
      */
-    private Mono<Void> mayRegister(@Nullable CampaignPolicy standing) {
+    private Mono<Void> mayRegister(@Nullable Campaign campaign) {
         if (!othersMayNotClaim) {
             return Mono.empty();
         }
-        return standing == null
-                ? Flux.defer(leadership::changes)
+        return campaign == null
+                ? guards.terms()
+                        .changes()
                         .filter(Leadership::leading)
                         .next()
                         .switchIfEmpty(Mono.never())
                         .then()
-                : standing.candidate().hasLed();
+                : campaign.hasLed();
     }
 
     /**
      * Emits whether this instance owns the jobs of the group's leader. Ownership ends as soon as a planned handover
      * begins, because the handover waits for the open run, and no further run may start.
      */
-    private Flux<Boolean> leadsAndTakesCalls(Guard guard) {
+    private Flux<Boolean> leadsAndTakesCalls(HeldLeadership leadership) {
         return Flux.combineLatest(
-                        Flux.defer(leadership::changes).map(Leadership::leading).concatWithValues(false),
-                        guard.calls().taking(),
+                        guards.terms().changes().map(Leadership::leading).concatWithValues(false),
+                        leadership.taking(),
                         (leads, takes) -> leads && takes)
                 .distinctUntilChanged();
     }

@@ -2,12 +2,12 @@ package io.reactorraft.spring.boot.internal.jobs;
 
 import io.reactorraft.coordination.Firing;
 import io.reactorraft.coordination.Job;
+import io.reactorraft.coordination.leadership.HeldLeadership;
+import io.reactorraft.coordination.leadership.LeaderThreads;
 import io.reactorraft.spring.boot.RaftJobs;
-import io.reactorraft.spring.boot.internal.leader.LeaderCalls;
 import io.reactorraft.spring.boot.internal.leader.LeaderGuards;
 import io.reactorraft.spring.boot.internal.runs.Interruptions;
 import io.reactorraft.spring.boot.internal.runs.JobThreads;
-import io.reactorraft.spring.boot.internal.runs.OwnThreads;
 import io.reactorraft.spring.boot.internal.runs.ThreadFiring;
 import java.util.HashMap;
 import java.util.Map;
@@ -84,13 +84,15 @@ public final class RuntimeJobs implements RaftJobs, SmartLifecycle, DisposableBe
         this.pool = new ThreadPoolExecutor(
                 threads, threads, IDLE_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), factory);
         pool.allowCoreThreadTimeOut(true);
-        LeaderCalls calls = guards == null ? new LeaderCalls() : guards.ofRuntimeJobs();
+        HeldLeadership calls = guards == null
+                ? new HeldLeadership(HeldLeadership.Feed.NONE, LeaderThreads.shared(), ready)
+                : guards.ofRuntimeJobs();
         // Interrupt the runs once the shutdown stops waiting for them. But a job that closes the context must not
         // interrupt its own shutdown.
         calls.overdue()
                 .then(Mono.defer(() -> calls.isInside(Context.empty())
                         ? Mono.empty()
-                        : OwnThreads.after(Mono.empty().hide()).doOnSuccess(now -> pool.shutdownNow())))
+                        : LeaderThreads.shared().after(Mono.empty()).doOnSuccess(now -> pool.shutdownNow())))
                 .subscribe();
         this.place = new ThreadTurn.Place(
                 new JobThreads(task -> {

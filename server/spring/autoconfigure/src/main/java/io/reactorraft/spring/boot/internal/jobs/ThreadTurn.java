@@ -2,11 +2,10 @@ package io.reactorraft.spring.boot.internal.jobs;
 
 import io.reactorraft.coordination.Firing;
 import io.reactorraft.coordination.JobTurn;
+import io.reactorraft.coordination.leadership.HeldLeadership;
 import io.reactorraft.spring.boot.internal.leader.ClaimedRun;
-import io.reactorraft.spring.boot.internal.leader.LeaderCalls;
 import io.reactorraft.spring.boot.internal.runs.Interruptions;
 import io.reactorraft.spring.boot.internal.runs.JobThreads;
-import io.reactorraft.spring.boot.internal.runs.OwnThreads;
 import io.reactorraft.spring.boot.internal.runs.ReactorTasks;
 import io.reactorraft.spring.boot.internal.runs.ThreadFiring;
 import java.lang.reflect.Method;
@@ -75,7 +74,7 @@ final class ThreadTurn implements JobTurn {
     /** The reserved thread while it calls the method or subscribes to the publisher, and otherwise null. */
     private @Nullable Thread worker;
 
-    /** Whether {@link LeaderCalls} counts this run as a running call, which {@link #end} must then end. */
+    /** Whether {@link HeldLeadership} counts this run as a running call, which {@link #end} must then end. */
     private boolean isCounted;
 
     /** Whether the work must not begin any more, because of a cancel, a timeout or the end of the turn. */
@@ -101,7 +100,7 @@ final class ThreadTurn implements JobTurn {
      */
     record Place(
             JobThreads threads,
-            LeaderCalls calls,
+            HeldLeadership calls,
             Interruptions interruptions,
             @Nullable Method method,
             BooleanSupplier isFree) {}
@@ -185,10 +184,10 @@ final class ThreadTurn implements JobTurn {
 
     private void subscribe(ClaimedRun run, Publisher<?> publisher) {
         Mono<Void> work = JobWork.within(
-                        all -> all.takeUntilOther(OwnThreads.after(place.calls.overdue())),
+                        all -> place.calls.asCall(all, place.calls.overdue()),
                         ThreadFiring.within(run.firing(), publisher))
                 .doOnSubscribe(source -> subscription.update(source::cancel))
-                .contextWrite(Context.of(LeaderCalls.class, true, ClaimedRun.class, run));
+                .contextWrite(Context.of(ClaimedRun.class, run));
         tasks.run(() -> work.subscribe(
                 nothing -> {},
                 error -> outcome.complete(Optional.of(orBrokenOff(error))),

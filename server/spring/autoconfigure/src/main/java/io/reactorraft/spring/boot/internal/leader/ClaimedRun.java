@@ -1,6 +1,7 @@
 package io.reactorraft.spring.boot.internal.leader;
 
 import io.reactorraft.coordination.Firing;
+import io.reactorraft.coordination.leadership.HeldLeadership;
 import io.reactorraft.spring.boot.internal.runs.ThreadFiring;
 import java.lang.reflect.Method;
 import java.util.concurrent.Callable;
@@ -17,7 +18,7 @@ import reactor.util.context.ContextView;
  *
  * @param method the only method that is let through, or null if the job was made at run time
  */
-public record ClaimedRun(Firing firing, @Nullable Method method, LeaderCalls calls) {
+public record ClaimedRun(Firing firing, @Nullable Method method, HeldLeadership calls) {
     private static final ThreadLocal<ClaimedRun> CURRENT = new ThreadLocal<>();
 
     /** Returns whether this thread runs a claimed firing of the method. */

@@ -1,28 +1,34 @@
 package io.reactorraft.spring.boot.internal.leader;
 
+import io.reactorraft.Leadership;
+import io.reactorraft.coordination.leadership.Campaign;
+import io.reactorraft.coordination.leadership.HeldLeadership;
+import io.reactorraft.coordination.leadership.LeaderThreads;
+import io.reactorraft.coordination.leadership.RaftTerms;
 import io.reactorraft.coordination.placement.JobPlacement;
 import io.reactorraft.spring.LeaderOnly;
+import io.reactorraft.spring.RaftLeadership;
 import java.lang.reflect.Method;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 import reactor.core.scheduler.Schedulers;
 import reactor.util.context.Context;
 
 /**
- * The registry of all leaderships that {@link LeaderOnly} methods need, with one guard for the group's leadership and
- * one for each name. {@link LeaderOnlyInterceptor} looks the guard up at each call.
+ * The registry of all leaderships that {@link LeaderOnly} methods need, with one {@link HeldLeadership} for the
+ * group's leadership and one for each name. {@link LeaderOnlyInterceptor} looks the leadership up at each call.
  *
  * <p>The rest of the starter controls all leader-only work through this class. The start begins the campaigns for the
  * named leaderships. A shutdown or a handover waits here for running calls, so that they do not overlap with the calls
@@ -36,10 +42,11 @@ public final class LeaderGuards {
 
     private final LeadershipNames names;
     private final Supplier<@Nullable NamedLeaderships> library;
-    private final Guard group;
-    private final Map<String, Guard> named = new ConcurrentHashMap<>();
-    private final LeaderCalls ofRuntimeJobs;
-    private final JobPlacement placement = new JobPlacement(this::holds, this::betweenGroupCalls, Schedulers::parallel);
+    private final RaftTerms terms;
+    private final HeldLeadership group;
+    private final Map<String, Campaign> named = new ConcurrentHashMap<>();
+    private final HeldLeadership ofRuntimeJobs;
+    private final JobPlacement placement;
     private final Sinks.One<Mono<Void>> readiness = Sinks.one();
 
     /** The ends of the remembered jobs, for which a shutdown waits. */
@@ -55,38 +62,37 @@ public final class LeaderGuards {
     }
 
     /**
-     * One leadership, and the calls that run under it.
+     * Creates the group's leadership. A named leadership is created at its first use.
      *
-     * @param standing controls the campaign for a named leadership, and is null for the leadership of the group
-     */
-    public record Guard(
-            RequiredLeadership leadership,
-            LeaderCalls calls,
-            @Nullable CampaignPolicy standing) {
-
-        /** Completes once no call runs, or at once if this instance does not hold the leadership anyway. */
-        Mono<Void> callsEnded() {
-            return leadership.isHeld() ? calls.idle() : Mono.empty();
-        }
-    }
-
-    /**
-     * Creates the guard of the group's leadership. The guard of a name is created at its first use.
-     *
+     * @param bean is first asked at a call, because guarded beans may be created before that bean
      * @param library supplies the named leaderships, or null if the application has no coordination
      */
-    LeaderGuards(RequiredLeadership group, LeadershipNames names, Supplier<@Nullable NamedLeaderships> library) {
+    LeaderGuards(Supplier<RaftLeadership> bean, LeadershipNames names, Supplier<@Nullable NamedLeaderships> library) {
         this.names = names;
         this.library = library;
-        this.group = new Guard(group, new LeaderCalls(), null);
-        this.ofRuntimeJobs = this.group.calls.forAnotherLeadership();
+        Flux<Leadership> changes = Flux.defer(() -> bean.get().changes());
+        this.terms =
+                new RaftTerms(() -> bean.get().isLeader(), () -> bean.get().current(), changes, LeaderThreads.shared());
+        this.group = new HeldLeadership(terms, terms.threads(), ready());
+        this.ofRuntimeJobs = group.sibling(HeldLeadership.Feed.NONE);
+        this.placement = new JobPlacement(this::holds, group::between, Schedulers::parallel);
     }
 
-    /** Returns the guard for the unresolved name in an annotation. The empty name means the group's leadership. */
-    public Guard of(String text) {
+    /** Returns the leadership for the unresolved name in an annotation. The empty name means the group's leadership. */
+    public HeldLeadership of(String text) {
+        Campaign campaign = campaignOf(text);
+        return campaign == null ? group : campaign.held();
+    }
+
+    /** Returns the campaign for the unresolved name in an annotation, or null for the group's leadership. */
+    public @Nullable Campaign campaignOf(String text) {
         String name = names.of(text);
-        Guard known = name.isEmpty() ? group : named.get(name);
-        return known == null ? add(name) : known;
+        Campaign known = named.get(name);
+        return known != null || name.isEmpty() ? known : add(name);
+    }
+
+    public RaftTerms terms() {
+        return terms;
     }
 
     /** Resolves the placeholders and expressions in the name that an annotation gives. */
@@ -95,21 +101,10 @@ public final class LeaderGuards {
     }
 
     /**
-     * Notes that a remembered job uses this named leadership, which the coordination may therefore move. Ordinary calls
-     * use {@code movable} from then on, which pins the leadership during a call.
-     */
-    public Guard addJob(String text, RequiredLeadership movable) {
-        Guard before = of(text);
-        Guard shared = new Guard(movable, before.calls, before.standing);
-        named.put(names.of(text), shared);
-        return shared;
-    }
-
-    /**
      * Returns the counter for the runs of jobs that are made at run time. These runs have no guard, but a shutdown ends
      * them as it ends calls.
      */
-    public LeaderCalls ofRuntimeJobs() {
+    public HeldLeadership ofRuntimeJobs() {
         return ofRuntimeJobs;
     }
 
@@ -119,8 +114,8 @@ public final class LeaderGuards {
 
     /** Returns whether this instance holds the leadership. The empty name means the group's leadership. */
     public boolean holds(String name) {
-        Guard guard = name.isEmpty() ? group : named.get(name);
-        return guard != null && guard.leadership.isHeld();
+        HeldLeadership.Feed feed = name.isEmpty() ? terms : named.get(name);
+        return feed != null && feed.isHeld();
     }
 
     /** Makes jobs wait for this signal. Has no effect after {@link #stand}. */
@@ -141,52 +136,49 @@ public final class LeaderGuards {
 
     /** Registers a marked method with its guard. Throws if the method's leadership cannot work in this application. */
     void require(MarkedMethod marked, boolean isSwitchedOn) {
-        Guard guard = require(marked.annotation().value(), marked.method());
-        CampaignPolicy standing = guard.standing;
+        String name = marked.annotation().value();
+        Campaign campaign = require(name, marked.method());
         if (!marked.hasSchedule()) {
-            guard.calls.expectDirectCalls();
-        } else if (standing != null) {
-            standing.addSchedule();
+            of(name).expectDirectCalls();
+        } else if (campaign != null) {
+            campaign.addSchedule();
             if (isSwitchedOn) {
-                ready().doOnSuccess(now -> standing.enable()).subscribe();
+                ready().doOnSuccess(now -> campaign.enable()).subscribe();
             }
         }
     }
 
-    private Guard require(String name, Method method) {
+    private @Nullable Campaign require(String name, Method method) {
         try {
-            return of(name);
+            return campaignOf(name);
         } catch (RuntimeException refused) {
             throw new IllegalStateException(
                     "@LeaderOnly(\"" + name + "\") on " + method + " cannot work: " + refused.getMessage(), refused);
         }
     }
 
-    private Guard add(String name) {
+    private Campaign add(String name) {
         NamedLeaderships all = library.get(); // before the lock, since it may make beans
         if (all == null) {
             throw new IllegalStateException(
                     "leaderships with a name need the library reactor-raft-coordination as a part of the group. Set"
                             + " reactor-raft.jobs.memory=true, or add the library to the dependencies of the application");
         }
-        NamedLeaderships.Candidate candidate = all.candidate(name);
-        LeaderCalls calls = group.calls.forAnotherLeadership();
         return addOnce(
-                name, new Guard(candidate, calls, new CampaignPolicy(candidate, change -> between(calls, change))));
+                name, new Campaign(name, all.elections().apply(name), all.instance(), group, LeaderThreads.shared()));
     }
 
-    private synchronized Guard addOnce(String name, Guard added) {
-        Guard known = named.putIfAbsent(name, added);
+    private synchronized Campaign addOnce(String name, Campaign added) {
+        Campaign known = named.putIfAbsent(name, added);
         if (known != null) {
             return known;
         }
-        CampaignPolicy standing = Objects.requireNonNull(added.standing);
-        placement.fit(name).subscribe(isFit -> standing.outrank(!isFit));
+        placement.fit(name).subscribe(isFit -> added.outrank(!isFit));
         if (state == State.CAMPAIGNING) {
-            standing.start();
+            added.start();
         }
         if (state == State.LEFT) {
-            added.calls.close();
+            added.close();
         }
         return added;
     }
@@ -195,13 +187,12 @@ public final class LeaderGuards {
     public synchronized void stand() {
         state = State.CAMPAIGNING;
         readyAfter(Mono.empty());
-        standings().forEach(CampaignPolicy::start);
+        named.values().forEach(Campaign::start);
     }
 
     /** Completes once each named leadership has a holder. */
     public Mono<Void> decided() {
-        return Mono.when(
-                standings().stream().map(each -> each.candidate().decided()).toList());
+        return Mono.when(named.values().stream().map(Campaign::decided).toList());
     }
 
     /**
@@ -215,25 +206,17 @@ public final class LeaderGuards {
             state = State.LEFT;
         }
         Mono<Void> offerRemoved = placement.close();
-        standings().forEach(CampaignPolicy::leave);
         ofRuntimeJobs.close();
-        for (Guard guard : all()) {
-            guard.calls.close();
-            CampaignPolicy standing = guard.standing;
-            if (standing != null) {
-                guard.callsEnded()
-                        .doFinally(signal -> standing.candidate().withdraw())
-                        .subscribe();
-            }
-        }
-        return group.callsEnded().and(offerRemoved);
+        named.values().forEach(Campaign::close);
+        group.close();
+        return group.drained().and(offerRemoved);
     }
 
     /**
      * Completes once the calls under all leaderships, and all remembered jobs, have ended. Call {@link #close} first.
      */
     public Mono<Void> callsEnded() {
-        return Mono.when(all().stream().map(Guard::callsEnded).toList()).and(Mono.when(List.copyOf(jobs)));
+        return Mono.when(all().map(HeldLeadership::drained).toList()).and(Mono.when(List.copyOf(jobs)));
     }
 
     /**
@@ -243,28 +226,7 @@ public final class LeaderGuards {
      * @return completes once the running calls have ended, or after the limit
      */
     public Mono<Void> drainGroupCalls(Mono<Void> over, Duration limit) {
-        return Mono.defer(() -> {
-            group.calls.refuse();
-            over.onErrorComplete().doFinally(signal -> group.calls.resume()).subscribe();
-            return group.callsEnded().timeout(limit, Mono.fromRunnable(() -> warnOfACall("The handover", limit)));
-        });
-    }
-
-    /** Starts a handover of the group's leadership in a gap between calls: see {@link LeaderCalls#between}. */
-    public Mono<Void> betweenGroupCalls(Mono<Void> handover) {
-        return between(group.calls, handover);
-    }
-
-    private Mono<Void> between(LeaderCalls calls, Mono<Void> handover) {
-        return afterRunners(calls).then(calls.between(handover));
-    }
-
-    /**
-     * Waits for this instance's runners, if they may call leader-only methods. The runners of the other instances have
-     * skipped these calls, so after an early handover no instance would make them.
-     */
-    private Mono<Void> afterRunners(LeaderCalls calls) {
-        return Mono.defer(() -> calls.isCalledDirectly() ? ready() : Mono.empty());
+        return group.drainUntil(over).timeout(limit, Mono.fromRunnable(() -> warnOfACall("The handover", limit)));
     }
 
     /**
@@ -274,9 +236,7 @@ public final class LeaderGuards {
      */
     public Mono<Void> whenNoGroupCallRuns(String successor, Mono<Void> handover) {
         Mono<Void> stillDue = Mono.defer(() -> placement.canTakeOver(successor) ? handover : Mono.empty());
-        return placement.canTakeOver(successor)
-                ? afterRunners(group.calls).then(group.calls.whenIdle(stillDue))
-                : Mono.empty();
+        return placement.canTakeOver(successor) ? group.whenIdle(stillDue) : Mono.empty();
     }
 
     /**
@@ -286,8 +246,7 @@ public final class LeaderGuards {
      * @return completes once publishers are cancelled and other methods have returned, or after the limit
      */
     public Mono<Void> awaitLostCalls(Duration limit) {
-        return Mono.defer(() -> Mono.when(
-                        all().stream().map(guard -> guard.calls.idle()).toList()))
+        return Mono.defer(() -> Mono.when(all().map(HeldLeadership::idle).toList()))
                 .timeout(limit, Mono.fromRunnable(() -> warnOfACall("The search for a group", limit)));
     }
 
@@ -331,23 +290,15 @@ public final class LeaderGuards {
 
     /** Returns whether this thread executes a leader-only call. */
     public boolean isInsideACall() {
-        return group.calls.isInside(Context.empty());
+        return group.isInside(Context.empty());
     }
 
     public void cancelPublishers() {
-        all().forEach(guard -> guard.calls.cancelPublishers());
+        all().forEach(HeldLeadership::cancelPublishers);
         ofRuntimeJobs.cancelPublishers();
     }
 
-    private synchronized List<Guard> all() {
-        List<Guard> all = new ArrayList<>(named.values());
-        all.add(group);
-        return all;
-    }
-
-    private List<CampaignPolicy> standings() {
-        return named.values().stream()
-                .map(guard -> Objects.requireNonNull(guard.standing))
-                .toList();
+    private Stream<HeldLeadership> all() {
+        return Stream.concat(named.values().stream().map(Campaign::held), Stream.of(group));
     }
 }

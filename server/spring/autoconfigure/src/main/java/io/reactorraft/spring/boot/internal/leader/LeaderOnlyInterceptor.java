@@ -1,28 +1,24 @@
 package io.reactorraft.spring.boot.internal.leader;
 
+import io.reactorraft.coordination.leadership.HeldLeadership;
 import io.reactorraft.spring.LeaderOnly;
-import io.reactorraft.spring.boot.internal.leader.LeaderGuards.Guard;
-import io.reactorraft.spring.boot.internal.runs.OwnThreads;
 import java.lang.reflect.Method;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.UnaryOperator;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
 import org.springframework.aop.ProxyMethodInvocation;
 import org.springframework.core.ReactiveAdapter;
-import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
-import reactor.util.context.Context;
 
 /**
  * Intercepts each call of a {@link LeaderOnly} method in the bean's proxy. If this instance holds the leadership and is
- * not giving it up, the method runs, and {@link LeaderCalls} counts the call so that a handover can wait for it.
+ * not giving it up, the method runs, and {@link HeldLeadership} counts the call so that a handover can wait for it.
  * Otherwise the call returns an empty result. A {@link ClaimedRun} always passes.
  *
  * <p>An ordinary method is checked once, on the caller's thread, and runs to its end. A method that returns a publisher
@@ -52,15 +48,15 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
         if (ClaimedRun.isCurrent(method)) {
             return call.proceed();
         }
-        Guard guard = guards.of(name);
-        Runnable end = begin(guard);
+        HeldLeadership leadership = guards.of(name);
+        Runnable end = leadership.beginCall();
         guards.called(method, end != null);
         if (end == null) {
             return nothing(result);
         }
         Object value = null;
         try {
-            value = guard.calls().run(() -> proceed(call));
+            value = leadership.run(() -> proceed(call));
         } finally {
             if (value instanceof CompletionStage<?> later) {
                 later.whenComplete((done, failure) -> end.run());
@@ -72,22 +68,6 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
         ReactiveAdapter hidden = value instanceof Publisher<?> ? LeaderOnlyMethods.adapter(value.getClass()) : null;
         Object publisher = value;
         return hidden == null ? value : whileLeading(name, method, true, hidden, () -> hidden.toPublisher(publisher));
-    }
-
-    /** Begins a call, and returns the action that ends the call. Returns null if the call must be skipped. */
-    private static @Nullable Runnable begin(Guard guard) {
-        Disposable held = guard.leadership().hold();
-        if (held == null) {
-            return null;
-        }
-        if (!guard.calls().begin(Context.empty())) {
-            held.dispose();
-            return null;
-        }
-        return () -> {
-            held.dispose();
-            guard.calls().end();
-        };
     }
 
     /** Calls the method. Errors and checked exceptions are not wrapped, since the callers expect them as they are. */
@@ -125,44 +105,19 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
             if (run != null) {
                 return publisher(() -> run.call(work::call));
             }
-            Guard guard = guards.of(name);
-            UnaryOperator<Flux<Object>> untilLoss =
-                    RunLeadership.orElse(context, guard.leadership()).untilLoss();
-            boolean runs = untilLoss != null && guard.calls().begin(context);
-            if (!wasCalled) {
-                guards.called(method, runs);
+            HeldLeadership leadership = guards.of(name);
+            CallListener listener = wasCalled ? (same, runs) -> {} : guards::called;
+            Flux<Object> call = leadership.beginPublisher(context, adapter.isMultiValue(), () -> {
+                listener.called(method, true);
+                Flux<Object> called = Flux.from(publisher(() -> leadership.run(work::call)));
+                return ObservedCall.reporting(called, method, adapter.isMultiValue(), context);
+            });
+            if (call == null) {
+                listener.called(method, false);
             }
-            if (untilLoss == null || !runs) {
-                return Flux.empty();
-            }
-            LeaderCalls calls = guard.calls();
-            Flux<Object> called = Flux.from(publisher(() -> calls.run(work::call)));
-            return begun(
-                    calls,
-                    untilLoss,
-                    ObservedCall.reporting(called, method, adapter.isMultiValue(), context),
-                    adapter.isMultiValue() && !calls.isInside(context));
+            return call == null ? Flux.empty() : call;
         });
         return adapter.fromPublisher(adapter.isMultiValue() ? guarded : guarded.singleOrEmpty());
-    }
-
-    /**
-     * Runs the publisher of a counted call. A stream is cancelled as soon as a handover or a shutdown begins. Any other
-     * publisher may go on until the leadership is lost or the shutdown stops waiting.
-     */
-    private static Flux<Object> begun(
-            LeaderCalls calls, UnaryOperator<Flux<Object>> untilLoss, Flux<Object> work, boolean mayBeEndless) {
-        Mono<Void> shutdown = mayBeEndless ? calls.refusing() : calls.overdue();
-        int streams = mayBeEndless ? 1 : 0;
-        calls.countStreams(streams);
-        return untilLoss
-                .apply(work)
-                .takeUntilOther(OwnThreads.after(shutdown))
-                .doFinally(signal -> {
-                    calls.countStreams(-streams);
-                    calls.end();
-                })
-                .contextWrite(inner -> inner.put(LeaderCalls.class, true));
     }
 
     @SuppressWarnings("unchecked") // whatever it emits is an object

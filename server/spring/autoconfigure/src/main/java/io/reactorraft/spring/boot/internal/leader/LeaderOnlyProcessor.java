@@ -23,6 +23,7 @@ import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.annotation.ScheduledAnnotationBeanPostProcessor;
 import org.springframework.util.ClassUtils;
+import org.springframework.util.function.SingletonSupplier;
 
 /**
  * Puts a proxy with the {@link LeaderOnlyInterceptor} around each bean that has {@link LeaderOnly} methods, and owns
@@ -63,7 +64,7 @@ public final class LeaderOnlyProcessor extends AbstractBeanFactoryAwareAdvisingP
         beans = factory instanceof ConfigurableListableBeanFactory all ? all : null;
         early = beans == null ? null : new EarlyProxies(beans);
         LeaderGuards created = new LeaderGuards(
-                new GroupLeadership(() -> factory.getBean(RaftLeadership.class)),
+                SingletonSupplier.of(() -> factory.getBean(RaftLeadership.class)),
                 new LeadershipNames(beans == null ? text -> text : new EmbeddedValueResolver(beans)),
                 () -> factory.getBeanProvider(NamedLeaderships.class).getIfAvailable());
         guards = created;

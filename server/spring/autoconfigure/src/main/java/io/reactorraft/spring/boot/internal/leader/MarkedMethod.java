@@ -13,8 +13,7 @@ import org.springframework.util.StringValueResolver;
 
 /**
  * A {@link LeaderOnly} method, with the facts that its annotations give about its schedules. The processors use these
- * facts to decide whether the group can remember the method as a job, and to warn of options without an effect. This
- * record uses no class of the coordination, which an application may lack.
+ * facts to decide whether the group can remember the method as a job, and to warn of options without an effect.
  *
  * @param type the class of the bean
  * @param annotation the method's own annotation, or else the annotation of the class

@@ -1,12 +1,12 @@
 package io.reactorraft.spring.boot.internal.lifecycle;
 
 import io.reactorraft.Leadership;
+import io.reactorraft.coordination.leadership.LeaderThreads;
+import io.reactorraft.coordination.leadership.RaftTerms;
 import io.reactorraft.spring.LeadershipChanged;
 import io.reactorraft.spring.LeadershipGranted;
 import io.reactorraft.spring.LeadershipRevoked;
 import io.reactorraft.spring.RaftLeadership;
-import io.reactorraft.spring.boot.internal.leader.GroupLeadership;
-import io.reactorraft.spring.boot.internal.runs.OwnThreads;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -51,7 +51,7 @@ public final class LeadershipEvents implements SmartLifecycle, DisposableBean {
     @Override
     public void start() {
         running = true;
-        Scheduler thread = Schedulers.newSingle(OwnThreads.named("raft-events"));
+        Scheduler thread = Schedulers.newSingle(LeaderThreads.daemons("raft-events"));
         telling.update(streams.untilTheEnd(leadership.changes())
                 .publishOn(thread, 1)
                 .doOnNext(change -> tell(change, thread))
@@ -80,7 +80,7 @@ public final class LeadershipEvents implements SmartLifecycle, DisposableBean {
 
     /** The changes come on the node's signal thread, which the application may keep busy. */
     private void watch(Leadership begun, Scheduler thread) {
-        watching.update(GroupLeadership.lossByStatus(leadership, begun.term())
+        watching.update(RaftTerms.lossByStatus(leadership::current, begun.term(), LeaderThreads.shared())
                 .publishOn(thread)
                 .subscribe(nothing -> {}, ended -> LOG.debug("Leadership is watched no longer", ended), () -> {
                     if (begun.equals(granted)) {

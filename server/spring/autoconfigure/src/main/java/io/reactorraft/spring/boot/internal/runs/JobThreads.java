@@ -1,5 +1,6 @@
 package io.reactorraft.spring.boot.internal.runs;
 
+import io.reactorraft.coordination.leadership.LeaderThreads;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.Set;
@@ -142,9 +143,9 @@ public final class JobThreads {
             return;
         }
         standIns++;
-        Thread thread = new Thread(() -> standIn(isBack), "raft-job-stand-in");
-        thread.setDaemon(true);
-        thread.start();
+        LeaderThreads.daemons("raft-job-stand-in")
+                .newThread(() -> standIn(isBack))
+                .start();
         var unused = isBack.thenRun(this::dismiss);
     }
 

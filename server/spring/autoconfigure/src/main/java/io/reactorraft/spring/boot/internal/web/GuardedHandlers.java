@@ -127,10 +127,8 @@ public final class GuardedHandlers implements BeanPostProcessor, DisposableBean 
             AtomicReference<@Nullable String> latest = new AtomicReference<>();
             LeaderGuards guards = guards();
             following.add(guards.ready()
-                    .thenMany(Flux.defer(
-                            () -> Objects.requireNonNull(guards.of(name).standing())
-                                    .candidate()
-                                    .leader()))
+                    .thenMany(Flux.defer(() ->
+                            Objects.requireNonNull(guards.campaignOf(name)).leader()))
                     .onErrorReturn(Optional.empty())
                     .subscribe(leader -> latest.set(leader.orElse(null))));
             return latest::get;

@@ -35,7 +35,7 @@ final class HandlerGuard implements MethodInterceptor {
     @Override
     public @Nullable Object invoke(MethodInvocation call) throws Throwable {
         // Asked first, since the guard of an @Async method decides on another thread, after the answer.
-        if (!guards.holds(name) || !guards.of(name).calls().takesCalls()) {
+        if (!guards.holds(name) || !guards.of(name).takesCalls()) {
             guards.called(method, false);
             throw LeadershipRequired.notRun(name, leader.get());
         }

@@ -13,7 +13,6 @@ import io.reactorraft.spring.boot.RaftLockRegistryAutoConfiguration;
 import io.reactorraft.spring.boot.SettableLeadership;
 import io.reactorraft.spring.boot.Soon;
 import io.reactorraft.spring.boot.TestMember;
-import io.reactorraft.spring.boot.internal.runs.OwnThreads;
 import io.reactorraft.testkit.TestRaft;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -88,10 +87,7 @@ class LateLossTest {
             TestRaft raft = context.getBean(TestRaft.class);
             RaftNode<?, ?> node = context.getBean(RaftNode.class);
             node.whileLeader(term -> Flux.never().doOnCancel(mayEnd::join)).subscribe();
-            loseWithSlowCancels(
-                    OwnThreads.MAX_CANCELS / 2,
-                    context.getBean(Jobs.class)::ofTheGroup,
-                    () -> raft.moveLeadershipTo("n2"));
+            loseWithSlowCancels(32, context.getBean(Jobs.class)::ofTheGroup, () -> raft.moveLeadershipTo("n2"));
             Soon.until("listeners hear of the loss", () -> count(LeadershipRevoked.class) == 1);
             mayEnd.complete(null);
         });

@@ -10,8 +10,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.UnaryOperator;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.annotation.Bean;
@@ -23,7 +21,6 @@ import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
-import reactor.core.publisher.Sinks;
 import reactor.test.StepVerifier;
 import reactor.test.publisher.TestPublisher;
 
@@ -36,48 +33,16 @@ class NamedLeaderOnlyTest {
     private final ApplicationContextRunner withoutLibrary = new ApplicationContextRunner()
             .withBean(LeaderOnlyProcessor.class, LeaderOnlyProcessor::new)
             .withBean(SettableLeadership.class, () -> group);
-    private final ApplicationContextRunner runner =
-            withoutLibrary.withBean(NamedLeaderships.class, () -> name -> seats.computeIfAbsent(name, Seat::new));
+    private final ApplicationContextRunner runner = withoutLibrary
+            .withBean(
+                    NamedLeaderships.class,
+                    () -> new NamedLeaderships(name -> seats.computeIfAbsent(name, Seat::new), () -> "n1"))
+            .withBean(Start.class);
 
-    private static final class Seat implements NamedLeaderships.Candidate {
-        private Sinks.@Nullable Empty<Void> over;
-
-        Seat(String name) {
-            assertThat(name).isNotEmpty();
-        }
-
-        void give() {
-            over = Sinks.empty();
-        }
-
-        void take() {
-            Sinks.Empty<Void> ending = over;
-            over = null;
-            if (ending != null) {
-                ending.tryEmitEmpty().orThrow();
-            }
-        }
-
-        @Override
-        public boolean isHeld() {
-            return over != null;
-        }
-
-        @Override
-        public @Nullable UnaryOperator<Flux<Object>> untilLoss() {
-            Sinks.Empty<Void> current = over;
-            return current == null ? null : work -> work.takeUntilOther(current.asMono());
-        }
-
-        @Override
-        public void stand() {}
-
-        @Override
-        public void withdraw() {}
-
-        @Override
-        public Mono<Void> decided() {
-            return Mono.empty();
+    /** Starts the campaigns, as the life cycle of a node does. */
+    static class Start {
+        Start(LeaderOnlyProcessor processor) {
+            processor.guards().stand();
         }
     }
 
@@ -224,7 +189,7 @@ class NamedLeaderOnlyTest {
         @Bean
         NamedLeaderships leaderships(Needed job) {
             assertThat(job).isNotNull();
-            return Seat::new;
+            return new NamedLeaderships(Seat::new, () -> "n1");
         }
     }
 

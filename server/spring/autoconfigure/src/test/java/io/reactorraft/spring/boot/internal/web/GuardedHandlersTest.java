@@ -2,19 +2,20 @@ package io.reactorraft.spring.boot.internal.web;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.reactorraft.coordination.Grant;
 import io.reactorraft.spring.LeaderOnly;
 import io.reactorraft.spring.boot.SettableLeadership;
 import io.reactorraft.spring.boot.Soon;
 import io.reactorraft.spring.boot.TestMember;
 import io.reactorraft.spring.boot.internal.leader.LeaderOnlyProcessor;
 import io.reactorraft.spring.boot.internal.leader.NamedLeaderships;
+import io.reactorraft.spring.boot.internal.leader.Seat;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
-import org.mockito.Mockito;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
@@ -247,15 +248,24 @@ class GuardedHandlersTest {
 
     @Test
     void theRefusalNamesTheHolderOfANamedLeadership() {
-        NamedLeaderships.Candidate another = Mockito.mock(NamedLeaderships.Candidate.class);
-        Mockito.when(another.leader()).thenReturn(Flux.just(Optional.of("n3")));
-        Mockito.when(another.decided()).thenReturn(Mono.empty());
+        Seat another = new Seat("named") {
+            @Override
+            public Optional<Grant> grant() {
+                Optional<Grant> once = super.grant();
+                take();
+                return once;
+            }
+        };
         leadership.lead(1);
         application()
-                .withBean("named", NamedLeaderships.class, () -> name -> another, bean -> bean.setPrimary(true))
+                .withBean(
+                        "named",
+                        NamedLeaderships.class,
+                        () -> new NamedLeaderships(name -> another, () -> "n1"),
+                        bean -> bean.setPrimary(true))
                 .run(context -> {
                     expectRefusal(context, "/named", "n3");
-                    Mockito.when(another.isHeld()).thenReturn(true); // and is lost before the guard holds it
+                    another.give(); // and is lost before the guard holds it
                     expectRefusal(context, "/named", "n3");
                     leadership.end();
                 });

@@ -1,4 +1,4 @@
-package io.reactorraft.spring.boot.internal.leader;
+package io.reactorraft.coordination.leadership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -11,9 +11,11 @@ import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.reactivestreams.Publisher;
 import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
 import reactor.test.publisher.TestPublisher;
+import reactor.util.context.Context;
 
-class NamedCandidateTest {
+class CampaignTest {
     private static final Grant GRANT = new Grant("feed", 7);
 
     /** Leads at once, until its subscriber cancels. */
@@ -37,17 +39,17 @@ class NamedCandidateTest {
     /** The thread that loses a leadership has others to cancel, and keeps the session alive. */
     @Test
     void workIsCancelledAtOnceAndItsCallerIsToldOnAnotherThread() {
-        NamedCandidate leadership = new NamedCandidate("feed", new Led(), () -> "n1", leads -> {});
+        HeldLeadership group = new HeldLeadership(HeldLeadership.Feed.NONE, LeaderThreads.shared(), Mono.empty());
+        Campaign leadership = new Campaign("feed", new Led(), () -> "n1", group, LeaderThreads.shared());
         assertThat(leadership.isHeld()).isFalse();
-        leadership.stand();
+        leadership.start();
         assertThat(leadership.isHeld()).isTrue();
 
         TestPublisher<Object> work = TestPublisher.create();
         CompletableFuture<Thread> told = new CompletableFuture<>();
-        Objects.requireNonNull(leadership.untilLoss())
-                .apply(work.flux())
+        Objects.requireNonNull(leadership.held().beginPublisher(Context.empty(), true, work::flux))
                 .subscribe(value -> {}, told::completeExceptionally, () -> told.complete(Thread.currentThread()));
-        leadership.withdraw();
+        leadership.leaveToJob().subscribe(); // withdraws the candidate without draining
 
         work.assertCancelled();
         assertThat(told.join()).isNotEqualTo(Thread.currentThread());

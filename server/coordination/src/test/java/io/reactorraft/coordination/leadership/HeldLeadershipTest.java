@@ -1,0 +1,71 @@
+package io.reactorraft.coordination.leadership;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.reactorraft.Leadership;
+import io.reactorraft.Role;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+import reactor.test.StepVerifier;
+import reactor.test.scheduler.VirtualTimeScheduler;
+import reactor.util.context.Context;
+
+class HeldLeadershipTest {
+    private static final Leadership LEADING = new Leadership("default", 1, Role.LEADER, "n1");
+
+    private final VirtualTimeScheduler time = VirtualTimeScheduler.create();
+    private final LeaderThreads threads = new LeaderThreads(time, time, time);
+    private final HeldLeadership calls =
+            new HeldLeadership(new RaftTerms(() -> true, () -> LEADING, Flux.never(), threads), threads, Mono.empty());
+
+    private CompletableFuture<Void> stream() {
+        return Objects.requireNonNull(calls.beginPublisher(Context.empty(), true, Flux::never))
+                .then()
+                .toFuture();
+    }
+
+    @Test
+    void aHandoverBehindALongCallSkipsNoCallAndHoldsClaimsBackOnlyNowAndThen() {
+        Runnable endOfCall = Objects.requireNonNull(calls.beginCall());
+        CompletableFuture<Void> stream = stream();
+        StepVerifier.withVirtualTime(() -> calls.between(Mono.fromRunnable(() -> takes(false, false))), () -> time, 1)
+                .then(() -> takes(true, true))
+                .thenAwait(HeldLeadership.BEFORE_FIRST_HOLD)
+                .then(() -> takes(true, false))
+                .thenAwait(HeldLeadership.MAX_HOLD)
+                .then(() -> takes(true, true))
+                .thenAwait(HeldLeadership.BETWEEN_HOLDS)
+                .then(() -> takes(true, false))
+                .then(() -> assertThat(stream).isNotDone())
+                .then(endOfCall)
+                .thenAwait(Duration.ofSeconds(1))
+                .expectComplete()
+                .verify(Duration.ofMinutes(1));
+        takes(true, true);
+    }
+
+    @Test
+    void aHandoverForAPriorityWaitsForAStreamAndHoldsNothingBackMeanwhile() {
+        CompletableFuture<Void> endOfStream = stream();
+        StepVerifier.withVirtualTime(() -> calls.whenIdle(Mono.fromRunnable(() -> takes(false, false))), () -> time, 1)
+                .thenAwait(HeldLeadership.BEFORE_FIRST_HOLD)
+                .then(() -> takes(true, true))
+                .thenAwait(HeldLeadership.BETWEEN_HOLDS.multipliedBy(1_000))
+                .then(() -> assertThat(endOfStream).isNotDone())
+                .then(() -> endOfStream.cancel(true))
+                .expectComplete()
+                .verify(Duration.ofMinutes(1));
+        takes(true, true);
+    }
+
+    private void takes(boolean call, boolean run) {
+        List<Boolean> taken = List.of(calls.beginCall() != null, calls.beginRun());
+        taken.stream().filter(each -> each).forEach(each -> calls.end());
+        assertThat(taken).containsExactly(call, run);
+    }
+}
