@@ -12,12 +12,16 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** No firing begins twice, and none vanishes, whatever happens: see {@link JobSeed}. */
+/**
+ * No firing begins twice, and none vanishes: see {@link JobSeed}. Calls end with their leadership, and a planned
+ * handover waits for them: see {@link LeaderCallsSeed}.
+ */
 class JobSimulationTest {
     /** Seeds after which a fault must have been noticed. */
     private static final int ENOUGH = 300;
@@ -25,16 +29,17 @@ class JobSimulationTest {
     @Test
     @Tag("slow")
     void jobsKeepTheirPromises() {
-        run(1, 60, CoordinationState::apply);
+        LongStream.rangeClosed(1, 60).forEach(JobSimulationTest::runSeed);
     }
 
-    /** {@code jobs.first} and {@code jobs.seeds} choose the seeds. */
+    /** {@code jobs.first} and {@code jobs.seeds} choose the seeds. The first tenth also runs the calls. */
     @Test
     @Tag("campaign")
     void jobsKeepTheirPromisesOverManySeeds() {
         long first = Long.getLong("jobs.first", 1_000);
         long seeds = Long.getLong("jobs.seeds", Campaigns.share(2_000, 1));
         run(first, first + seeds - 1, CoordinationState::apply);
+        LongStream.rangeClosed(first, first + seeds / 10).forEach(JobSimulationTest::runCalls);
     }
 
     @Test
@@ -92,6 +97,16 @@ class JobSimulationTest {
                 .hasMessageContaining(violation);
     }
 
+    /** Runs one seed of both worlds. The runner of seeded bugs calls this method by its name. */
+    static void runSeed(long seed) {
+        run(seed, CoordinationState::apply, Flaw.NONE);
+        runCalls(seed);
+    }
+
+    private static void runCalls(long seed) {
+        naming(seed, () -> new LeaderCallsSeed(seed).run());
+    }
+
     private static void run(long from, long to, Program program) {
         for (long seed = from; seed <= to; seed++) {
             run(seed, program, Flaw.NONE);
@@ -99,8 +114,12 @@ class JobSimulationTest {
     }
 
     private static void run(long seed, Program program, Flaw flaw) {
+        naming(seed, () -> new JobSeed(seed, program, flaw).run());
+    }
+
+    private static void naming(long seed, Runnable world) {
         try {
-            new JobSeed(seed, program, flaw).run();
+            world.run();
         } catch (AssertionError violation) {
             throw new AssertionError("seed " + seed + ": " + violation.getMessage(), violation);
         }
