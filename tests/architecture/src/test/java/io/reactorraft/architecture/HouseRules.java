@@ -202,6 +202,8 @@ final class HouseRules {
             "sql",
             "coordination",
             "coordination.backend",
+            "coordination.leadership",
+            "coordination.placement",
             "client",
             "testkit");
 

@@ -24,7 +24,6 @@
  * <li>{@code internal.discovery}: the properties and reports of discovery.
  * <li>{@code internal.database}: the choice of the application's database, and the table in which the group meets.
  * <li>{@code internal.lifecycle}: the events of leadership, and the order of a shutdown.
- * <li>{@code internal.placement}: moving a leadership to an instance that has the job.
  * <li>{@code internal.jobs}: turning scheduled methods into jobs, and giving each firing a thread.
  * <li>{@code internal.leader}: finding, checking and guarding {@code @LeaderOnly} methods.
  * <li>{@code internal.host}: the application's libraries, beans and listeners.
@@ -42,7 +41,7 @@
  * <li>{@code raft-job-…} runs jobs that are made at run time, and stands in for threads that freed runs still keep.
  * <li>{@code raft-events}, {@code raft-group-events} and {@code raft-role-…} call the application's listeners.
  * <li>{@code raft-leadership} calls the subscribers of a client's leadership.
- * <li>{@code raft-leadership-clock} notices a lost leadership, and {@code raft-leadership-cancel} cancels its work.
+ * <li>{@code raft-leadership-clock} detects a lost leadership, and {@code raft-cancel} cancels its work.
  * <li>{@code raft-keep-alive} keeps the process alive, and {@code raft-node-ended} handles the end of a node.
  * </ul>
  */
