@@ -38,8 +38,8 @@ final class RecordLayout {
 
     /**
      * The upper four flag bits count the preceding records that were not yet fsynced when this record was written, capped at
-     * {@link #UNSYNCED_MANY}. If more records than that are missing before a valid record, durable data was lost. The log is then damaged,
-     * and did not merely end in an incomplete write.
+     * {@link #UNSYNCED_MANY}. If a valid record's count is below the cap, and more records than that are missing before it, durable data
+     * was lost. The log is then damaged, and did not merely end in an incomplete write.
      */
     private static final int UNSYNCED_SHIFT = 4;
 

@@ -6,7 +6,6 @@ import io.reactorraft.Leadership;
 import io.reactorraft.Member;
 import io.reactorraft.Membership;
 import io.reactorraft.RaftException;
-import io.reactorraft.RaftNode;
 import io.reactorraft.RaftPart;
 import io.reactorraft.RaftStatus;
 import io.reactorraft.SnapshotMeta;

@@ -62,6 +62,9 @@ public final class FaultyGroup implements Group {
     }
 
     @Override
+ public boolean mayUseFirstRules() { return group.mayUseFirstRules(); }
+
+ @Override
     public String id() {
         return id;
     }

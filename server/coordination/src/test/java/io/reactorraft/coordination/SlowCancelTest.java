@@ -103,7 +103,7 @@ class SlowCancelTest {
 
     @Test
     void atTheLimitATaskTakesTheFirstThreadThatComesFree() throws InterruptedException {
-        Scheduler threads = Schedulers.fromExecutor(CancelThreads.pool("raft-cancel-one", 2));
+        Scheduler threads = CancelThreads.start("raft-cancel-one", 2);
         CountDownLatch blocked = new CountDownLatch(2);
         CompletableFuture<Boolean> secondMayReturn = new CompletableFuture<>();
         CompletableFuture<Thread> second = new CompletableFuture<>();

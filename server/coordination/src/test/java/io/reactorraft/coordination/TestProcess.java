@@ -26,7 +26,7 @@ public final class TestProcess {
         Workers workers = new Workers(
                 time,
                 Schedulers.parallel(),
-                CancelThreads.SHARED,
+                CancelThreads.start("raft-cancel-" + id, CancelThreads.MAX_THREADS),
                 () -> time.now(TimeUnit.NANOSECONDS) + stoodStill.get());
         this.coordination = new LocalCoordination(group, workers, Limits.DEFAULT_SESSION_TIME).start();
         around.await(state -> state.instances().contains(id));

@@ -40,7 +40,7 @@ public final class HostilePeerException extends RuntimeException {
         TLS,
         /** The connection limit is exceeded. */
         TOO_MANY_CONNECTIONS,
-        /** The SETUP frame is invalid or late, or the certificate does not match the claimed identity. */
+        /** The SETUP frame is invalid or late, or fails the first check of the certificate's names. */
         SETUP,
         /** A frame is too long, or has a type that members do not send. */
         FRAME,

@@ -5,7 +5,7 @@ import io.reactorraft.spi.Metric;
 
 /**
  * The priority classes of messages. Each lane has its own channel and bounded queue on the connection to a peer, so that bulk data cannot
- * displace or delay the heartbeats and votes.
+ * displace or take priority over the heartbeats and votes.
  *
  * <p>Messages are ordered within a lane. Reordering between lanes is safe: the commit index in a heartbeat never exceeds what the follower
  * has acknowledged, and MSG_TIMEOUT_NOW is sent only to a member whose log is up to date.

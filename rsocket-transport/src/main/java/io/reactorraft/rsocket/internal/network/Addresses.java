@@ -30,7 +30,7 @@ public final class Addresses {
         return true;
     }
 
-    /** Adds the addresses that the peer announced. If {@code next} is true, the first of them is dialled next. */
+    /** Replaces the peer's announced addresses, unless the list is empty. If {@code next} is true, the first of them is dialled next. */
     public void tell(List<String> addresses, boolean next) {
         if (addresses.isEmpty()) {
             return;

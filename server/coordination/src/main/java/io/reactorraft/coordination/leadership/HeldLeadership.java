@@ -48,6 +48,7 @@ public final class HeldLeadership {
     private final Sinks.Empty<Void> closing = Sinks.empty();
     private final Sinks.Empty<Void> overdue = Sinks.empty();
     private final Sinks.Many<Boolean> taking = Sinks.many().replay().latestOrDefault(true);
+    private volatile Sinks.Empty<Void> draining = Sinks.empty();
     private Sinks.@Nullable Empty<Void> idle;
     private volatile boolean isOverdue;
     private volatile boolean isCalledDirectly;
@@ -121,10 +122,12 @@ public final class HeldLeadership {
         if (tenure == null || !admit(tenure.pin(), context)) {
             return null;
         }
-        Flux<T> guarded = tenure.guard(work.get(), threads);
+        Flux<T> called = work.get();
+        // The method that returns the publisher may have outlasted the leadership.
+        Flux<T> guarded = tenure.lasts() ? tenure.guard(called, threads) : Flux.empty();
         boolean isStream = isMultiValue && !isInside(context);
         countStreams(isStream ? 1 : 0);
-        return asCall(guarded, isStream ? taking().any(takes -> !takes) : overdue())
+        return asCall(guarded, isStream ? draining.asMono() : overdue())
                 .doFinally(signal -> {
                     countStreams(isStream ? -1 : 0);
                     release(tenure.pin());
@@ -253,15 +256,19 @@ public final class HeldLeadership {
     }
 
     /** Rejects new calls until {@link #resume}, and cancels the streams. Always returns true. */
-    private synchronized boolean refuse() {
-        if (refusals++ == 0) {
-            taking.tryEmitNext(false);
+    private boolean refuse() {
+        synchronized (this) {
+            if (refusals++ == 0) {
+                taking.tryEmitNext(false);
+            }
         }
+        draining.tryEmitEmpty(); // outside the monitor, which each cancelled stream needs
         return true;
     }
 
     private synchronized void resume() {
         if (--refusals == 0) {
+            draining = Sinks.empty();
             taking.tryEmitNext(true);
         }
     }

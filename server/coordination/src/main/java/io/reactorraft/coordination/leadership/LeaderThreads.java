@@ -18,12 +18,16 @@ import reactor.core.scheduler.Scheduler;
  * @param cancels cancels work. Its tasks may block
  */
 public record LeaderThreads(Scheduler timer, Scheduler signals, Scheduler cancels) {
+    /** Further cancels wait while this many block. Draining can cancel thousands of streams, so locks have separate threads. */
+    public static final int MAX_CANCELS = 64;
+
+    private static final Scheduler CANCELS = CancelThreads.start("raft-leadership-cancel", MAX_CANCELS);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
     private static final Scheduler CLOCK = Workers.timer(daemons("raft-leadership-clock"), Duration.ofSeconds(1));
 
     /** Returns the threads that the whole process shares. They end when they are idle, so they need no shutdown. */
     public static LeaderThreads shared() {
-        return new LeaderThreads(CLOCK, Workers.ofTheApplication(), CancelThreads.SHARED);
+        return new LeaderThreads(CLOCK, Workers.ofTheApplication(), CANCELS);
     }
 
     /** Returns a factory of daemon threads, on which Reactor allows blocking calls. */

@@ -138,11 +138,13 @@ public final class JobPlacement {
         return offerOf.apply(instance).covers(offer(), "");
     }
 
-    /** Stops offering jobs and moving leaderships. The result removes this instance's offer, and never fails. */
+    /**
+     * Stops offering jobs. The result aborts a handover, removes this instance's offer, and never fails. Close the leaderships before
+     * you subscribe, because the end of a handover lets calls start again.
+     */
     public Mono<Void> close() {
         isClosed = true;
-        handover.dispose();
-        return withdrawal.onErrorComplete();
+        return withdrawal.doFirst(() -> handover.dispose()).onErrorComplete();
     }
 
     /** Polls until the subscription is cancelled, and starts again after any error. */
@@ -152,7 +154,7 @@ public final class JobPlacement {
         Flux<Void> polls = Flux.interval(POLL_INTERVAL, timer.get())
                 .withLatestFrom(Flux.defer(() -> OfferBoard.follow(coordination)), (tick, board) -> board)
                 .onBackpressureDrop()
-                .concatMap(board -> poll(board, self.get(), jobs, moves).onErrorResume(this::failed), 0);
+                .concatMap(board -> poll(board, self, jobs, moves).onErrorResume(this::failed), 0);
         return Mono.when(polls, moves.assist())
                 .doOnError(failed -> LOG.debug("The jobs of other instances cannot be read", failed))
                 .delaySubscription(POLL_INTERVAL, timer.get())
@@ -175,11 +177,12 @@ public final class JobPlacement {
      * Publishes this instance's offer, and reacts to the jobs that only other instances can run. The leader also
      * removes the offers of instances that are gone.
      */
-    private Mono<Void> poll(OfferBoard board, String self, Mono<JobList> jobs, LeaderMoves moves) {
+    private Mono<Void> poll(OfferBoard board, Supplier<String> ownId, Mono<JobList> jobs, LeaderMoves moves) {
+ String self = ownId.get();
         offerOf = board::of;
         JobOffer own = offer();
         if (!own.equals(JobOffer.NONE)) {
-            withdrawal = Mono.defer(() -> board.map().remove(self).timeout(WITHDRAW_TIMEOUT, timer.get()));
+            withdrawal = Mono.defer(() -> board.map().remove(ownId.get()).timeout(WITHDRAW_TIMEOUT, timer.get()));
         }
         Mono<Void> posted = board.post(self, own).onErrorResume(this::failed);
         if (isClosed) {

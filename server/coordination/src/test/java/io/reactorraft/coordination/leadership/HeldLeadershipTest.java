@@ -1,5 +1,7 @@
 package io.reactorraft.coordination.leadership;
 
+import java.util.concurrent.atomic.AtomicReference;
+import reactor.test.publisher.PublisherProbe;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.Leadership;
@@ -27,6 +29,30 @@ class HeldLeadershipTest {
         return Objects.requireNonNull(calls.beginPublisher(Context.empty(), true, Flux::never))
                 .then()
                 .toFuture();
+    }
+
+    @Test
+    void aPublisherIsNotSubscribedToIfItsMethodOutlastedTheLeadership() {
+        AtomicReference<Leadership> status = new AtomicReference<>(LEADING);
+        HeldLeadership held = calls.sibling(new RaftTerms(() -> true, status::get, Flux.never(), threads));
+        PublisherProbe<Void> work = PublisherProbe.empty();
+
+        Flux<Void> call = Objects.requireNonNull(held.beginPublisher(Context.empty(), false, () -> {
+            status.set(new Leadership("default", 2, Role.FOLLOWER, "n2"));
+            return work.flux();
+        }));
+
+        StepVerifier.create(call.then(held.idle())).expectComplete().verify(Duration.ofMinutes(1));
+        work.assertWasNotSubscribed();
+    }
+
+    @Test
+    void drainingCancelsAStreamOutsideTheMonitor() {
+        CompletableFuture<Boolean> heldTheMonitor = stream().thenApply(ended -> Thread.holdsLock(calls));
+
+        calls.close();
+
+        assertThat(heldTheMonitor).isCompletedWithValue(false);
     }
 
     @Test

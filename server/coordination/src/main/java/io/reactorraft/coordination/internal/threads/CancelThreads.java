@@ -17,13 +17,15 @@ public final class CancelThreads {
 
     private static final long IDLE_SECONDS = 1;
 
-    /** The one pool of the process. Idle threads end by themselves, so it needs no shutdown. */
-    public static final Scheduler SHARED = Schedulers.fromExecutor(pool("raft-cancel", MAX_THREADS));
-
     /** Cancels on the calling thread. A {@code cancel()} that throws is logged, and counts as returned. */
     public static final Scheduler CALLER = Schedulers.fromExecutor(Runnable::run);
 
     private CancelThreads() {}
+
+    /** Creates such threads for Reactor. Idle threads end by themselves, so they need no shutdown. */
+    public static Scheduler start(String name, int maxThreads) {
+        return Schedulers.fromExecutor(pool(name, maxThreads));
+    }
 
     /** Creates a pool of this kind. A running task is never interrupted. */
     public static Executor pool(String name, int maxThreads) {

@@ -30,7 +30,8 @@ public record Workers(Scheduler owner, Scheduler signals, Scheduler cancels, Lon
     /** The threads end by themselves once nothing is left to do. */
     public static Workers start(String instance) {
         Scheduler owner = timer(work -> new OwnerThread(work, instance), IDLE_TIME);
-        return new Workers(owner, ofTheApplication(), CancelThreads.SHARED, System::nanoTime);
+        Scheduler cancels = CancelThreads.start("raft-cancel-" + instance, CancelThreads.MAX_THREADS);
+ return new Workers(owner, ofTheApplication(), cancels, System::nanoTime);
     }
 
     /** Returns the scheduler on which the application's own work runs. */

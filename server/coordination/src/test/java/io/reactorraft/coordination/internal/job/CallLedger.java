@@ -69,7 +69,7 @@ final class CallLedger {
             Mono<?> work = kind == Kind.STREAM ? Mono.never() : busy.then(nestedCall(before));
             Flux<Void> call = held.beginPublisher(Context.empty(), kind == Kind.STREAM, () -> recorded(kind, work));
             if (call != null) {
-                call.subscribe();
+                call.subscribe(null, error -> violation.accept(error.toString()));
             }
         }
     }
@@ -130,6 +130,10 @@ final class CallLedger {
                         "a publisher outlasts its leadership");
             }
         }
+    }
+
+    void requireDrained() {
+        require(running.isEmpty() || token.getAsLong() == 0, "a shutdown continues beside a running call");
     }
 
     void requireLostPublishersCancelled() {

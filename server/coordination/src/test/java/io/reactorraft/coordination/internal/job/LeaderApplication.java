@@ -85,7 +85,9 @@ final class LeaderApplication {
 
     private Mono<?> run(RaftTerms terms) {
         long term = status.term();
-        return terms.guardRun(group.recorded(Kind.RUN, busy()).thenMany(Flux.just(true)))
+        boolean leads = status.leading();
+        Mono<Long> work = busy().doOnNext(done -> group.require(!leads || !isStatusSent || status.term() == term, "a run outlasts its term"));
+        return terms.guardRun(group.recorded(Kind.RUN, work).thenMany(Flux.just(true)))
                 .hasElements()
                 .doOnNext(
                         isDone -> group.require(isDone || status.term() != term, "a run is cancelled within its term"));
@@ -155,7 +157,7 @@ final class LeaderApplication {
             case 1 -> held.whenIdle(change);
             default -> inTime(held.drainUntil(over.asMono())).then(change);
         };
-        handover.doFinally(signal -> over.tryEmitEmpty()).subscribe();
+        handover.doFinally(signal -> over.tryEmitEmpty()).subscribe(null, error -> group.require(false, error.toString()));
     }
 
     /** Drains all leaderships for a shutdown. */
@@ -164,7 +166,7 @@ final class LeaderApplication {
         campaigns.forEach(Campaign::close);
         group.held().close();
         return inTime(Mono.when(
-                ledgers.values().stream().map(each -> each.held().drained()).toList()));
+                ledgers.values().stream().map(each -> each.held().drained().doOnSuccess(drained -> each.requireDrained())).toList()));
     }
 
     private Mono<Void> inTime(Mono<Void> drained) {

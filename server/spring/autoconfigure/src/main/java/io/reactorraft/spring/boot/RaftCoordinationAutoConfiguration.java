@@ -28,7 +28,6 @@ import org.springframework.core.annotation.Order;
 
 /** Offers locks, leaderships and a shared map, if the application has asked for them: see {@code OnCoordination}. */
 @AutoConfiguration(after = RaftAutoConfiguration.class)
-@ConditionalOnClass(Coordination.class)
 @Conditional(OnCoordination.class)
 @ConditionalOnBean(Instance.class)
 @EnableConfigurationProperties(CoordinationProperties.class)

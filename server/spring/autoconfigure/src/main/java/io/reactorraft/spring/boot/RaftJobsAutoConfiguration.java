@@ -58,13 +58,11 @@ public class RaftJobsAutoConfiguration {
 
     /** One-time tasks need it without the memory, too. */
     @Bean
-    @ConditionalOnClass(name = "io.reactorraft.coordination.Coordination")
     static SchedulingTakeover raftSchedulingTakeover() {
         return new SchedulingTakeover();
     }
 
     @Configuration(proxyBeanMethods = false)
-    @ConditionalOnClass(Coordination.class)
     @ConditionalOnBean({Instance.class, Coordination.class})
     static class PlacementConfiguration {
 
@@ -97,7 +95,6 @@ public class RaftJobsAutoConfiguration {
     }
 
     @Configuration(proxyBeanMethods = false)
-    @ConditionalOnClass(Coordination.class)
     @ConditionalOnBean({Instance.class, Coordination.class})
     @Conditional(OnJobMemory.class)
     static class MemoryConfiguration {

@@ -41,7 +41,7 @@
  * <li>{@code raft-job-…} runs jobs that are made at run time, and stands in for threads that freed runs still keep.
  * <li>{@code raft-events}, {@code raft-group-events} and {@code raft-role-…} call the application's listeners.
  * <li>{@code raft-leadership} calls the subscribers of a client's leadership.
- * <li>{@code raft-leadership-clock} detects a lost leadership, and {@code raft-cancel} cancels its work.
+ * <li>{@code raft-leadership-clock} detects a lost leadership, and {@code raft-leadership-cancel} cancels its work.
  * <li>{@code raft-keep-alive} keeps the process alive, and {@code raft-node-ended} handles the end of a node.
  * </ul>
  */

@@ -1,5 +1,9 @@
 package io.reactorraft.spring.boot;
 
+import org.springframework.boot.SpringApplication;
+import org.springframework.boot.WebApplicationType;
+import org.springframework.core.io.DefaultResourceLoader;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
@@ -150,12 +154,11 @@ class RaftCoordinationAutoConfigurationTest {
     }
 
     @Test
-    void withoutTheLibraryNothingChanges() {
-        member.withClassLoader(new FilteredClassLoader(Coordination.class))
-                .run(context -> assertThat(context)
-                        .hasNotFailed()
-                        .hasSingleBean(RaftNode.class)
-                        .doesNotHaveBean(RaftCoordinationAutoConfiguration.class));
+    void aStartWithoutTheLibraryNamesIt() {
+ SpringApplication excluding = new SpringApplication(new DefaultResourceLoader(new FilteredClassLoader(Coordination.class)), Object.class);
+ excluding.setWebApplicationType(WebApplicationType.NONE);
+
+ assertThatThrownBy(excluding::run).hasMessageContaining("needs io.reactorraft:reactor-raft-coordination");
     }
 
     @Configuration(proxyBeanMethods = false)

@@ -8,7 +8,7 @@ import org.springframework.core.type.AnnotatedTypeMetadata;
 
 /**
  * A condition that matches if the application has locks, leaderships and the shared map. The starter always brings
- * their library. But their part closes the way back of a group with fixed members, so such a group has to ask for the
+ * their library. But their part prevents the rollback of a group with fixed members, so such a group has to ask for the
  * part.
  */
 public final class OnCoordination extends SpringBootCondition implements ConfigurationCondition {
