@@ -72,22 +72,6 @@ public interface Discovery {
 
     /** Returns a discovery with the same list and different {@link #readiness} settings. */
     default Discovery withReadiness(ReadinessConfig readiness) {
-        record ConfiguredDiscovery(Discovery list, ReadinessConfig readiness) implements Discovery {
-            @Override
-            public Mono<Set<String>> addresses() {
-                return list.addresses();
-            }
-
-            @Override
-            public List<String> serviceNames() {
-                return list.serviceNames();
-            }
-
-            @Override
-            public String toString() {
-                return list.toString();
-            }
-        }
-        return new ConfiguredDiscovery(this, readiness);
+        return new ReadinessConfig.ConfiguredDiscovery(this, readiness);
     }
 }

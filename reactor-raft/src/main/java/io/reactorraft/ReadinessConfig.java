@@ -1,7 +1,10 @@
 package io.reactorraft;
 
 import java.time.Duration;
+import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Mono;
 
 /**
  * Decides when an instance that has not received a group's state reports
@@ -26,6 +29,24 @@ public record ReadinessConfig(boolean early, @Nullable Duration patience) {
     public ReadinessConfig {
         if (patience != null && patience.isNegative()) {
             throw BuilderChecks.refusal("patience", "must not be negative, got " + patience);
+        }
+    }
+
+    /** Wraps another discovery, and gives it these settings. */
+    record ConfiguredDiscovery(Discovery list, ReadinessConfig readiness) implements Discovery {
+        @Override
+        public Mono<Set<String>> addresses() {
+            return list.addresses();
+        }
+
+        @Override
+        public List<String> serviceNames() {
+            return list.serviceNames();
+        }
+
+        @Override
+        public String toString() {
+            return list.toString();
         }
     }
 }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param lastFailureAt the time of that failure
  * @param roundTrip the round-trip time of the latest probe, or null before the first response
  * @param clockSkew how far the peer's wall clock is ahead (negative if behind), or null before the first response
- * @param standing the group status that the peer last reported, or null before the first response
+ * @param standing the role, term, leader and log position that the peer last reported, or null before the first response
  */
 public record PeerStatus(
         String peerId,

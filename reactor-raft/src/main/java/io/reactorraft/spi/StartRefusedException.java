@@ -30,7 +30,7 @@ public final class StartRefusedException extends RuntimeException {
     public enum Kind {
         /** The directory belongs to another node or cluster. Configure this node's own directory. */
         FOREIGN,
-        /** Another process, or another store in this process, is using the directory. Stop it first. */
+        /** Another process, or another node or log store in this process, is using the data directory. Stop it first. */
         LOCKED,
         /** Durable data is corrupt or missing. Replace the member or restore a backup. */
         DAMAGED,

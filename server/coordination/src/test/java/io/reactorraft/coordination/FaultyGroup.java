@@ -62,9 +62,11 @@ public final class FaultyGroup implements Group {
     }
 
     @Override
- public boolean mayUseFirstRules() { return group.mayUseFirstRules(); }
+    public boolean mayUseFirstRules() {
+        return group.mayUseFirstRules();
+    }
 
- @Override
+    @Override
     public String id() {
         return id;
     }

@@ -13,7 +13,6 @@ import org.junit.jupiter.api.Test;
 import reactor.core.Disposable;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
-import reactor.core.scheduler.Schedulers;
 
 /** A {@code cancel()} that blocks holds up nothing but its own name. On real threads. */
 class SlowCancelTest {

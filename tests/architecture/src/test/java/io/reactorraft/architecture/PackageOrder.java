@@ -6,12 +6,14 @@ import java.util.List;
 /**
  * The packages of one module, the lowest first. Each may use those before it.
  *
- * <p>Released types cannot move, so the top package has two layers: the {@link #API}, and above all others the wiring.
+ * <p>Released types cannot move, so the top package has two layers: the {@link #API}, and the wiring. The wiring is above all
+ * packages, except those that use the finished module as an application does.
  *
  * @param packages relative to {@code top}
  * @param wiring a pattern for the names of the classes in the top package that put the module together
+ * @param aboveWiring the packages that may use the wiring, and that the wiring must not use
  */
-record PackageOrder(String top, List<String> packages, String wiring) {
+record PackageOrder(String top, List<String> packages, String wiring, List<String> aboveWiring) {
     /** The place of the top package, without its wiring. */
     static final String API = "API";
 
@@ -19,8 +21,9 @@ record PackageOrder(String top, List<String> packages, String wiring) {
             of(
                     "coordination",
                     "store backend internal.rules API internal.state internal.threads internal.replica internal.session"
-                            + " internal.lock internal.map internal.job leadership placement serving",
-                    "(Local|Remote)?Coordination|BackendAdmin|BlockHoundRules"),
+                            + " internal.lock internal.map internal.job leadership serving placement",
+                    "(Local|Remote)?Coordination|BackendAdmin|BlockHoundRules",
+                    "placement"),
             of(
                     "client",
                     "API internal.connection internal.servers internal.calls internal.keys internal.coordination",
@@ -42,8 +45,8 @@ record PackageOrder(String top, List<String> packages, String wiring) {
                     "API internal.world internal.faults internal.replay internal.cluster internal.cores",
                     "AddressSpace|ApplicationNode|CoreCluster|Diall.*|FaultySnapshotStore|Simulat(ed.*|ion)|Test(Raft|Group)"));
 
-    private static PackageOrder of(String top, String packages, String wiring) {
-        return new PackageOrder("io.reactorraft." + top, List.of(packages.split(" ")), wiring);
+    private static PackageOrder of(String top, String packages, String wiring, String... aboveWiring) {
+        return new PackageOrder("io.reactorraft." + top, List.of(packages.split(" ")), wiring, List.of(aboveWiring));
     }
 
     /** Generated messages are below all layers. */
@@ -68,6 +71,9 @@ record PackageOrder(String top, List<String> packages, String wiring) {
     }
 
     private int place(JavaClass type) {
+        if (aboveWiring.contains(layerOf(type))) {
+            return packages.size() + 1;
+        }
         return isWiring(type) ? packages.size() : packages.indexOf(layerOf(type));
     }
 }

@@ -1,12 +1,12 @@
 package io.reactorraft.integration;
 
-import io.reactorraft.wal.WalConfig;
 import static io.reactorraft.integration.RealNodes.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.Leadership;
 import io.reactorraft.RaftConfig;
 import io.reactorraft.RaftNode;
+import io.reactorraft.wal.WalConfig;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -41,11 +41,13 @@ class BurstAtAFollowerTest {
                 nodes.put(id, "key", "first").block(SOON);
                 RaftNode<String, Integer> follower = nodes.node(id);
                 Leadership before = follower.status().leadership();
-                failures = burst(follower).collectList().block(SOON);
+                failures = burst(follower).collectList().blockOptional(SOON).orElseThrow();
                 isDisturbed = !before.equals(follower.status().leadership());
             } while (isDisturbed && ++bursts < 5);
 
-            assertThat(failures.stream().limit(3)).as("the first of %d failures", failures.size()).isEmpty();
+            assertThat(failures.stream().limit(3))
+                    .as("the first of %d failures", failures.size())
+                    .isEmpty();
         }
     }
 

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The search domains with which {@code resolv.conf} completes a name.
  *
- * @param dots the {@code ndots} option. A name with fewer dots is tried with the search domains first
+ * @param dots the option "ndots". A name with fewer dots is tried with the search domains first
  */
 public record SearchDomains(List<String> domains, int dots) {
 

@@ -127,11 +127,10 @@ public final class HeldLeadership {
         Flux<T> guarded = tenure.lasts() ? tenure.guard(called, threads) : Flux.empty();
         boolean isStream = isMultiValue && !isInside(context);
         countStreams(isStream ? 1 : 0);
-        return asCall(guarded, isStream ? draining.asMono() : overdue())
-                .doFinally(signal -> {
-                    countStreams(isStream ? -1 : 0);
-                    release(tenure.pin());
-                });
+        return asCall(guarded, isStream ? draining.asMono() : overdue()).doFinally(signal -> {
+            countStreams(isStream ? -1 : 0);
+            release(tenure.pin());
+        });
     }
 
     /** Marks the publishers within the work as nested calls, and cancels the work at the signal. */

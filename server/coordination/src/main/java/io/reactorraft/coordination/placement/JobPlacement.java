@@ -178,7 +178,7 @@ public final class JobPlacement {
      * removes the offers of instances that are gone.
      */
     private Mono<Void> poll(OfferBoard board, Supplier<String> ownId, Mono<JobList> jobs, LeaderMoves moves) {
- String self = ownId.get();
+        String self = ownId.get();
         offerOf = board::of;
         JobOffer own = offer();
         if (!own.equals(JobOffer.NONE)) {

@@ -1,7 +1,5 @@
 package io.reactorraft.coordination.leadership;
 
-import java.util.concurrent.atomic.AtomicReference;
-import reactor.test.publisher.PublisherProbe;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.Leadership;
@@ -10,10 +8,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.test.StepVerifier;
+import reactor.test.publisher.PublisherProbe;
 import reactor.test.scheduler.VirtualTimeScheduler;
 import reactor.util.context.Context;
 

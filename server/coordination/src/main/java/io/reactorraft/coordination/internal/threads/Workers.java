@@ -31,7 +31,7 @@ public record Workers(Scheduler owner, Scheduler signals, Scheduler cancels, Lon
     public static Workers start(String instance) {
         Scheduler owner = timer(work -> new OwnerThread(work, instance), IDLE_TIME);
         Scheduler cancels = CancelThreads.start("raft-cancel-" + instance, CancelThreads.MAX_THREADS);
- return new Workers(owner, ofTheApplication(), cancels, System::nanoTime);
+        return new Workers(owner, ofTheApplication(), cancels, System::nanoTime);
     }
 
     /** Returns the scheduler on which the application's own work runs. */

@@ -86,7 +86,8 @@ final class LeaderApplication {
     private Mono<?> run(RaftTerms terms) {
         long term = status.term();
         boolean leads = status.leading();
-        Mono<Long> work = busy().doOnNext(done -> group.require(!leads || !isStatusSent || status.term() == term, "a run outlasts its term"));
+        Mono<Long> work = busy().doOnNext(done ->
+                group.require(!leads || !isStatusSent || status.term() == term, "a run outlasts its term"));
         return terms.guardRun(group.recorded(Kind.RUN, work).thenMany(Flux.just(true)))
                 .hasElements()
                 .doOnNext(
@@ -157,7 +158,8 @@ final class LeaderApplication {
             case 1 -> held.whenIdle(change);
             default -> inTime(held.drainUntil(over.asMono())).then(change);
         };
-        handover.doFinally(signal -> over.tryEmitEmpty()).subscribe(null, error -> group.require(false, error.toString()));
+        handover.doFinally(signal -> over.tryEmitEmpty())
+                .subscribe(null, error -> group.require(false, error.toString()));
     }
 
     /** Drains all leaderships for a shutdown. */
@@ -165,8 +167,9 @@ final class LeaderApplication {
         instance.stopJobs();
         campaigns.forEach(Campaign::close);
         group.held().close();
-        return inTime(Mono.when(
-                ledgers.values().stream().map(each -> each.held().drained().doOnSuccess(drained -> each.requireDrained())).toList()));
+        return inTime(Mono.when(ledgers.values().stream()
+                .map(each -> each.held().drained().doOnSuccess(drained -> each.requireDrained()))
+                .toList()));
     }
 
     private Mono<Void> inTime(Mono<Void> drained) {

@@ -1,11 +1,8 @@
 package io.reactorraft.spring.boot;
 
-import org.springframework.boot.SpringApplication;
-import org.springframework.boot.WebApplicationType;
-import org.springframework.core.io.DefaultResourceLoader;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.reactorraft.Applied;
 import io.reactorraft.RaftException;
@@ -25,6 +22,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.mockito.Mockito;
 import org.springframework.boot.LazyInitializationBeanFactoryPostProcessor;
+import org.springframework.boot.SpringApplication;
+import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.context.annotation.ImportCandidates;
@@ -33,6 +32,7 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.core.io.DefaultResourceLoader;
 import reactor.core.publisher.Mono;
 
 /** Applications with the library for locks, and one without it. */
@@ -155,10 +155,11 @@ class RaftCoordinationAutoConfigurationTest {
 
     @Test
     void aStartWithoutTheLibraryNamesIt() {
- SpringApplication excluding = new SpringApplication(new DefaultResourceLoader(new FilteredClassLoader(Coordination.class)), Object.class);
- excluding.setWebApplicationType(WebApplicationType.NONE);
+        SpringApplication excluding = new SpringApplication(
+                new DefaultResourceLoader(new FilteredClassLoader(Coordination.class)), Object.class);
+        excluding.setWebApplicationType(WebApplicationType.NONE);
 
- assertThatThrownBy(excluding::run).hasMessageContaining("needs io.reactorraft:reactor-raft-coordination");
+        assertThatThrownBy(excluding::run).hasMessageContaining("needs io.reactorraft:reactor-raft-coordination");
     }
 
     @Configuration(proxyBeanMethods = false)

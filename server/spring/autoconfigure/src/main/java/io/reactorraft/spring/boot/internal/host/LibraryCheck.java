@@ -1,11 +1,11 @@
 package io.reactorraft.spring.boot.internal.host;
 
-import org.springframework.util.Assert;
-import org.springframework.util.ClassUtils;
 import io.reactorraft.spring.boot.internal.form.Form;
 import org.springframework.boot.context.event.ApplicationPreparedEvent;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.util.Assert;
+import org.springframework.util.ClassUtils;
 
 /** Checks the libraries before a configuration can fail because one of them is too old or missing. */
 final class LibraryCheck implements ApplicationListener<ApplicationPreparedEvent> {
@@ -14,8 +14,9 @@ final class LibraryCheck implements ApplicationListener<ApplicationPreparedEvent
         ConfigurableApplicationContext context = event.getApplicationContext();
         if (Form.isEnabled(context.getEnvironment())) {
             Library.SPRING_BOOT.require();
- Assert.state(ClassUtils.isPresent("io.reactorraft.coordination.Coordination", context.getClassLoader()),
- "The starter of Reactor Raft needs io.reactorraft:reactor-raft-coordination, which is not on the class path.");
+            Assert.state(
+                    ClassUtils.isPresent("io.reactorraft.coordination.Coordination", context.getClassLoader()),
+                    "The starter of Reactor Raft needs io.reactorraft:reactor-raft-coordination, which is not on the class path.");
         }
     }
 }

@@ -1,10 +1,10 @@
 package io.reactorraft.spring.boot.internal.leader;
 
-import io.reactorraft.coordination.leadership.LeaderThreads;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.RaftNode;
 import io.reactorraft.coordination.Coordination;
+import io.reactorraft.coordination.leadership.LeaderThreads;
 import io.reactorraft.spring.LeaderOnly;
 import io.reactorraft.spring.LeadershipGranted;
 import io.reactorraft.spring.LeadershipRevoked;
@@ -88,7 +88,10 @@ class LateLossTest {
             TestRaft raft = context.getBean(TestRaft.class);
             RaftNode<?, ?> node = context.getBean(RaftNode.class);
             node.whileLeader(term -> Flux.never().doOnCancel(mayEnd::join)).subscribe();
-            loseWithSlowCancels(LeaderThreads.MAX_CANCELS / 2, context.getBean(Jobs.class)::ofTheGroup, () -> raft.moveLeadershipTo("n2"));
+            loseWithSlowCancels(
+                    LeaderThreads.MAX_CANCELS / 2,
+                    context.getBean(Jobs.class)::ofTheGroup,
+                    () -> raft.moveLeadershipTo("n2"));
             Soon.until("listeners hear of the loss", () -> count(LeadershipRevoked.class) == 1);
             mayEnd.complete(null);
         });
