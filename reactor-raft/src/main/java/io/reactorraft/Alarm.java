@@ -17,8 +17,8 @@ public record Alarm(Kind kind, String message) {
          */
         DISK_STALLED,
         /**
-         * The disk is full, so the node accepts no proposals and cannot be the leader. Also raised if the group cannot
-         * commit because the disks of other members are full.
+         * The disk is full, so the node accepts no proposals and cannot be the leader. Also raised if the group cannot commit entries
+         * because the disks of other members are full.
          */
         DISK_FULL,
         /**

@@ -19,7 +19,10 @@ import reactor.core.publisher.Mono;
 @FunctionalInterface
 public interface Discovery {
 
-    /** Members that differ in this {@linkplain RaftNodeBuilder#tag tag} raise {@link Alarm.Kind#MIXED_APPLICATIONS}. */
+    /**
+     * The key of the {@linkplain RaftNodeBuilder#tag tag} that names the application. Members whose values differ raise
+     * {@link Alarm.Kind#MIXED_APPLICATIONS}.
+     */
     String APPLICATION_TAG = "reactor-raft.application";
 
     /**

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
  * The progress of an instance in finding its group.
  *
  * @param id the instance's current member id
- * @param address this instance's address, or null until the list contains an address of this machine
+ * @param address this instance's address, or null until the discovered list of instances contains an address of this machine
  * @param readyToServe whether a readiness probe should pass: the instance has caught up with a leader, or {@link ReadinessConfig} allows it
  *     to continue without a leader. With discovery through a database, an instance that is due to become a voter also waits up to 5 s for
  *     its promotion. Once true, the value stays true

@@ -43,7 +43,7 @@ final class LocalHost implements RaftHost {
     private final HostedNodes nodes;
     private final Mono<Void> stop;
 
-    /** Whether the directory was empty before this host opened it. */
+    /** Whether the data directory was empty before this {@code RaftHost} opened it. */
     private final boolean isNew;
 
     /** The settings of a {@link RaftHost}. The functions in {@code ofEachNode} configure the builder of each of its nodes. */

@@ -185,7 +185,7 @@ public final class RaftConfig {
         return with(draft -> draft.electionTimeout = electionTimeout);
     }
 
-    /** Sets both values together, for cases in which changing one at a time would fail validation. */
+    /** Sets the heartbeat interval and the election timeout together, for cases in which changing one at a time would fail validation. */
     public RaftConfig withTimeouts(Duration heartbeatInterval, Duration electionTimeout) {
         return with(draft -> {
             draft.heartbeatInterval = heartbeatInterval;
@@ -306,7 +306,7 @@ public final class RaftConfig {
 
     /** The mutable values of a configuration. They are never exposed, and never change after validation. */
     private static final class Draft implements Cloneable {
-        /** Six times this duration still fits into a long of nanoseconds. A joining node waits for six request timeouts. */
+        /** The cap for durations. A joining node waits for six request timeouts, and six times this fits into a long of nanoseconds. */
         private static final Duration MAX_DURATION = Duration.ofDays(15_000);
 
         Duration heartbeatInterval = Duration.ofMillis(100);

@@ -33,8 +33,8 @@ public interface RaftHost {
     }
 
     /**
-     * Returns a builder for this host's node in a group. The builder starts with the host's settings. Each group may
-     * have its own members, configuration, parts and {@linkplain RaftNodeBuilder#leaderPriority priority}.
+     * Returns a builder for the node that this {@code RaftHost} runs in a Raft group. The builder starts with the host's settings. Each
+     * group may have its own members, configuration, parts and {@linkplain RaftNodeBuilder#leaderPriority priority}.
      *
      * <p>If the host has an {@linkplain RaftHostBuilder#address address}, a group that already has data on this host
      * needs neither members nor {@link RaftNodeBuilder#join}.
@@ -48,38 +48,38 @@ public interface RaftHost {
     RaftNodeBuilder<Void, Void> group(String groupId);
 
     /**
-     * Emits the ids of the groups that have data on this host or have {@linkplain #rejoin rejoined}, with or without a
-     * node. After a restart, build or delete each of these groups.
+     * Emits the ids of the groups that have data in this {@code RaftHost} or have {@linkplain #rejoin rejoined}, with or without a node.
+     * After a restart, build or delete each of these groups.
      */
     Mono<SortedSet<String>> groups();
 
     /**
-     * Returns this host's current nodes by group id, without blocking. Includes nodes that have not started, but not
-     * nodes that were stopped or removed. A failed node is included until its group gets another node or is deleted,
-     * and {@link RaftNode#closed} reports why it failed.
+     * Returns the current nodes of this {@code RaftHost} by group id, without blocking. Includes nodes that have not started, but not nodes
+     * that were stopped or removed. A failed node is included until its group gets another node or is deleted, and {@link RaftNode#closed}
+     * reports why it failed.
      */
     default SortedMap<String, RaftNode<?, ?>> nodes() {
         return Collections.emptySortedMap();
     }
 
     /**
-     * Sends this host's measurements to the given metrics from now on, including those of existing nodes. Does nothing
-     * if the host already has metrics from {@link RaftHostBuilder#metrics} or from an earlier call.
+     * Sends the measurements of this {@code RaftHost} to the given metrics from now on, including those of existing nodes. Does nothing if
+     * the host already has metrics from {@link RaftHostBuilder#metrics} or from an earlier call.
      */
     default void useDefaultMetrics(RaftMetrics metrics) {}
 
     /**
-     * Permanently deletes a group's log, snapshots and on-disk state from this host only. Succeeds even if the group
-     * has no data. Because its record of past votes is deleted too, the host refuses to start a node for the group
-     * until you call {@link #rejoin} or {@link #reuse}.
+     * Permanently deletes a group's log, snapshots and on-disk state from this {@code RaftHost} only. Succeeds even if the group has no
+     * data. Because its record of past votes is deleted too, the host refuses to start a node for the group until you call {@link #rejoin}
+     * or {@link #reuse}.
      *
      * <p>Fails with an {@link IllegalStateException} if the group has a node on this host that has not stopped.
      */
     Mono<Void> delete(String groupId);
 
     /**
-     * Lets this host rejoin a group that still runs on other hosts, like a member with a new, empty data directory. The
-     * host's other groups keep their data.
+     * Lets this {@code RaftHost} rejoin a group that still runs on other hosts, like a member with a new, empty data directory. The host's
+     * other groups keep their data.
      *
      * <ol>
      *   <li>On another member, call {@link Membership#replace}, or {@link Membership#remove} and later

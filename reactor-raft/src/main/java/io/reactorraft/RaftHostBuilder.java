@@ -35,7 +35,7 @@ public final class RaftHostBuilder {
         this.id = id;
     }
 
-    /** Sets the directory for the log and snapshots of all groups. No other host may ever use it. */
+    /** Sets the directory for the log and snapshots of all groups. No other {@link RaftHost} may ever use it. */
     public RaftHostBuilder dataDir(Path dataDir) {
         this.dataDir = dataDir;
         return this;
@@ -53,22 +53,22 @@ public final class RaftHostBuilder {
         return forEachNode(node -> node.members(copy));
     }
 
-    /** See {@link RaftNodeBuilder#address}. */
+    /** Sets the {@code host:port} at which peers reach the nodes of all groups. See {@link RaftNodeBuilder#address}. */
     public RaftHostBuilder address(String address) {
         return forEachNode(node -> node.address(address));
     }
 
-    /** See {@link RaftNodeBuilder#listen}. */
+    /** Sets the {@code host:port} to bind, which all groups share. See {@link RaftNodeBuilder#listen}. */
     public RaftHostBuilder listen(String listen) {
         return forEachNode(node -> node.listen(listen));
     }
 
-    /** See {@link RaftNodeBuilder#tag}. All nodes of a host have the same tags. */
+    /** Adds metadata that all members can read. All nodes of a {@link RaftHost} have the same tags. See {@link RaftNodeBuilder#tag}. */
     public RaftHostBuilder tag(String key, String value) {
         return forEachNode(node -> node.tag(key, value));
     }
 
-    /** See {@link RaftNodeBuilder#clusterId}. */
+    /** Sets the cluster id of all groups. Peers with another cluster id are rejected. See {@link RaftNodeBuilder#clusterId}. */
     public RaftHostBuilder clusterId(String clusterId) {
         BuilderChecks.requireName("clusterId", clusterId);
         this.clusterId = clusterId;
@@ -94,25 +94,25 @@ public final class RaftHostBuilder {
         return this;
     }
 
-    /** Sets the receiver of the host's measurements. By default, they are discarded. */
+    /** Sets the receiver of the measurements of all groups. By default, they are discarded. */
     public RaftHostBuilder metrics(RaftMetrics metrics) {
         this.metrics = metrics;
         return this;
     }
 
-    /** Uses this transport instead of the one on the class path. The host closes it. */
+    /** Uses this transport instead of the one on the class path. The {@link RaftHost} closes it. */
     public RaftHostBuilder transport(Transport transport) {
         this.transport = transport;
         return this;
     }
 
-    /** Uses this log store instead of the one on the class path. The host closes it. */
+    /** Uses this log store instead of the one on the class path. The {@link RaftHost} closes it. */
     public RaftHostBuilder logStore(LogStore logStore) {
         this.logStore = logStore;
         return this;
     }
 
-    /** Uses this snapshot store instead of the one on the class path. The host closes it. */
+    /** Uses this snapshot store instead of the one on the class path. The {@link RaftHost} closes it. */
     public RaftHostBuilder snapshotStore(SnapshotStore snapshotStore) {
         this.snapshotStore = snapshotStore;
         return this;
@@ -124,7 +124,7 @@ public final class RaftHostBuilder {
     }
 
     /**
-     * Builds the host, which has no nodes yet.
+     * Builds the {@link RaftHost}, which has no nodes yet.
      *
      * @throws IllegalArgumentException if a required setting is missing. The message names the setting
      */

@@ -93,13 +93,13 @@ public final class RaftNodeBuilder<C, R> {
         return this;
     }
 
-    /** Like {@link #transports}, for the log. The log's directory is never reopened, so the log needs no fsync. */
+    /** Supplies a new log store each time a node with a {@link Discovery} becomes a member. It is never reopened, so it needs no fsync. */
     public RaftNodeBuilder<C, R> logStores(Supplier<? extends LogStore> logStores) {
         plan.logStores = logStores;
         return this;
     }
 
-    /** Like {@link #transports}, for the snapshot store. */
+    /** Supplies a new snapshot store each time a node with a {@link Discovery} becomes a member, like {@link #transports}. */
     public RaftNodeBuilder<C, R> snapshotStores(Supplier<? extends SnapshotStore> snapshotStores) {
         plan.snapshotStores = snapshotStores;
         return this;

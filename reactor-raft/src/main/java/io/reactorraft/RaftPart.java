@@ -81,7 +81,7 @@ public interface RaftPart<S extends StateMachine<C, R>, C, R> {
         return Mono.error(new UnsupportedOperationException("this implementation of RaftPart has no positions"));
     }
 
-    /** As {@link RaftNode#proposeAt}. */
+    /** Proposes a command to this part, and emits its result with its log position, like {@link RaftNode#proposeAt}. */
     default Mono<Positioned<R>> proposeAt(C command) {
         return Mono.error(new UnsupportedOperationException("this implementation of RaftPart has no positions"));
     }

@@ -2,7 +2,7 @@ package io.reactorraft;
 
 import org.slf4j.LoggerFactory;
 
-/** The version of Reactor Raft that is on the class path, and the commit from which it was built. Thread-safe, and never blocks. */
+/** The version of Reactor Raft that is on the class path, and the Git commit it was built from. Thread-safe, and never blocks. */
 public final class RaftVersion {
     private static final int COMMIT_DIGITS = 8;
 
@@ -14,9 +14,9 @@ public final class RaftVersion {
     }
 
     /**
-     * Returns the abbreviated commit, for instance {@code ba373dc9}. It ends with {@code -dirty} if tracked files of the clone had
-     * uncommitted changes. It is {@code unknown} if the sources came neither from a clone nor from {@code git archive}, or if the
-     * build had no Git.
+     * Returns the abbreviated Git commit, for instance {@code ba373dc9}. It ends with {@code -dirty} if tracked files of the clone had
+     * uncommitted changes. It is {@code unknown} if the sources came neither from a clone nor from {@code git archive}, or if the build had
+     * no Git.
      */
     public static String commit() {
         return commit(BuildFacts.checkedOut(), BuildFacts.archived());
@@ -31,7 +31,7 @@ public final class RaftVersion {
         return checkedOut.isEmpty() ? "unknown" : checkedOut;
     }
 
-    /** Returns the version and the commit as the log shows them, for instance {@code 0.6.0 (commit ba373dc9)}. */
+    /** Returns the version and the Git commit as a node logs them, for instance {@code 0.6.0 (commit ba373dc9)}. */
     public static String text() {
         return number() + " (commit " + commit() + ")";
     }

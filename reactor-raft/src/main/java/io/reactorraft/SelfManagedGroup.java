@@ -46,16 +46,16 @@ public interface SelfManagedGroup {
     default void readinessChanged() {}
 
     /**
-     * Returns how long no group other than the current one has been running, including the time that all listed
-     * instances spent waiting for the bootstrap. Empty if this instance was not among them. Never blocks.
+     * Returns for how long the current Raft group has been the application's only one, including the time that all discovered instances
+     * spent waiting for its bootstrap. Empty if this instance was not among those waiting. Never blocks.
      */
     default Optional<Duration> onlyGroupFor() {
         return Optional.empty();
     }
 
     /**
-     * Emits each group once, when this instance has caught up with it. The stream is hot and starts with the latest
-     * group. A slow subscriber receives only the latest value. Completes when the node terminates.
+     * Emits an event for each Raft group that this instance bootstraps or joins, once this instance has caught up with it. The stream is
+     * hot and starts with the latest group. A slow subscriber receives only the latest value. Completes when the node terminates.
      */
     Flux<GroupBegan> groups();
 
@@ -70,7 +70,7 @@ public interface SelfManagedGroup {
      * fail at that point. The instance waits for the hook, without a timeout, before it agrees to a bootstrap or joins
      * a group, because the next group does not know the previous group's locks.
      *
-     * @param cancelWork the hook, which is called on the signal thread
+     * @param cancelWork the hook, which is called on the thread that signals the node's subscribers
      * @return a handle that removes the hook
      */
     Disposable onMembershipEnd(Supplier<? extends Mono<?>> cancelWork);

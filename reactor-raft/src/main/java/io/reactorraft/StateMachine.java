@@ -169,9 +169,9 @@ public interface StateMachine<C, R> {
     }
 
     /**
-     * Returns the index of the latest entry whose effect a caller on another member is waiting for, or 0. The node
-     * calls this after applying entries. Followers normally learn of a commit with the next entries, or up to 5 ms
-     * later. If the returned index has changed, the leader notifies them immediately.
+     * Returns the index of the latest entry whose effect a caller on another member is waiting for, or 0. The node calls this after
+     * applying entries. Followers normally learn the new commit index with the next entries, or up to 5 ms later. If the returned index has
+     * changed, the leader notifies them immediately.
      */
     default long awaitedIndex() {
         return 0;

@@ -35,7 +35,7 @@
  * <li>{@code discovery.list}: finding or bootstrapping the group by a list of instances, such as a DNS name.
  * <li>{@code discovery}: the classes that both kinds of discovery share.
  * <li>{@code groupstore}: the lease, the claims and the saved state in a database.
- * <li>{@code node}: the start, the stop, requests of peers, each turn of the loop, and the nodes of a host.
+ * <li>{@code node}: the start, the stop, requests of peers, each turn of the loop, and the nodes of a {@code RaftHost}.
  * <li>{@code bootstrap}: opening the log, bootstrapping or restoring a group, and forcing a new cluster.
  * <li>{@code members}: joining, and changes of the members.
  * <li>{@code peers}: rejecting peers, and terminating a node that does not belong to its group.

@@ -13,7 +13,7 @@ public final class DialRefusedException extends RuntimeException {
 
     /** The kind of refusal. */
     public enum Kind {
-        /** The host reported that no process is listening on the port. */
+        /** The remote machine reported that no process is listening on the port. */
         CONNECTION,
         /** A process is listening, but its TLS settings, certificate authority, cluster or protocol do not match. */
         HANDSHAKE

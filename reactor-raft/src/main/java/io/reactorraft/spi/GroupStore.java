@@ -55,17 +55,17 @@ public interface GroupStore {
     Mono<Void> remove(String group, String name);
 
     /**
-     * Emits the host of the database server, or completes empty if it is unknown. An instance without a configured address uses the local
-     * address through which it reaches that host.
+     * Emits the host name or IP address of the database server, or completes empty if it is unknown. An instance without a configured
+     * address uses the local address through which it reaches that host.
      */
     default Mono<String> host() {
         return Mono.empty();
     }
 
     /**
-     * Emits the current time of a clock that all instances share, with millisecond precision, or completes empty if the
-     * store has no clock. A new instance uses it to determine how long ago the previous group failed, and shortens its
-     * wait accordingly. The clock must not jump ahead by seconds.
+     * Emits the current time of a clock that all instances share, with millisecond precision, or completes empty if the database has no
+     * clock. A new instance uses it to determine how long ago the previous group failed, and shortens its wait accordingly. The clock must
+     * not jump ahead by seconds.
      */
     default Mono<Instant> time() {
         return Mono.empty();

@@ -129,7 +129,7 @@ public record HostPort(String host, int port) {
         return host.startsWith("[") && host.endsWith("]") ? host.substring(1, host.length() - 1) : host;
     }
 
-    /** Returns -1 if there is no port. */
+    /** Returns the port after the last colon, or -1 if there is no valid port. */
     private static int portOf(String text) {
         int colon = text.lastIndexOf(':');
         String digits = text.substring(colon + 1);
@@ -137,7 +137,7 @@ public record HostPort(String host, int port) {
         return port <= MAX_PORT ? port : -1;
     }
 
-    /** Validates with {@link URI}, because {@code InetAddress} rejects an IPv6 zone, such as %eth1, that exists only on another machine. */
+    /** Whether the text is an IPv6 address. Uses {@link URI}, because {@code InetAddress} rejects another machine's zone, such as %eth1. */
     private static boolean isIpv6(String host) {
         Matcher form = IPV6.matcher(host);
         try {

@@ -47,10 +47,9 @@ import reactor.core.publisher.Mono;
 public interface LogStore {
 
     /**
-     * Sets the receiver of the store's optional metrics. If called, it is called before {@link #open}. Report
-     * {@link Metric#LOG_CACHE_BYTES} per group. Report {@link Metric#LOG_SYNC_DURATION},
-     * {@link Metric#LOG_READ_BACK_DURATION} and {@link Metric#LOG_BYTES} under the empty group id, because all groups
-     * share the log.
+     * Sets the receiver of the log store's optional metrics. If called, it is called before {@link #open}. Report
+     * {@link Metric#LOG_CACHE_BYTES} per group. Report {@link Metric#LOG_SYNC_DURATION}, {@link Metric#LOG_READ_BACK_DURATION} and
+     * {@link Metric#LOG_BYTES} under the empty group id, because all groups share the log.
      */
     default void measure(RaftMetrics metrics) {}
 
@@ -68,8 +67,8 @@ public interface LogStore {
     }
 
     /**
-     * Returns whether {@link #temporary(long)} created this store. A node keeps such a log short. May be called from
-     * any thread, even before {@link #open}.
+     * Returns whether {@link #temporary(long)} created this log store. A node keeps such a log short. May be called from any thread, even
+     * before {@link #open}.
      */
     default boolean isTemporary() {
         return false;
@@ -87,17 +86,16 @@ public interface LogStore {
     Mono<Owner> open(Path directory, String clusterId, String nodeId);
 
     /**
-     * Like {@link #open(Path, String, String)}, but an error from {@code check} fails the start. The check may call
-     * {@link #snapshotMark} and {@link #view}. A store that writes while opening must run the check first, so that a
-     * refused start changes no file.
+     * Like {@link #open(Path, String, String)}, but an error from {@code check} fails the start. The check may call {@link #snapshotMark}
+     * and {@link #view}. A log store that writes while opening must run the check first, so that a refused start changes no file.
      */
     default Mono<Owner> open(Path directory, String clusterId, String nodeId, Function<Owner, Mono<Void>> check) {
         return open(directory, clusterId, nodeId).delayUntil(check);
     }
 
     /**
-     * Returns the groups that have data in the open log or have {@linkplain #rejoin rejoined}. A store that cannot list its groups returns
-     * an empty set. Non-blocking.
+     * Returns the groups that have data in the open log or have {@linkplain #rejoin rejoined}. A log store that cannot list its groups
+     * returns an empty set. Non-blocking.
      */
     default Set<String> groups() {
         return Set.of();
@@ -118,8 +116,8 @@ public interface LogStore {
 
     /**
      * Returns whether entries are, or soon will be, rejected with a {@link DiskFullException}. While this is true, a node should accept no
-     * proposals, hand over its leadership and not campaign. A store that cannot detect a full disk returns false. Non-blocking, and cheap
-     * enough to call on every tick.
+     * proposals, hand over its leadership and not campaign. A log store that cannot detect a full disk returns false. Non-blocking, and
+     * cheap enough to call on every tick.
      */
     default boolean isFull() {
         return false;
@@ -222,8 +220,8 @@ public interface LogStore {
     Mono<List<Entry>> read(String groupId, long from, long to, long maxBytes);
 
     /**
-     * Reports that the entries up to {@code upTo} (inclusive) are applied and need not be sent to a follower. The store may drop them from
-     * its cache, but must still be able to {@link #read} them. A later call may pass a lower index. Non-blocking.
+     * Reports that the entries up to {@code upTo} (inclusive) are applied and need not be sent to a follower. The log store may drop them
+     * from its cache, but must still be able to {@link #read} them. A later call may pass a lower index. Non-blocking.
      */
     default void evict(String groupId, long upTo) {}
 
@@ -275,7 +273,7 @@ public interface LogStore {
 
     /**
      * Returns the random id that {@link #rejoin} assigned to the group's data, or an empty value if the group uses the id of the
-     * {@link Owner}. A store that wraps another store must delegate this call. Non-blocking.
+     * {@link Owner}. A log store that wraps another one must delegate this call. Non-blocking.
      */
     default ByteString rejoinedAs(String groupId) {
         return ByteString.EMPTY;

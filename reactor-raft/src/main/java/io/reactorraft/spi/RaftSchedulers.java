@@ -8,9 +8,9 @@ import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
 
 /**
- * The schedulers for work that keeps a group or a session alive. They exist because an application may exhaust
- * Reactor's shared schedulers, even with threads that are waiting for the group. Only nodes, clients, stores and
- * transports may use them. They are shared across the process, so do not dispose of them.
+ * The schedulers for work that keeps a group or a session alive. They exist because an application may exhaust Reactor's shared schedulers,
+ * even with threads that are waiting for the group. Only nodes, clients, storage implementations and transports may use them. They are
+ * shared across the process, so do not dispose of them.
  */
 public final class RaftSchedulers {
 
@@ -21,8 +21,8 @@ public final class RaftSchedulers {
     private static final int IDLE_SECONDS = 60;
 
     /**
-     * Bypasses Reactor's installed factory. Otherwise, if a test with virtual time loaded this class first, the shared schedulers would
-     * keep using virtual time.
+     * Creates the schedulers without Reactor's installed factory. Otherwise, if a test with virtual time loaded this class first, the
+     * shared schedulers would keep using virtual time.
      */
     private static final Schedulers.Factory REAL_TIME = new Schedulers.Factory() {};
 

@@ -29,7 +29,7 @@ public final class Rounds {
     private final LongSupplier nanoTime;
     private final Consumer<Throwable> failed;
 
-    /** Passes exceptions from wake-ups to {@code failed}, which must not throw. The other wake-ups still run. */
+    /** Creates a runner of task batches. A wake-up's exception goes to {@code failed}, which must not throw. The others still run. */
     public Rounds(LongSupplier nanoTime, Consumer<Throwable> failed) {
         this.nanoTime = nanoTime;
         this.failed = failed;

@@ -29,8 +29,8 @@ import reactor.core.publisher.Mono;
 public interface SnapshotStore {
 
     /**
-     * The maximum size of a buffer that a node saves or sends. A store may reject buffers above 16 MiB, as releases up
-     * to 0.6 do, but some saved states and backups then cannot be used to bootstrap a group.
+     * The maximum size of a buffer that a node saves or sends. A snapshot store may reject buffers above 16 MiB, as releases up to 0.6 do,
+     * but some saved states and backups then cannot be used to bootstrap a group.
      */
     int MAX_BUFFER_BYTES = 64 << 20;
 
@@ -129,7 +129,7 @@ public interface SnapshotStore {
         return Mono.empty();
     }
 
-    /** Closes the store and fails all running operations. Idempotent. */
+    /** Closes the snapshot store and fails all running operations. Idempotent. */
     Mono<Void> close();
 
     /**

@@ -51,7 +51,7 @@ public interface Transport {
      * next receiver. Such a transport guarantees that:
      *
      * <ul>
-     *   <li>The members that it passes to a receiver include their standings for the receiver's group.
+     * <li>The members that it passes to a receiver include their status in the receiver's group.
      *   <li>A message is delivered only if each side has accepted the other side's current data id.
      *   <li>A group with its own data id exchanges nothing with a peer that would ignore that id.
      * </ul>

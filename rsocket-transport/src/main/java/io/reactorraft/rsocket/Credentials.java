@@ -104,12 +104,12 @@ public record Credentials(PrivateKey key, List<X509Certificate> chain, List<X509
         }
     }
 
-    /** TLS requires the leaf certificate to come first, but some tools write the CA certificate before it. */
+    /** Moves the leaf certificate to the front, as TLS requires. Some tools write the CA certificate before it. */
     private static List<X509Certificate> withFirst(X509Certificate own, List<X509Certificate> all) {
         return Stream.concat(Stream.of(own), all.stream()).distinct().toList();
     }
 
-    /** Omits the private key. */
+    /** Describes the credentials without revealing the private key. */
     @Override
     public String toString() {
         return "the certificate of " + chain.get(0).getSubjectX500Principal();

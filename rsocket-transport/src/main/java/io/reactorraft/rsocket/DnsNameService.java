@@ -86,7 +86,7 @@ public final class DnsNameService implements NameService {
                 || inHostsFile.stream().anyMatch(InetAddress::isLoopbackAddress);
     }
 
-    /** If DNS lists the container, its addresses in other networks are left out: the other instances may not reach them. */
+    /** Merges both results. If DNS lists an address from the hosts file, the file's others are omitted, as peers may not reach them. */
     private static List<InetAddress> together(List<InetAddress> inHostsFile, List<InetAddress> inDns) {
         List<InetAddress> inBoth = inHostsFile.stream().filter(inDns::contains).toList();
         return Stream.concat((inBoth.isEmpty() ? inHostsFile : inBoth).stream(), inDns.stream())

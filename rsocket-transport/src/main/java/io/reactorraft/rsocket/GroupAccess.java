@@ -58,7 +58,7 @@ final class GroupAccess {
     /** Whether the message may be delivered to its group. */
     boolean admits(Message message) {
         if (!message.getFromDataId().equals(dataIds.get(message.getGroupId()))) {
-            return false; // the sender's data id is not the one that the handshake checked
+            return false; // the id of the sender's stored data is not the one that the handshake checked
         }
         Access access = accessOf(message.getGroupId());
         return access.refusal() == null
@@ -84,8 +84,8 @@ final class GroupAccess {
     }
 
     /**
-     * Whether a group that could not yet decide to accept the peer should try again. Members up to release 0.2 do not repeat the handshake
-     * for a single group.
+     * Whether a group that could not yet decide to accept the peer should try again. This is needed only for members up to release 0.2,
+     * which do not repeat the handshake for a single group.
      */
     private boolean isDueAgain(Access known) {
         return known.refusal() != null
@@ -158,7 +158,7 @@ final class GroupAccess {
 
     /**
      * Returns the connecting peer's run id, which changes at each restart, for each group that both sides accept. A caller up to release
-     * 0.2 represents all groups.
+     * 0.2 counts as running every local group.
      */
     Map<String, ByteString> open() {
         Map<String, ByteString> open = new HashMap<>();

@@ -174,8 +174,8 @@ final class Handshake {
     }
 
     /**
-     * Combines the rejections of several groups into the least harmful one, because an older member applies a single handshake result to
-     * all its groups. The known log index is capped at 1, because the caller cannot tell which group's log it refers to.
+     * Combines the rejections of several groups into the least harmful one, because a member up to release 0.2 applies a single handshake
+     * result to all its groups. The known log index is capped at 1, because the caller cannot tell which group's log it refers to.
      */
     private static Refusal mildest(Collection<Refusal> refusals) {
         Refusal first = refusals.iterator().next();
@@ -250,7 +250,7 @@ final class Handshake {
         }
         long ours = standing(groupId).getGeneration();
         if (ours <= 0) {
-            return null; // no earlier generation exists
+            return null; // no new cluster was ever forced, so the peer cannot be from an earlier one
         }
         Standing shown = other.standing(groupId);
         long theirs = shown != null && shown.hasGeneration()
@@ -305,7 +305,7 @@ final class Handshake {
         Map<String, Objection> objections = new TreeMap<>();
         for (String groupId : speaking) {
             Refusal their = theirs.get(groupId);
-            // A rejection by a member of an earlier generation is ignored.
+            // Ignore a rejection by a peer that was left out when an operator forced a new cluster.
             Refusal our = groups.find(groupId) == null
                     ? null
                     : their == null ? refusalOf(groupId, answerer) : refusalOfEarlier(groupId, answerer);

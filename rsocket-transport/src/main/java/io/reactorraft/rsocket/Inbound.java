@@ -46,10 +46,7 @@ final class Inbound implements SocketAcceptor, RSocket {
     private volatile boolean welcome;
     private final AtomicBoolean met = new AtomicBoolean();
 
-    /**
-     * The connecting peer's run id, which changes at each restart, for each group that both sides have accepted. Used only on the event
-     * loop.
-     */
+    /** The id of the connecting peer's current start, for each group that both sides have accepted. Used only on the event loop. */
     private Map<String, ByteString> open = Map.of();
 
     Inbound(FrameConnection connection, Wiring wiring, PeerLinks links, Listener listener) {
@@ -132,8 +129,8 @@ final class Inbound implements SocketAcceptor, RSocket {
     }
 
     /**
-     * Whether the connecting peer's certificate names its member id, the cluster's DNS name, or one of its configured hosts. The addresses
-     * that the caller claims are used only if no local group has an address for it.
+     * Whether the connecting peer's certificate names its member id, the cluster's DNS name, or one of its configured host names. The
+     * addresses that the caller claims are used only if no local group has an address for it.
      */
     private boolean certified(Member self) {
         Tls tls = wiring.tls();
@@ -208,7 +205,7 @@ final class Inbound implements SocketAcceptor, RSocket {
     }
 
     private Mono<Payload> verdict(Caller known) {
-        if (!certified(known.hello().getSelf())) { // checked again, because a group may know its host by now
+        if (!certified(known.hello().getSelf())) { // again, as a group may know the peer's host name by now
             return traffic.hostile(uncertified(known.id()));
         }
         // The caller is recorded before this check, so judgeAgain() sees it if the members change afterwards.

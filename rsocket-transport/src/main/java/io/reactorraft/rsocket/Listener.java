@@ -92,7 +92,7 @@ final class Listener {
                 .onErrorResume(error -> !(error instanceof LinkageError), error -> explained(listenAddress, error));
     }
 
-    /** Reactor Netty 1.1 drops the operating system's reason for a failed bind, so this binds again to get the reason. */
+    /** Fails with the reason for a failed bind. Reactor Netty 1.1 drops the operating system's reason, so this binds again to get it. */
     private static Mono<String> explained(String listenAddress, Throwable error) {
         Mono<String> refused = Mono.error(refusal(listenAddress, error));
         return error instanceof ChannelBindException && error.getCause() == null

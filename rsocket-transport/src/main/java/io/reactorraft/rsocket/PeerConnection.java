@@ -46,7 +46,7 @@ final class PeerConnection {
     }
 
     private Flux<Payload> channel(LaneQueue lane) {
-        // RSocket signals this error if a channel completes before its first message.
+        // RSocket signals a CancellationException if a channel completes before its first message.
         return session.socket().requestChannel(lane).onErrorComplete(CancellationException.class);
     }
 

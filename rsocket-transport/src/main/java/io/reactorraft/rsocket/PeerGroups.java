@@ -69,7 +69,7 @@ final class PeerGroups {
         return now.isEmpty() ? null : now.get(groupId);
     }
 
-    /** See {@link PeerLink#awaitedStart}. */
+    /** Returns why the group's handshake is still undecided. Returns null if it is decided, or if at most one group lists this peer. */
     @Nullable
     Refusal awaitedStart(String groupId, boolean isConnected) {
         if (named.size() <= 1) {
@@ -82,7 +82,7 @@ final class PeerGroups {
         return objection.refusal().isNotYet() && (!isConnected || named.contains(groupId)) ? objection.refusal() : null;
     }
 
-    /** Whether every local group is blocked, so that a connection would be useless. */
+    /** Whether every local group is blocked by a handshake rejection, so that a connection would be useless. */
     boolean areAllRefused() {
         Set<String> joined = wiring.groups().joined();
         return !joined.isEmpty() && objections.keySet().containsAll(joined);

@@ -76,7 +76,6 @@ final class PeerLink {
         return groups.named();
     }
 
-    /** Returns the open connection, or null if there is none. */
     @Nullable
     OutboundSession session() {
         PeerConnection current = active;
@@ -154,7 +153,7 @@ final class PeerLink {
         }
     }
 
-    /** Decides again whether the group accepts the peer, after a membership change. Returns true if all groups are now blocked. */
+    /** Decides again whether the group accepts the peer, after a membership change. Returns true if rejections now block all groups. */
     boolean judgeAgain(String groupId) {
         PeerConnection current = active;
         if (current == null || wiring.groups().find(groupId) == null) {
@@ -173,7 +172,7 @@ final class PeerLink {
         if (isRefused ? before == null : before != null) {
             if (session.remote().getByGroup()) {
                 greetings.greetAgain();
-            } else { // members up to release 0.2 support neither repeated handshakes nor verdicts for each group
+            } else { // members up to release 0.2 support neither repeated handshakes nor a decision for each group
                 current.updateObjections(wiring.handshake().judgeAgain(session));
                 groups.connected(current.session(), false);
             }
@@ -269,14 +268,14 @@ final class PeerLink {
         PeerConnection current = active;
         Map<String, Objection> since = wiring.handshake().judgeAgain(established);
         if (!since.isEmpty() && since.keySet().containsAll(wiring.groups().joined())) {
-            // The members changed during the handshake, and no later event may check this peer again.
+            // The members changed during the handshake, blocking all groups. Close now, as no check may follow.
             established.connection().dispose();
             failed(new Handshake.RefusedException(established.address(), since), ticketOfIt);
         } else if (purpose == Purpose.MESSAGES) {
             connected(established.withObjections(since));
             if (!since.keySet().equals(established.objections().keySet())
                     || wiring.handshake().isOutdated(established.handshake())) {
-                greetings.greetAgain(); // a group started or changed its verdict during the handshake
+                greetings.greetAgain(); // meanwhile, a group started or changed whether it accepts the peer
             }
         } else {
             established.connection().dispose();

@@ -86,7 +86,7 @@ public final class RSocketTransport implements Transport {
         return Mono.defer(() -> probeOnce(listenAddress));
     }
 
-    /** Groups that start concurrently share one check. Otherwise one group's check could make the port look occupied to another. */
+    /** Checks once for all groups that the port is free. Otherwise one group's check could make the port look occupied to another. */
     private synchronized Mono<Void> probeOnce(String listenAddress) {
         Probe latest = probe;
         if (running != null) {
@@ -149,7 +149,7 @@ public final class RSocketTransport implements Transport {
         return started == null ? null : started.loopThread();
     }
 
-    /** A message is queued for the socket as a whole, so it is also limited to half of a connection's maximum backlog. */
+    /** Returns the configured message limit, but at most half of what a connection may queue, because a message is queued as a whole. */
     @Override
     public long maxMessageBytes() {
         return Math.min(config.maxMessageBytes(), FrameConnection.MAX_BACKLOG_BYTES / 2);
@@ -203,7 +203,7 @@ public final class RSocketTransport implements Transport {
         return sending(snapshots -> snapshots.send(peerId, metadata, content));
     }
 
-    /** After a broken connection, the transfer resumes from its buffered recent chunks. It fails if the receiver needs an older chunk. */
+    /** Sends a snapshot that can be read only once. A reconnect resumes from buffered chunks, and fails if an older chunk is needed. */
     @Override
     public Mono<Void> streamSnapshot(String peerId, SnapshotMetadata metadata, Flux<ByteBuffer> content) {
         return sending(snapshots -> snapshots.stream(peerId, metadata, content));

@@ -54,7 +54,7 @@ final class SnapshotSender {
         this.links = links;
     }
 
-    /** Sends content that can be read again. Each buffer is copied, because the store may reuse it. */
+    /** Sends a snapshot whose content can be read again. Each buffer is copied, because the snapshot store may reuse it. */
     Mono<Void> send(String peerId, SnapshotMetadata metadata, Flux<ByteBuffer> content) {
         return Mono.defer(() -> {
             Transfer transfer = new Transfer(peerId, metadata);
@@ -65,7 +65,7 @@ final class SnapshotSender {
         });
     }
 
-    /** Sends content that can be read only once. */
+    /** Sends a snapshot whose content can be read only once. */
     Mono<Void> stream(String peerId, SnapshotMetadata metadata, Flux<ByteBuffer> content) {
         return Mono.defer(() -> {
             Transfer transfer = new Transfer(peerId, metadata);

@@ -78,7 +78,7 @@ final class StartedTransport {
                 .cache();
     }
 
-    /** Whether a node may share this transport, which requires the same member identity. Boot ids, tags and generations may differ. */
+    /** Whether a node may share this transport, which requires the same cluster id, member id, data directory and listen address. */
     boolean isFor(Identity other, String listenAddress) {
         return identity.clusterId().equals(other.clusterId())
                 && identity.self().getId().equals(other.self().getId())

@@ -30,7 +30,7 @@ final class Tls {
     private final List<String> serviceNames;
     private final Reloaded<TlsSource.Contexts> contexts;
 
-    /** {@code serviceNames} are the DNS names of the service that the members belong to. The list is empty with fixed members. */
+    /** Sets up TLS. {@code serviceNames} are the DNS names of the service that the members belong to, or empty with fixed members. */
     Tls(TlsSource source, RSocketTransportConfig config, List<String> serviceNames) {
         this.serviceNames = serviceNames;
         this.config = config;
@@ -75,8 +75,8 @@ final class Tls {
     }
 
     /**
-     * Whether the peer's certificate names the member id, the cluster's DNS name, or one of the hosts. Permitted plain-text peers always
-     * pass.
+     * Whether the peer's certificate names the member id, the cluster's DNS name, or the host name in one of the addresses. Permitted
+     * plain-text peers always pass.
      */
     boolean proves(FrameConnection connection, String id, List<String> addresses) {
         if (config.plainTextPeers() && !connection.isSecured()) {

@@ -60,7 +60,7 @@ interface TlsSource extends Reloaded.Source<TlsSource.Contexts> {
         };
     }
 
-    /** The supplier must return the same object until the keys or certificates change. */
+    /** Returns a source of in-memory keys and certificates. The supplier must return the same object until they change. */
     static TlsSource of(Supplier<TlsManagers> managers) {
         return new TlsSource() {
             @Override

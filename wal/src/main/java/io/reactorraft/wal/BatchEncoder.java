@@ -25,7 +25,7 @@ final class BatchEncoder {
     private int size;
     private int last = -1;
 
-    /** {@code limit} is the hard limit on the size of one batch of records, in bytes. */
+    /** Creates an encoder. {@code limit} is the hard limit on the size of one batch of records, in bytes. */
     BatchEncoder(int limit, RecordChecksum checksum) {
         this.limit = limit;
         this.checksum = checksum;
@@ -83,10 +83,7 @@ final class BatchEncoder {
         encoder = CodedOutputStream.newInstance(document);
     }
 
-    /**
-     * Sets the flag and checksum of the previous record. This is delayed until it is known whether that record ends the document (a batch
-     * of records).
-     */
+    /** Sets the flag and checksum of the previous record. This is delayed until it is known whether that record ends the batch. */
     private void seal(byte flag) {
         if (last < 0) {
             return;

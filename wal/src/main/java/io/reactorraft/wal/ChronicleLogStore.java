@@ -128,7 +128,7 @@ public final class ChronicleLogStore implements LogStore {
         }
         SegmentSpace room = isTemporary ? SegmentSpace.temporary(config) : SegmentSpace.durable(config);
         current = new OpenLog(owner, directory, new LogOpening.Sizes(config, budget, room), disk, metrics);
-        log = current; // set first, because the check reads this store
+        log = current; // set first, because the check reads this log store
         current.begin(check);
         return current.opened(owner, directory);
     }

@@ -31,7 +31,7 @@ record Deletion(GroupLogs groups, String groupId) implements Work.Slow {
         }
     }
 
-    /** Deleting a group can free a full disk, so it may use the space that is reserved for votes and snapshot records. */
+    /** Throws if the record does not fit. It may use the space reserved for a full disk, because deleting a group can free space. */
     private static void checkRoom(WalWriter writer, String groupId) {
         int bytes = DeletedGroups.record(groupId).getSerializedSize();
         writer.checkRoom(RecordLayout.sizeOf(bytes), bytes, true);
@@ -63,7 +63,7 @@ record Deletion(GroupLogs groups, String groupId) implements Work.Slow {
         private final GroupLogs groups;
         private final String groupId;
 
-        /** Null if the group has already rejoined. The group then keeps its data id, because other members may know that id. */
+        /** The record that gives the group's data a new id. Null if the group has already rejoined, as peers may know its current id. */
         private @Nullable GroupStart start;
 
         Rejoin(GroupLogs groups, String groupId) {
@@ -94,7 +94,7 @@ record Deletion(GroupLogs groups, String groupId) implements Work.Slow {
             }
         }
 
-        /** Rejects only this write. The log remains usable. */
+        /** Signals that a group cannot rejoin because it still has data in the log. Only this write fails, and the log remains usable. */
         static final class HasDataException extends IllegalStateException {
             private static final long serialVersionUID = 1;
 

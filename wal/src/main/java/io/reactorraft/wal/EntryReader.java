@@ -52,7 +52,7 @@ final class EntryReader implements AutoCloseable {
     private final EntryHead head = new EntryHead();
     private ByteBuffer records = ByteBuffer.allocate(0);
     private @Nullable Segment segment;
-    private long offset; // the file offset of the next document
+    private long offset; // the file offset of the next batch of records
     private @Nullable SingleChronicleQueue queue;
     private @Nullable ExcerptTailer tailer;
 
@@ -61,7 +61,7 @@ final class EntryReader implements AutoCloseable {
 
     private final Set<Integer> warnedCycles = new HashSet<>();
 
-    /** {@code segments} is keyed by segment number, which Chronicle calls the cycle. */
+    /** Creates a reader of the given segments, which are keyed by segment number. */
     EntryReader(Map<Integer, Segment> segments) {
         this.segments = segments;
         this.scattered = new ScatteredReader(segments);
@@ -73,7 +73,7 @@ final class EntryReader implements AutoCloseable {
         scattered.seed(seed);
     }
 
-    /** See {@link io.reactorraft.spi.LogStore#read}. */
+    /** Reads the entries from {@code from} up to, but excluding, {@code to}. Stops at {@code maxBytes}, but reads at least one entry. */
     List<Entry> read(GroupLog group, long from, long to, long maxBytes) throws IOException {
         EntryBudget budget = new EntryBudget(maxBytes);
         for (long next = from; next < to; next = from + budget.count()) {
@@ -90,7 +90,7 @@ final class EntryReader implements AutoCloseable {
         return budget.entries();
     }
 
-    /** Tries Chronicle first, and then plain reads. The second attempt may fail while closing Chronicle's file, so there is a third. */
+    /** Reads a range through Chronicle, or else with plain reads. The second try may fail to close Chronicle's file, hence a third. */
     private void walkAnyhow(GroupLog group, long first, GroupView.Stretch stretch, EntryBudget budget)
             throws IOException {
         Throwable firstFailure = null;

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class LateFault {
 
-    /** Volatile, so that the JIT compiler cannot eliminate the allocation. */
+    /** Holds the array that {@link #raise} allocates. Volatile, so that the JIT compiler cannot eliminate the allocation. */
     @SuppressWarnings("UnusedVariable")
     private static volatile @Nullable Object made;
 

@@ -14,7 +14,7 @@ public record LogBudget(long diskBytes, long cacheBytes) {
     static final int DEFAULT_SEGMENTS = 16;
     static final long DEFAULT_CACHE_BYTES = 32L << 20;
 
-    /** With a disk limit of fewer segments, every group would take a snapshot for each segment. */
+    /** The smallest disk limit, in segments. With a lower limit, every group would take a snapshot for each segment. */
     private static final int FEWEST_SEGMENTS = 8;
 
     public LogBudget {

@@ -29,7 +29,7 @@ final class LogReader implements Executor {
     private final Queue<Runnable> urgent = new ConcurrentLinkedQueue<>();
     private final StoreThread thread;
 
-    /** The thread closes {@code last} when it stops. */
+    /** Creates the reader. Its thread closes {@code last} when it stops. */
     LogReader(String name, int maxQueued, AutoCloseable last) {
         this.name = name;
         this.maxQueued = maxQueued;

@@ -107,7 +107,7 @@ final class OpenLog {
         return opening.open(wiring, held, this::awaitCheck);
     }
 
-    /** Blocking is safe here, because the log's thread has no other work until the log is open. */
+    /** Runs the caller's check of the log's owner, and waits. Blocking is safe, because the log's thread has no other work yet. */
     private void awaitCheck(ByteString dataId) {
         isBeingChecked = true;
         try {
@@ -117,7 +117,7 @@ final class OpenLog {
         }
     }
 
-    /** The error is deferred. Otherwise {@code then} would throw errors that Reactor considers fatal, instead of signalling them. */
+    /** Fails once the log's threads and lock are released. Without {@code defer}, Reactor would throw a fatal error, not signal it. */
     private <T> Mono<T> failOnceReleased(Throwable failure) {
         return released.onErrorComplete().then(Mono.defer(() -> Mono.error(failure)));
     }

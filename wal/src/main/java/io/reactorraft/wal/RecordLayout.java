@@ -27,10 +27,7 @@ final class RecordLayout {
      */
     static final int FORMAT_WITH_REJOINS = 3;
 
-    /**
-     * Flags the last record of a document (a batch of records), so that a scan that started inside the document can find the next document
-     * header.
-     */
+    /** Flags the last record of a batch, so that a scan that started inside the batch can find Chronicle's header of the next one. */
     static final byte LAST_OF_DOCUMENT = 1;
 
     /** Flags the record of a snapshot whose last entry was not in the log. The group's log restarts, empty, after the snapshot. */

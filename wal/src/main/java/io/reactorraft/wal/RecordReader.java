@@ -186,7 +186,7 @@ final class RecordReader {
         long toCheck = CHECKED_TIMES * window.fileSize();
         for (long at = (from + 3) & ~3L; window.has(at, RecordLayout.PAYLOAD); at += 4) {
             if (at % Disk.PAGE == 0 && window.isZeroPage(at)) {
-                at += Disk.PAGE - RecordLayout.NUMBER - Long.BYTES; // the next number overlaps the following page
+                at += Disk.PAGE - RecordLayout.NUMBER - Long.BYTES; // skips record numbers within this page
                 continue;
             }
             long candidate = window.getLong(at + RecordLayout.NUMBER);

@@ -12,7 +12,7 @@ enum RecordType {
     /** A {@code Truncation}: the entries after an index are removed. */
     TRUNCATE(4),
     HARD_STATE(5),
-    /** A {@code SnapshotMetadata}. */
+    /** A {@code SnapshotMetadata}: the snapshot that it describes is durable. */
     SNAPSHOT_MARK(6),
     /** A {@code GroupStart} with only the id: the group is deleted, and its number is free. */
     GROUP_DELETED(7),

@@ -57,7 +57,7 @@ final class Recovery {
     private long lastValidRecord;
     private long nextWord = System.nanoTime() + NANOS_BETWEEN_WORDS;
 
-    /** {@code expected} is the cluster and node that the log must belong to, or null to accept any owner. */
+    /** Prepares the recovery. {@code expected} is the cluster and node that the log must belong to, or null to accept any owner. */
     Recovery(LogDirectory directory, LogStore.@Nullable Owner expected, GroupLogs groups) {
         this.directory = directory;
         this.expected = expected;
@@ -191,7 +191,7 @@ final class Recovery {
     private void replay(SegmentHead head, long limit) throws IOException {
         Segment segment = head.segment();
         if (limit == head.previous()) {
-            obsolete.add(segment); // that run wrote nothing, and the next segment replaced this one
+            obsolete.add(segment); // the next segment continues from the same record, and so replaces this one
             return;
         }
         boolean first = live.isEmpty();
@@ -240,7 +240,7 @@ final class Recovery {
         long lastEnd = end;
         while (lastRecord < limit && reader.next()) {
             if (repair != null && reader.number() <= lastRecord) {
-                continue; // already replayed before its document was repaired
+                continue; // already replayed before its batch of records was repaired
             }
             if (reader.number() != lastRecord + 1) {
                 reader.refuse("record " + reader.number() + " stands where " + (lastRecord + 1) + " belongs");

@@ -27,13 +27,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class RepairNote {
 
-    /**
-     * Larger documents (batches of records) get no repair note. Batches are split at 1 MiB, so such a document consists of one large
-     * record.
-     */
+    /** The most bytes that the parity data covers. Batches are split at 1 MiB, so only a single larger record gets no parity. */
     private static final int MAX_COVERED = (2 << 20) + Disk.PAGE;
 
-    /** The maximum size of a note. */
+    /** The maximum size of the parity data, with its header, that follows a batch of records. */
     static final int MAX_BYTES = 2 * Disk.PAGE;
 
     private static final long MAGIC = 0x7269_6170_6572_5252L;
@@ -45,7 +42,7 @@ final class RepairNote {
 
     private final RecordChecksum crc;
 
-    /** Plain arrays let the JIT compiler vectorise the XOR loop. */
+    /** The XOR of the covered pages. It is a plain array, so that the JIT compiler can vectorise the loop. */
     private final long[] parity = new long[PAGE / Long.BYTES];
 
     private final long[] words = new long[PAGE / Long.BYTES];
@@ -57,16 +54,13 @@ final class RepairNote {
     /** The original content of a damaged page, or of its used part, and its offset in the file. */
     record Mended(long offset, ByteBuffer bytes) {}
 
-    /**
-     * Returns the offset of the note for a document (a batch of records) that ends at {@code end}: the first page boundary after eight more
-     * bytes of zeros.
-     */
+    /** Returns the offset of the parity data for a batch that ends at {@code end}: the first page boundary after eight bytes of zeros. */
     static long offsetAfter(long end) {
         return (end + 2 * SegmentWriter.HEADER + PAGE - 1) & -PAGE;
     }
 
     /**
-     * Appends the note to a buffer that holds the covered pages, the last of which must be padded with zeros.
+     * Appends the repair note (parity data) to a buffer that holds the covered pages, the last of which must be padded with zeros.
      *
      * @param covered the number of bytes from the start of the buffer to the end of the document (a batch of records)
      * @param start the file offset of the first page
@@ -96,7 +90,7 @@ final class RepairNote {
     }
 
     /**
-     * Searches the end of a segment for a note, and reconstructs the damaged page from it.
+     * Searches the end of a segment for a repair note (parity data), and reconstructs the damaged page from it.
      *
      * @param end the end offset of the last complete document (a batch of records)
      * @param lastRecord the number of the last record that was read

@@ -25,7 +25,7 @@ final class ScatteredReader implements AutoCloseable {
     private @Nullable Segment segment;
     private @Nullable FileChannel file;
 
-    /** {@code segments} is keyed by segment number, which Chronicle calls the cycle. */
+    /** Creates a reader of the given segments, which are keyed by segment number. */
     ScatteredReader(Map<Integer, Segment> segments) {
         this.segments = segments;
     }

@@ -27,7 +27,7 @@ final class SegmentName {
 
     private static final DateTimeFormatter NAME = DateTimeFormatter.ofPattern("uuuuMMdd-HH'F'");
 
-    /** Keeps the year in a file name within four digits. */
+    /** The highest segment number. Segment {@code n} is named after hour {@code n} since 1970, and the year must have four digits. */
     private static final int LARGEST_CYCLE = 8_000 * 365 * 24;
 
     private SegmentName() {}

@@ -204,7 +204,7 @@ final class SegmentWriter implements AutoCloseable {
             isComplete = true;
         } finally {
             if (!isComplete) {
-                context.rollbackOnClose(); // otherwise close() would commit the incomplete document
+                context.rollbackOnClose(); // otherwise close() would publish the incomplete batch
             }
             context.close();
         }
@@ -228,7 +228,7 @@ final class SegmentWriter implements AutoCloseable {
         FileWindow.write(bytes.limit(end), file, first);
     }
 
-    /** Reads the header back, because the JVM may report a failed access to a mapped page only much later. */
+    /** Throws unless Chronicle's header of the batch is in the file. The JVM may report a failed write to a mapped page only much later. */
     private void verifyHeader(long offset, int length) throws IOException {
         boolean follows = end == 0 || offset == end;
         header.clear();

@@ -16,7 +16,7 @@ final class SyncTimer {
     private final long slowNanos;
     private long bytes;
 
-    /** An fsync that takes longer than {@code slowSync} is logged as a warning. */
+    /** Creates the recorder, which also logs a warning for an fsync that takes longer than {@code slowSync}. */
     SyncTimer(RaftMetrics metrics, Duration slowSync) {
         this.metrics = metrics;
         this.slowNanos = slowSync.toNanos();
@@ -37,7 +37,6 @@ final class SyncTimer {
         metrics.record(Metric.LOG_READ_BACK_DURATION, ALL_GROUPS, null, nanos);
     }
 
-    /** Records the log's disk usage if it has changed. */
     void size(long now) {
         if (now != bytes) {
             bytes = now;

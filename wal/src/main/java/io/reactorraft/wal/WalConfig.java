@@ -104,9 +104,7 @@ public record WalConfig(
         return small;
     }
 
-    /**
-     * The maximum size of a document (a batch of records), and so of a record. Chronicle's mappings overlap by only a quarter of a block.
-     */
+    /** The maximum size of a batch of records, and so of one record. It must fit the overlap of Chronicle's mappings, a quarter segment. */
     int maxDocumentBytes() {
         return segmentBytes / 4 - DOCUMENT_OVERHEAD;
     }

@@ -28,7 +28,7 @@ import reactor.core.publisher.Sinks;
 final class WalThread {
     private static final Logger log = LoggerFactory.getLogger(WalThread.class);
 
-    /** Limits a batch, so that a steady stream of new writes cannot delay the first ones indefinitely. */
+    /** The maximum number of tasks in one batch, so that a steady stream of new writes cannot delay the first ones indefinitely. */
     private static final int MAX_BATCH = 1_024;
 
     /** The log counts as idle after this long without work. */
@@ -70,7 +70,6 @@ final class WalThread {
         return opened.asMono();
     }
 
-    /** Returns the log's writer, or null until the log is open. */
     @Nullable
     WalWriter writer() {
         return writer;

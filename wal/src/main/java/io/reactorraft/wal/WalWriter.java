@@ -284,7 +284,7 @@ final class WalWriter implements AutoCloseable {
         commit();
     }
 
-    /** See {@link SegmentWriter#touchNext}. */
+    /** Triggers the next write's page fault early, so that it does not delay that write. See {@link SegmentWriter#touchNext}. */
     void touchNext() {
         writer.touchNext();
     }
@@ -412,7 +412,7 @@ final class WalWriter implements AutoCloseable {
         writer.roll();
         hasRolled = true;
         head();
-        sync(); // the header has no repair note, so later records must be able to prove that it was durable
+        sync(); // a damaged header cannot be repaired, so later records must be able to prove that it was durable
     }
 
     private void segmentsChanged() {

@@ -32,7 +32,7 @@ final class Work {
     /** A slow write, such as the deletion of a group. It starts a new batch, so that the writes before it do not have to wait. */
     interface Slow extends Write {}
 
-    /** {@code waiting} counts the tasks that have been submitted and have not completed. */
+    /** Creates a task for one write. {@code waiting} counts the tasks that have been submitted and have not completed. */
     Work(AtomicInteger waiting, Write write) {
         this.waiting = waiting;
         this.write = write;

@@ -84,7 +84,7 @@ public interface Keys<V> {
      */
     Flux<Change<V>> watch(String prefix, long from);
 
-    /** Like {@link #commits(String, long)}, but starts when a server receives the request. */
+    /** Emits the changes under the prefix like {@link #commits(String, long)}, starting when a server receives the request. */
     default Flux<Commit<V>> commits(String prefix) {
         return Flux.error(new UnsupportedOperationException(getClass().getName() + " has no transactions"));
     }
@@ -92,14 +92,14 @@ public interface Keys<V> {
     /**
      * Like {@link #watch(String, long)}, but emits the changes of a transaction together, even across an outage.
      *
-     * @param from the result of {@link #revision} plus one, or a commit's revision plus one. Avoid a key's revision: it
-     *     may be in the middle of a transaction, and the first commit would then contain only the rest of it
+     * @param from the result of {@link #revision} plus one, or a {@link Commit}'s revision plus one. Avoid a key's revision: it may be in
+     *     the middle of a transaction, and the first commit would then contain only the rest of it
      */
     default Flux<Commit<V>> commits(String prefix, long from) {
         return Flux.error(new UnsupportedOperationException(getClass().getName() + " has no transactions"));
     }
 
-    /** Starts a transaction. */
+    /** Starts a transaction, which changes several keys atomically if its conditions are met. */
     default Transaction<V> transaction() {
         throw new UnsupportedOperationException(getClass().getName() + " has no transactions");
     }

@@ -18,9 +18,9 @@ import reactor.core.publisher.Mono;
  * client.coordination().lock("stock").hold(sale).subscribe();
  * }</pre>
  *
- * <p>Publishers never signal on the thread that sends heartbeats. The client retries a request until
- * {@link RaftClientBuilder#requestTimeout} expires, and then fails it with a {@link RaftException}. As with an embedded
- * node, a failed write may have been applied only if the error is {@link RaftException.OutcomeUnknown}.
+ * <p>Publishers never signal on the thread that sends session heartbeats. The client retries a request until
+ * {@link RaftClientBuilder#requestTimeout} expires, and then fails it with a {@link RaftException}. As with an embedded node, a failed
+ * write may have been applied only if the error is {@link RaftException.OutcomeUnknown}.
  */
 public interface RaftClient {
 

@@ -24,7 +24,7 @@ public final class RaftClientBuilder {
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration SILENCE_TIMEOUT = Duration.ofSeconds(3);
 
-    /** A client sends three keepalives per silence timeout, and servers reject a keepalive interval below 100 ms. */
+    /** The lowest {@link #silenceTimeout}. A client sends three keepalives in that time, and servers reject intervals below 100 ms. */
     private static final Duration MIN_SILENCE_TIMEOUT = Duration.ofMillis(300);
 
     private static final Duration MAX_TIMEOUT = Duration.ofHours(1);
@@ -68,8 +68,8 @@ public final class RaftClientBuilder {
     }
 
     /**
-     * Sets the session timeout, from 5 s to 10 min. After this time without a heartbeat, the servers release everything
-     * that this client holds. Default: 15 s.
+     * Sets the session timeout, from 5 s to 10 min. After this time without a session heartbeat, the servers release everything that this
+     * client holds. Default: 15 s.
      */
     public RaftClientBuilder sessionTime(Duration time) {
         sessionTime = RemoteCoordination.requireSessionTime(time);

@@ -54,8 +54,8 @@ final class BackendAdmin implements CoordinationAdmin {
     }
 
     /**
-     * Tries several times, because two preconditions may be met only after a short delay: the group must move to version 3 of the
-     * coordination state machine, and a job that has just stopped must release its named leadership.
+     * Deletes a job's record. Tries several times, because two preconditions may take a moment: the Raft group must move to version 3 of
+     * the coordination state machine, and a job that has just stopped must release its named leadership.
      */
     @Override
     public Mono<Boolean> forget(String job) {
@@ -121,7 +121,7 @@ final class BackendAdmin implements CoordinationAdmin {
                 : change(Commands.job(command.setId(job).build()));
     }
 
-    /** The command includes the current holder's fencing token, so that a duplicate cannot take the lock from the next holder. */
+    /** Frees a lock by force. The command names the holder's fencing token, so that a duplicate cannot take it from the next holder. */
     @Override
     public Mono<Boolean> freeLock(String name) {
         return backend.ask(Queries.holder(Kind.LOCK, name), Consistency.LINEARIZABLE)

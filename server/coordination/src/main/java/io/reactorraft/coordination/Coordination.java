@@ -46,9 +46,9 @@ public interface Coordination {
     /**
      * Like {@link #of(RaftNode)}, but with a session timeout other than 15 seconds.
      *
-     * @param sessionTime the time without a heartbeat after which this instance is considered dead, from 1 s to 10 min.
-     *     The instance gives up its locks and leaderships when it has been disconnected for 80% of this time, so choose
-     *     more than twice the longest expected election or process pause
+     * @param sessionTime the time without a session heartbeat after which this instance is considered dead, from 1 s to 10 min. The
+     *     instance gives up its locks and leaderships when it has been disconnected for 80% of this time, so choose more than twice the
+     *     longest expected election or process pause
      */
     static Coordination of(RaftNode<?, ?> node, Duration sessionTime) {
         return LocalCoordination.of(node, sessionTime);

@@ -64,9 +64,8 @@ public interface CoordinationAdmin {
     Mono<Boolean> resume(String job);
 
     /**
-     * Forcibly releases a lock by rejecting its holder's next heartbeats. The lock is granted again once the holder has
-     * stopped its work, or at the latest after the session timeout. The holder also loses all other locks and
-     * leaderships of its session.
+     * Forcibly releases a lock by rejecting its holder's next session heartbeats. The lock is granted again once the holder has stopped its
+     * work, or at the latest after the session timeout. The holder also loses all other locks and leaderships of its session.
      *
      * @return false if the lock is not held
      */
@@ -98,7 +97,7 @@ public interface CoordinationAdmin {
      * An active session.
      *
      * @param instance the id of the member or client that owns the session
-     * @param time the session timeout, which is the time without a heartbeat after which the session expires
+     * @param time the session timeout, which is the time without a session heartbeat after which the session expires
      * @param client whether the owner is a client rather than a member
      * @param requests the number of locks and leaderships that the session holds or is waiting for
      * @param revoked whether the session is about to end because an operator freed one of its locks

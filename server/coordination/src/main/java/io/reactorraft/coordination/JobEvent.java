@@ -33,7 +33,7 @@ public record JobEvent(
         SUCCEEDED,
         /** A run has ended with an error, or has exceeded its timeout. The duration is that of the run. */
         FAILED,
-        /** A run was aborted, because it was cancelled or its owner crashed. The job's next owner reports it. */
+        /** A run was aborted, because it was cancelled or its instance crashed. The next instance that owns the job reports it. */
         BROKEN_OFF,
         /** Several firings were due at the same time, and were merged into one run for the latest firing. */
         MERGED,

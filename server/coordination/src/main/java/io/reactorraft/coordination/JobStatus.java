@@ -4,7 +4,7 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The group's record of a job. All times are based on the timestamps in the Raft log.
+ * The Raft group's replicated record of a job. All times are based on the timestamps in the Raft log.
  *
  * @param schedule the job's {@link Schedule#description}
  * @param owner the instance that last took over the job, or null if there is none or it is gone
@@ -49,7 +49,7 @@ public record JobStatus(
         OPEN,
         SUCCEEDED,
         FAILED,
-        /** The run was aborted: it was cancelled, or its owner crashed before the outcome was recorded. */
+        /** The run was aborted: it was cancelled, or its instance crashed before the outcome was recorded. */
         BROKEN_OFF,
         /** The group restarted from an older state in which the run was still in progress. */
         UNKNOWN

@@ -15,7 +15,7 @@ import reactor.core.scheduler.Schedulers;
 
 /** Creates the {@link Coordination} for the client library. Applications should not use this class. */
 public final class RemoteCoordination {
-    /** The default session timeout: the time without a heartbeat after which a process is considered dead. */
+    /** The default session timeout: the time without a session heartbeat after which a process is considered dead. */
     public static final Duration SESSION_TIME = Limits.DEFAULT_SESSION_TIME;
 
     /** The maximum size of a value in a shared map, in bytes. */
@@ -48,7 +48,7 @@ public final class RemoteCoordination {
                 new CallbackThreads(CancelThreads.pool("raft-callback", CallbackThreads.MAX_THREADS), timer));
     }
 
-    /** Starts a transaction that commits through the given writer. */
+    /** Starts a key-value transaction, whose conditions and changes are sent through the given writer. */
     public static <V> Transaction<V> transaction(KeyWriter writer, Codec<V> codec) {
         return new TransactionBuilder<>(codec, writer);
     }

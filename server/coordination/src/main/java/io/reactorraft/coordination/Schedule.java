@@ -15,7 +15,7 @@ public interface Schedule {
     @Nullable
     Instant next(Instant after);
 
-    /** Returns a readable description of 1 to 256 characters. The group compares it to detect a changed schedule. */
+    /** Returns a readable description of 1 to 256 characters. The Raft group compares it to detect a changed schedule. */
     String description();
 
     /** Returns true if firings are relative to the last run (fixed delay or rate), or false for calendar times. */

@@ -53,7 +53,7 @@ public interface SharedMap<V> {
      */
     Flux<Map<String, Entry<V>>> watch();
 
-    /** Starts a transaction. */
+    /** Starts a transaction, which changes several keys of this map atomically if its conditions are met. */
     default Transaction<V> transaction() {
         throw new UnsupportedOperationException(getClass().getName() + " has no transactions");
     }

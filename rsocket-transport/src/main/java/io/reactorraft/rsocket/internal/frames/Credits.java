@@ -81,7 +81,7 @@ public final class Credits {
         window.takenInSilence += taken;
         if (more < Math.max(1, size / RENEWALS_PER_WINDOW)) {
             boolean showsProgress = window.takenInSilence >= MAX_WINDOW / RENEWALS_PER_WINDOW && held < ALL;
-            more = window.credits == 0 || showsProgress ? 1 : 0; // even while the window shrinks
+            more = window.credits == 0 || showsProgress ? 1 : 0; // so that the sender still sees progress
         }
         window.takenInSilence = more > 0 ? 0 : window.takenInSilence;
         window.credits += more;

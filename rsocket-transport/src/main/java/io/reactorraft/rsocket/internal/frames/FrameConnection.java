@@ -49,10 +49,7 @@ public final class FrameConnection implements DuplexConnection {
     /** Frames up to this size are copied into a shared buffer. Larger frames are written without copying. */
     static final int SMALL_FRAME_BYTES = 2 << 10;
 
-    /**
-     * A {@link Lane} (a priority class of messages) pauses when it has this many bytes queued, and resumes when fewer than half as many
-     * remain.
-     */
+    /** A {@link Lane} (a priority class of messages) pauses when it has this many bytes queued, and resumes below half as many. */
     public static final long CONGESTED_BYTES = 512 << 10;
 
     /** The hard limit on queued bytes, which also applies to producers that ignore backpressure. */

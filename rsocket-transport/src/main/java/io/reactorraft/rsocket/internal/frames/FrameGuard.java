@@ -45,7 +45,7 @@ public final class FrameGuard {
     private static final Set<FrameType> CARRY_METADATA =
             EnumSet.of(FrameType.REQUEST_RESPONSE, FrameType.REQUEST_CHANNEL, FrameType.NEXT, FrameType.NEXT_COMPLETE);
 
-    /** RSocket keeps the fragments of a request until one of these frames arrives, even if the stream has ended. */
+    /** The frame types that end a fragmented request. RSocket keeps the fragments until one arrives, even if the stream has ended. */
     private static final Set<FrameType> END_FRAGMENTS =
             EnumSet.of(FrameType.NEXT, FrameType.NEXT_COMPLETE, FrameType.CANCEL);
 

@@ -134,7 +134,7 @@ public final class LaneQueue extends Flux<Payload> implements Subscription {
             try {
                 drainOnce();
             } catch (Throwable broken) {
-                // For example, direct memory is exhausted. A stuck channel must not look healthy.
+                // Sending failed, e.g. for lack of direct memory. Fail, so that a stuck channel does not look healthy.
                 cancelled = true;
                 batch.clear();
                 discard();

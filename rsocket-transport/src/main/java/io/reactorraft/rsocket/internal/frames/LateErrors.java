@@ -16,7 +16,7 @@ public final class LateErrors {
 
     private LateErrors() {}
 
-    /** Pass this to {@code contextWrite} at the end of every chain that subscribes to an RSocket stream. */
+    /** Adds a hook that logs dropped errors at DEBUG. Pass it to {@code contextWrite} at the end of every chain on an RSocket stream. */
     public static Context ignored(Context context) {
         Consumer<Throwable> ignored = error -> LOG.debug("after the end of a stream: {}", error.getMessage());
         return context.put(REACTORS_KEY, ignored);

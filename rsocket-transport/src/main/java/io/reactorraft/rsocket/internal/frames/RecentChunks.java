@@ -22,7 +22,7 @@ public final class RecentChunks {
     /** The number of chunks that one transfer buffers: the most that a receiver requests ahead, plus a few not requested yet. */
     static final int MAX_RECENT_CHUNKS = Credits.MAX_WINDOW + 8;
 
-    /** The limit for all transfers together. Above it, the transfer with the most buffered bytes drops its oldest chunk. */
+    /** The buffer limit for all snapshot transfers. Above it, the transfer with the most buffered bytes drops its oldest chunk. */
     static final int MAX_RECENT_BYTES = 36 << 20;
 
     private final List<Ring> rings = new ArrayList<>();
@@ -134,7 +134,7 @@ public final class RecentChunks {
             }
         }
 
-        /** The single subscription, which outlives the connections. Reactor's {@code replay} has no byte limit, and prefetches. */
+        /** Reads the snapshot's chunks once, across reconnects. Reactor's {@code replay} would prefetch, and has no byte limit. */
         private final class Reader extends BaseSubscriber<Chunk> {
             @Override
             protected void hookOnSubscribe(Subscription subscription) {

@@ -26,7 +26,7 @@ import reactor.core.publisher.MonoSink;
  */
 public final class RequestQueue {
 
-    /** A portion of requests is complete once it has this many bytes. */
+    /** After this many bytes of requests (one portion), the queue waits until the connection has written them. */
     public static final long PORTION_BYTES = FrameConnection.CONGESTED_BYTES / 2;
 
     /** Each request counts as at least this many bytes, so that the limits on bytes also limit the number of requests. */
@@ -44,7 +44,7 @@ public final class RequestQueue {
     private int outstanding;
     private boolean isDraining;
 
-    /** Used only on the event loop. */
+    /** The bytes of requests sent since the queue last waited for the connection to write them. Used only on the event loop. */
     private long portionBytes;
 
     private enum Phase {
@@ -159,7 +159,7 @@ public final class RequestQueue {
         return outstanding < maxOutstanding && !(ahead.isEmpty() && byGroup.isEmpty());
     }
 
-    /** Sends the next portion. On a closing connection, the requests stay queued and are rejected once it has closed. */
+    /** Sends about {@link #PORTION_BYTES} of requests. On a closing connection, they stay queued and are rejected once it has closed. */
     private void drain() {
         try {
             while (portionBytes < PORTION_BYTES) {

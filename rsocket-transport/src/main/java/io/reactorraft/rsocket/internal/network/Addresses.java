@@ -17,7 +17,7 @@ public final class Addresses {
     private volatile List<String> all = List.of();
     private volatile int index;
 
-    /** Sets the addresses from the group, and returns whether they changed. A change discards the addresses that the peer announced. */
+    /** Sets the addresses from the member list, and returns whether they changed. A change discards those that the peer announced. */
     public boolean name(List<String> addresses) {
         List<String> now = addresses.stream().distinct().toList();
         if (now.isEmpty() || now.equals(named)) {

@@ -42,7 +42,7 @@ public final class DnsQueries {
     private final Supplier<DnsServerAddressStreamProvider> servers;
     private final AtomicInteger failures = new AtomicInteger();
 
-    /** The {@code servers} supplier is allowed to block. */
+    /** Creates a client of the DNS servers that {@code servers} supplies. The supplier may block. */
     public DnsQueries(Supplier<DnsServerAddressStreamProvider> servers) {
         this.servers = servers;
     }
@@ -67,7 +67,7 @@ public final class DnsQueries {
         failures.incrementAndGet();
     }
 
-    /** Called when a name was not found. A fallback server may be a public one, which never fails but never knows internal names. */
+    /** Returns to the first DNS server if a name is not found. A fallback may be public: it never fails, but knows no internal names. */
     public void returnToFirstServer() {
         failures.set(0);
     }

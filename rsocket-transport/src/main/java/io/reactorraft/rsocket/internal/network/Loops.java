@@ -43,7 +43,7 @@ public final class Loops {
     private final TcpClient ioClient;
     private final TcpClient snapshotClient;
 
-    /** If {@code preferNative} is true, Reactor Netty uses the best available native transport. Otherwise it uses NIO. */
+    /** Creates the event loops. They use the best available native transport if {@code preferNative} is true, and otherwise NIO. */
     public Loops(int ioThreads, Duration connectTimeout, boolean preferNative) {
         this.preferNative = preferNative;
         // Disable colocation. Otherwise every connection that the control loop dials would run on the control loop.
@@ -67,7 +67,7 @@ public final class Loops {
         snapshotClient = SendBuffer.enlarged(client.runOn(snapshots, preferNative));
     }
 
-    /** Builds the resolver here. Given only its settings, a client would leak one resolver per transport in Reactor Netty's static cache. */
+    /** Builds the DNS resolver. Given only its settings, Reactor Netty would leak one resolver per transport in its static cache. */
     private AddressResolverGroup<?> resolver(HostsFile hosts) {
         return Objects.requireNonNull(TcpClient.newConnection()
                 .resolver(names -> names.runOn(io, preferNative)

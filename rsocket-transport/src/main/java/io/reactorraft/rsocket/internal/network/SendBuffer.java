@@ -11,10 +11,10 @@ import reactor.netty.tcp.TcpClient;
  * default. On a link with high latency, that would limit the throughput before the flow control does.
  */
 final class SendBuffer {
-    /** Enough for a full flow-control window. The kernel allocates memory only for data in flight. */
+    /** The requested send buffer size, enough for all chunks that a receiver requests ahead. Only data in flight uses kernel memory. */
     static final int WANTED_BYTES = 8 << 20;
 
-    /** Setting a size disables auto-tuning, so a smaller size than this would be worse than the system's default. */
+    /** The smallest send buffer worth setting. Setting a size disables auto-tuning, so a smaller one would be worse than the default. */
     static final int LEAST_BYTES = 4 << 20;
 
     private SendBuffer() {}

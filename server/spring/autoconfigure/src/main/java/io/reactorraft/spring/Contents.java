@@ -104,7 +104,7 @@ final class Contents {
         for (Object part : parts == null ? values(value) : parts) {
             hash = (isOrdered ? hash * 31 : hash) + mix(hash(part, depth + 1));
         }
-        // Some maps use one object for all their entries.
+        // Do not cache the hash of a map entry, because some maps reuse one object for all their entries.
         if (value instanceof Map.Entry<?, ?>) {
             known.remove(value);
         } else {

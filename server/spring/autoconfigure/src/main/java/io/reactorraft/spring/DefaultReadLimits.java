@@ -37,7 +37,6 @@ final class DefaultReadLimits {
         }
     }
 
-    /** Whether the error, or one of its causes, is of this type. */
     static boolean isCausedBy(Throwable error, Class<? extends Throwable> type) {
         for (Throwable each = error; each != null; each = each.getCause()) {
             if (type.isInstance(each)) {

@@ -106,7 +106,7 @@ final class DroppedProperties<T> {
         if (written == null || written instanceof Boolean || StoredJson.isAlike(written, again)) {
             return Set.of();
         }
-        // If nonsense decodes to the same result, this enum constant or type id was read as null or a default.
+        // Replace the value with nonsense. If the command decodes alike, the value was read as null or a default.
         Supplier<Object> probe = () -> place.with(written instanceof Number number ? other(number, again) : NO_NAME);
         Set<Object> kept = keptValues.computeIfAbsent(place.site(), first -> new HashSet<>());
         if (kept.size() >= ENOUGH_VALUES) {

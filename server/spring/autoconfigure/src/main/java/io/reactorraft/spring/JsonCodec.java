@@ -24,7 +24,7 @@ final class JsonCodec<T> implements EvolvingCodec<T> {
     private final DefaultReadLimits limits;
     private final boolean isStrict;
 
-    /** {@code shapes} caches the type descriptions for all codecs of one mapper, because computing their fingerprints reads class files. */
+    /** Creates a codec. All codecs of a mapper share {@code shapes}, a cache of type descriptions, whose fingerprints read class files. */
     JsonCodec(Type type, JsonBinding<T> binding, JsonTypes types, Map<Type, LazyShape> shapes) {
         this(
                 binding,
@@ -110,8 +110,8 @@ final class JsonCodec<T> implements EvolvingCodec<T> {
     }
 
     /**
-     * Throws if the re-encoded JSON has lost data. Unless the codec is strict, it tolerates what earlier releases tolerated, such as a
-     * decimal that an {@code Object} property rounds to a double.
+     * Throws if the re-encoded JSON has lost data. Unless the codec is from {@link JsonCodecs#strict(Class)}, it tolerates what earlier
+     * releases tolerated, such as a decimal that an {@code Object} property rounds to a double.
      */
     private void requireAll(byte[] json, byte[] again) {
         if (isStrict) {

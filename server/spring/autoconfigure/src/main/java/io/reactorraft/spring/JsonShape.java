@@ -84,7 +84,7 @@ record JsonShape(String description, List<Class<?>> code, Set<String> typeIdProp
 
     /** Hashes the description and the class files. Blocks while it reads the files. */
     long fingerprint() {
-        // A sum does not depend on the order of the files.
+        // Add up the hashes, because a sum does not depend on the order of the files.
         long sum = hash(description.getBytes(StandardCharsets.UTF_8));
         try {
             for (Class<?> type : code) {
@@ -168,7 +168,7 @@ record JsonShape(String description, List<Class<?>> code, Set<String> typeIdProp
             addUnnamedInputs(raw);
         }
 
-        /** Delegating creators and any-setters read values that belong to no property. */
+        /** Describes the types that delegating creators and any-setters read, because those values belong to no property. */
         private void addUnnamedInputs(Class<?> type) {
             Stream<Executable> all = Stream.concat(
                     Stream.of(type.getDeclaredConstructors()), Stream.of(ReflectionUtils.getAllDeclaredMethods(type)));
@@ -200,7 +200,7 @@ record JsonShape(String description, List<Class<?>> code, Set<String> typeIdProp
             if (SealedTypes.needsId(part.base())) {
                 typeIdProperties.add(SealedTypes.PROPERTY);
             }
-            // Jackson has no list of the subtypes that it finds by their class names.
+            // Add the permitted subclasses, because Jackson does not list subtypes that it finds by class name.
             if (part.base().isSealed() && !part.base().isEnum() && !JsonTypes.isOfPlatform(part.base())) {
                 sorted(Stream.of(part.base().getPermittedSubclasses()), Class::getName)
                         .forEach(this::refer);
@@ -214,7 +214,7 @@ record JsonShape(String description, List<Class<?>> code, Set<String> typeIdProp
                     .forEach(this::addAnnotation);
         }
 
-        /** Defaults are left out, since later versions of Jackson have more attributes. */
+        /** Describes an annotation without its default values, so that a Jackson with more attributes gives the same text. */
         private void addAnnotation(Annotation annotation) {
             add("@" + annotation.annotationType().getSimpleName());
             Map<String, Object> given = new TreeMap<>();

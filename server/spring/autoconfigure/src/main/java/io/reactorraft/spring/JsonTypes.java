@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 interface JsonTypes {
     Pattern PLATFORM = Pattern.compile("(java|javax|jdk|sun|kotlin|com\\.fasterxml\\.jackson|tools\\.jackson)\\..*");
 
-    /** Whether the class is the same in every release of an application, and Jackson knows how to write it. */
+    /** Whether the class is a primitive or belongs to the JDK, Kotlin or Jackson, and so is the same in every release of an application. */
     static boolean isOfPlatform(Class<?> type) {
         return type.isPrimitive() || PLATFORM.matcher(type.getName()).matches();
     }

@@ -24,7 +24,7 @@ final class StoredJson {
             Pattern.compile("(com\\.fasterxml|tools)\\.jackson\\.(datatype|module\\.(paramnames|kotlin))\\..*");
     private static final Pattern SEPARATORS = Pattern.compile("[-_. ]");
 
-    /** Also matches an escaped backslash, so that the letters after it are not taken for an escape. */
+    /** Matches an escaped surrogate in JSON, and also an escaped backslash, so that the letters after it are not taken for an escape. */
     private static final Pattern ESCAPED_SURROGATE = Pattern.compile("\\\\(?:\\\\|u([dD][89a-fA-F]\\p{XDigit}{2}))");
 
     private StoredJson() {}

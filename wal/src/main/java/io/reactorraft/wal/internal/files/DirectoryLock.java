@@ -29,7 +29,7 @@ public final class DirectoryLock implements AutoCloseable {
     /** The prefix of the system property that is set while this process uses a directory. */
     private static final String IN_USE = "io.reactorraft.wal.in-use:";
 
-    /** Closing one of these channels would release the lock of another log in this process that did not set the system property. */
+    /** Channels of lock files that another log in this process has locked. They stay open, because closing one would release that lock. */
     private static final Queue<FileChannel> NEVER_CLOSED = new ConcurrentLinkedQueue<>();
 
     private final Path directory;
@@ -104,7 +104,7 @@ public final class DirectoryLock implements AutoCloseable {
         return new DirectoryLock(directory, channel);
     }
 
-    /** Writes the process id and host into the lock file. Called once the log is open, so that a rejected start changes nothing. */
+    /** Writes the process id and host name into the lock file. Called once the log is open, so that a rejected start changes nothing. */
     public void sign() throws IOException {
         String owner = ProcessHandle.current().pid() + " on " + host() + "\n";
         FileRights.restrict(directory.resolve(FILE)); // an earlier release may have used wider permissions

@@ -25,7 +25,7 @@ final class Preallocation {
 
     private Preallocation() {}
 
-    /** Uses reflection, because compilers after JDK 17 warn about this class, and the warning cannot be suppressed. */
+    /** Returns the option for direct I/O. Uses reflection, because compilers after JDK 17 give an unsuppressible warning for its class. */
     private static OpenOption direct() {
         try {
             return (OpenOption) Class.forName("com.sun.nio.file.ExtendedOpenOption")

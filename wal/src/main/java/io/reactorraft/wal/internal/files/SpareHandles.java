@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 public final class SpareHandles implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(SpareHandles.class);
 
-    /** Twice the four descriptors that a switch to the next segment can need. */
+    /** The number of reserved file descriptors: twice the four that a switch to the next segment can need. */
     private static final int KEPT = 8;
 
     private final Path directory;
@@ -24,7 +24,7 @@ public final class SpareHandles implements AutoCloseable {
     private boolean isReleasedForWriter;
     private boolean closed;
 
-    /** The reserved descriptors are opened on {@code directory}, which must exist. */
+    /** Creates an empty reserve. {@link #fill} opens the descriptors on {@code directory}, which must exist. */
     public SpareHandles(Path directory) {
         this.directory = directory;
     }
@@ -36,7 +36,7 @@ public final class SpareHandles implements AutoCloseable {
         }
     }
 
-    /** Closes the reserved descriptors so that the log's thread can open files. It is not refilled until {@link #reacquire}. */
+    /** Closes the reserved descriptors so that the log's thread can open files. They stay closed until {@link #reacquire}. */
     public synchronized void releaseForWriter() throws IOException {
         isReleasedForWriter = true;
         release();

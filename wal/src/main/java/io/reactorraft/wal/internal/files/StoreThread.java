@@ -24,7 +24,7 @@ public final class StoreThread implements Executor {
     private final AutoCloseable files;
     private volatile boolean ending;
 
-    /** The thread closes {@code files} after its last task. */
+    /** Creates the executor without starting its thread. The thread closes {@code files} after its last task. */
     public StoreThread(String name, AutoCloseable files) {
         this.name = name;
         this.files = files;
@@ -91,7 +91,7 @@ public final class StoreThread implements Executor {
     }
 
     private boolean runNext() {
-        Thread.interrupted(); // clears the flag, which would close the next task's file
+        Thread.interrupted(); // clears the flag, which would otherwise close the next task's file
         Runnable task = tasks.poll();
         if (task != null) {
             task.run();

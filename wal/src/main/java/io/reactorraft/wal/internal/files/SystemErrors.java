@@ -13,7 +13,7 @@ public final class SystemErrors {
     private static final String NO_SPACE = "No space left";
     private static final String NO_QUOTA = "Disk quota exceeded";
 
-    /** The first entry that matches the error message is used. */
+    /** Maps fragments of the system's error messages to advice for the operator. The first match is used. */
     private static final List<Map.Entry<String, String>> ADVICE = List.of(
             Map.entry(NO_SPACE, "make room on the disk"),
             Map.entry(NO_QUOTA, "make room, or raise the quota"),

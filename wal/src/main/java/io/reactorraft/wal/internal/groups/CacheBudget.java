@@ -16,7 +16,7 @@ public final class CacheBudget {
     private final Consumer<GroupLog> shrunk;
     private long generationBytes;
 
-    /** {@code shrunk} is called for each group from whose cache entries were evicted. */
+    /** Creates the shared limit for the caches. {@code shrunk} is called for each group from whose cache entries were evicted. */
     public CacheBudget(GroupLogs groups, long limitBytes, Consumer<GroupLog> shrunk) {
         this.groups = groups;
         this.limitBytes = limitBytes;

@@ -13,7 +13,7 @@ import java.util.function.ToIntFunction;
  */
 public final class DeletedGroups {
 
-    /** The number of remembered ids is limited, because every segment header repeats them. */
+    /** The maximum number of deleted group ids that are remembered. It is limited because every segment header repeats them. */
     static final int MAX_DELETED = 10_000;
 
     private final Set<String> ids = new LinkedHashSet<>();

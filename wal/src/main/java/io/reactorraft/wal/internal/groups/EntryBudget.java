@@ -10,7 +10,7 @@ public final class EntryBudget {
     private final List<Entry> entries = new ArrayList<>();
     private long bytes;
 
-    /** A {@code maxBytes} of 0 means no limit. */
+    /** Creates an empty collection for up to {@code maxBytes} of entries. 0 means no limit. */
     public EntryBudget(long maxBytes) {
         this.maxBytes = maxBytes;
     }

@@ -28,7 +28,7 @@ public final class EntryIndex {
     private long[] positions = new long[LEAST_CAPACITY];
     private int size;
 
-    /** The last indexed entry. Its disk position is reset to force the next entry to be indexed. */
+    /** The log index of the last entry whose disk position is stored. Resetting {@code lastPosition} forces the next one to be stored. */
     private long lastIndex;
 
     private long lastPosition = Long.MIN_VALUE;

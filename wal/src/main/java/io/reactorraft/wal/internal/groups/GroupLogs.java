@@ -61,13 +61,13 @@ public final class GroupLogs {
         }
     }
 
-    /** Reserves a slot for the group until {@link #rejoin}. Throws if the log already has the maximum number of groups. */
+    /** Reserves one of the {@link #MAX_GROUPS} slots until {@link #rejoin}. Throws if the log already has the maximum number of groups. */
     public synchronized void keepPlace(String groupId) {
         checkPlace(groupId);
         keptPlaces = 1;
     }
 
-    /** Registers a rejoined group once its record is durable. Other threads never see the new group without its data id. */
+    /** Registers a rejoined group once its record is durable. Other threads never see the group without the new id of its data. */
     public synchronized GroupLog rejoin(GroupStart start) {
         GroupLog group = new GroupLog(start.getGroupId(), cacheBytes);
         group.start(start);
@@ -125,7 +125,7 @@ public final class GroupLogs {
         numbered = Arrays.stream(byNumber).filter(Objects::nonNull).toList();
     }
 
-    /** Frees the group's slot and number. If the group has written anything, its id is remembered. */
+    /** Removes the group, and frees its number. If the group has written anything, its id is added to {@link DeletedGroups}. */
     public synchronized void delete(GroupLog group) {
         if (group.number() > 0) {
             deleted.add(group.groupId());

@@ -51,12 +51,12 @@ public final class HolderWatch {
         this.nextPollNanos = nanoTime.getAsLong();
     }
 
-    /** See {@link io.reactorraft.spi.LogStore#attach}. */
+    /** Records that the group has a running node, until the result is disposed of. */
     public Disposable attach(String groupId) {
         return count(nodes, groupId);
     }
 
-    /** See {@link io.reactorraft.spi.LogStore#keepForMember}. */
+    /** Records that the group retains entries for a lagging member, so that it is not reported until the result is disposed of. */
     public Disposable excuse(String groupId) {
         return count(excused, groupId);
     }
@@ -75,7 +75,7 @@ public final class HolderWatch {
         return nodes.containsKey(groupId);
     }
 
-    /** See {@link io.reactorraft.spi.LogStore#holders}. */
+    /** Returns the groups that have prevented the log from shrinking for too long. The result is refreshed at most once a second. */
     public List<Holder> holders(List<GroupLog> groups) {
         long now = nanoTime.getAsLong();
         if (now - nextPollNanos >= 0 && isPolling.compareAndSet(false, true)) {

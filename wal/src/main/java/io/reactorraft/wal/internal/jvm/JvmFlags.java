@@ -61,7 +61,7 @@ public final class JvmFlags {
         return flags;
     }
 
-    /** Newer JDKs can deny memory access through {@code sun.misc.Unsafe}. A harmless write to an array detects that. */
+    /** Throws if the JDK denies memory access through {@code sun.misc.Unsafe}, as newer JDKs can. A harmless array write tests that. */
     private static void checkMemoryAccess() {
         try {
             UnsafeMemory.unsafePutInt(new byte[Integer.BYTES], 0, 0);

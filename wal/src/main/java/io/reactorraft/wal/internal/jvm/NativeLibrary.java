@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 final class NativeLibrary {
     private NativeLibrary() {}
 
-    /** Runs the initialisation of a Chronicle class without loading the library. */
+    /** Runs the initialisation of a Chronicle class without loading Chronicle's native library. */
     static void postponeDuring(Runnable initialisation) {
         PosixAPI substitute = null;
         try {
@@ -34,12 +34,12 @@ final class NativeLibrary {
         }
     }
 
-    /** Loads the library at the first call, if the platform supports it. */
+    /** Loads Chronicle's native library at the first call, if the platform supports it. */
     static synchronized PosixAPI load() {
         return PosixAPI.posix();
     }
 
-    /** Returns a proxy that forwards every call, because the application may use Chronicle on another thread in the meantime. */
+    /** Returns a proxy that loads the native library when called, because the application may use Chronicle on another thread meanwhile. */
     private static PosixAPI substitute() {
         return (PosixAPI) Proxy.newProxyInstance(
                 PosixAPI.class.getClassLoader(), new Class<?>[] {PosixAPI.class}, NativeLibrary::passOn);

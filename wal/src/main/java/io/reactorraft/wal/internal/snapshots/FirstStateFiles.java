@@ -24,7 +24,7 @@ import java.util.UUID;
 public final class FirstStateFiles {
     public static final String DIRECTORY = "first-states";
 
-    /** Small, because most initial states have only a few bytes, and a thousand groups may start concurrently. */
+    /** The size of each read and write. It is small, because most initial states are tiny, and a thousand groups may start together. */
     private static final int CHUNK_BYTES = 16 << 10;
 
     private final Path root;
@@ -110,7 +110,7 @@ public final class FirstStateFiles {
                 .build();
     }
 
-    /** Names are hashed because they may contain characters that are illegal in file names, or differ only in case. */
+    /** Hashes a group id or part name for use in a file name. Names may contain illegal characters, or differ only in case. */
     private static String hash(String name) {
         return UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8))
                 .toString()

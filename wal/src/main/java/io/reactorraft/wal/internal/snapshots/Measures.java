@@ -15,7 +15,7 @@ import reactor.core.publisher.Mono;
 public final class Measures {
     private Measures() {}
 
-    /** See {@link io.reactorraft.spi.SnapshotStore#space}. Some network file systems report no size. */
+    /** Emits the space on the directory's disk. Completes empty if the disk reports no size, as some network file systems do. */
     public static Mono<Space> space(Path folder, Disk disk, long reserveBytes) {
         return Mono.fromCallable(() -> {
                     long total = disk.totalBytes(folder);
@@ -32,7 +32,7 @@ public final class Measures {
                 : Files.getFileStore(folder);
     }
 
-    /** See {@link io.reactorraft.spi.SnapshotStore#sizeOf}. The directory itself may be a symbolic link to another disk. */
+    /** Emits the total size of the files in a directory. The directory itself may be a symbolic link to another disk. */
     public static Mono<Long> sizeOf(Path folder) {
         return Mono.fromCallable(() -> {
                     Sum sum = new Sum();

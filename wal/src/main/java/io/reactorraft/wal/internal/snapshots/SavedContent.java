@@ -21,7 +21,7 @@ import reactor.core.scheduler.Schedulers;
 public final class SavedContent {
     private static final Logger log = LoggerFactory.getLogger(SavedContent.class);
 
-    /** Each subscriber's tasks run in order. */
+    /** Runs subscribe, request and cancel on threads that may block. Each subscriber's tasks run in order. */
     private static final Scheduler CALLS = Schedulers.fromExecutor(RaftSchedulers.blocking()::schedule, true);
 
     private SavedContent() {}

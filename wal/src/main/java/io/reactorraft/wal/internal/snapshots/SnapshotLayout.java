@@ -26,12 +26,12 @@ final class SnapshotLayout {
      */
     static final int MAX_BUFFER_BYTES = SnapshotStore.MAX_BUFFER_BYTES;
 
-    /** Releases up to 0.6 treat a larger buffer in a snapshot file as damage. */
+    /** The largest buffer in a snapshot file that releases up to 0.6 can read. They treat a larger one as damage. */
     static final int PORTABLE_BUFFER_BYTES = 16 << 20;
 
     private SnapshotLayout() {}
 
-    /** The checksum includes the length, so that a run of zeros is not a valid frame. */
+    /** Returns the CRC-32C of a buffer and its length. The length is included so that a run of zeros in the file is not a valid frame. */
     static int frameChecksum(ByteBuffer buffer) {
         CRC32C crc = new CRC32C();
         int length = buffer.remaining();

@@ -14,7 +14,7 @@ public final class SnapshotName {
     /** The suffix of a file that is being written. */
     public static final String TEMPORARY_SUFFIX = ".temporary";
 
-    /** The first two digits are restricted so that the index always fits into a {@code long}. */
+    /** Matches a snapshot's file name. The first two digits are restricted so that the index always fits into a {@code long}. */
     private static final String PATTERN = "0[0-8]\\d{18}-[0-9a-f]{16}\\.snapshot";
 
     private SnapshotName() {}

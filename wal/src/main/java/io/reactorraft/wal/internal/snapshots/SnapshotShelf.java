@@ -53,17 +53,17 @@ public final class SnapshotShelf {
     private final int chunkBytes;
     private final SnapshotRoom room;
 
-    /** The snapshots that this store has found or written, keyed by group. */
+    /** The snapshots that this snapshot store has found or written, keyed by group. */
     private final Map<String, List<SnapshotMetadata>> held = new HashMap<>();
 
     private final Set<String> verified = new HashSet<>();
 
-    /** The ids of snapshots that this store has saved, but that the log does not reference yet. */
+    /** The ids of snapshots that this snapshot store has saved, but that the log does not reference yet. */
     private final Set<String> unmarked = new HashSet<>();
 
     private final AtomicBoolean isOpen = new AtomicBoolean();
 
-    /** Detects that the data directory was replaced by another one at the same path. Null if the file system has no file keys. */
+    /** The data directory's file key, which reveals a replacement at the same path. Null if the file system has no file keys. */
     private @Nullable Object rootKey;
 
     /** The ids of snapshots that were found damaged or missing. They are deleted when the next snapshot is recorded in the log. */
@@ -114,8 +114,8 @@ public final class SnapshotShelf {
     }
 
     /**
-     * Starts a file if there is space. {@code isAlone} means that no other snapshot file is open. Only then may an old snapshot be deleted
-     * to make space, because deleting an open file frees nothing.
+     * Starts a snapshot file if the disk has space. {@code isAlone} means that no other snapshot file is open. Only then may an old
+     * snapshot be deleted to make space, because deleting an open file frees nothing.
      */
     public SnapshotWriter begin(SnapshotMetadata metadata, boolean isAlone) throws IOException {
         ensureDirectory();
@@ -208,7 +208,7 @@ public final class SnapshotShelf {
         damaged.remove(metadata.getSnapshotId());
     }
 
-    /** Deletes a snapshot that this store has saved, unless the log already references it. */
+    /** Deletes a snapshot that this snapshot store has saved, unless the log already references it. */
     public void discard(SnapshotMetadata metadata) throws IOException {
         String id = metadata.getSnapshotId();
         boolean marked =
@@ -262,7 +262,7 @@ public final class SnapshotShelf {
         }
         List<SnapshotMetadata> older = older(mark);
         for (int i = 0; i < older.size(); i++) {
-            if (i > 0 || (isThin(mark) && !isThin(older.get(i)))) { // the state is on disk, so drop large copies
+            if (i > 0 || (isThin(mark) && !isThin(older.get(i)))) { // on-disk state needs no full snapshot
                 remove(older.get(i));
             }
         }
@@ -282,7 +282,7 @@ public final class SnapshotShelf {
                 || (each.getIndex() < mark.getIndex() && (unmarked.contains(id) || damaged.contains(id)));
     }
 
-    /** See {@link io.reactorraft.spi.SnapshotStore#latest}. Returns null if there is no snapshot. */
+    /** Returns the verified snapshot to start from, or null if there is none. See {@link io.reactorraft.spi.SnapshotStore#latest}. */
     public @Nullable SnapshotMetadata latest(String groupId) throws IOException {
         SnapshotMetadata mark = marks.snapshotMark(groupId);
         if (mark.getIndex() == 0) {
@@ -343,7 +343,7 @@ public final class SnapshotShelf {
         } catch (SnapshotDamagedException damaged) {
             log.warn("{}; it is passed over", damaged.getMessage());
             return;
-        } catch (NoSuchFileException gone) { // another store of this process has removed it
+        } catch (NoSuchFileException gone) { // another snapshot store of this process has removed it
             return;
         }
         if (head.getFormatVersion() > SnapshotLayout.FORMAT_VERSION) {

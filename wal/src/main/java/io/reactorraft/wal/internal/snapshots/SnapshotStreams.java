@@ -69,7 +69,7 @@ public final class SnapshotStreams {
         closed = true;
     }
 
-    /** Stops the thread on subscription. The thread closes all files after its last task. */
+    /** Stops the snapshot store's thread on subscription. The thread closes all files after its last task. */
     public Mono<Void> end() {
         return executor.end();
     }
@@ -221,7 +221,7 @@ public final class SnapshotStreams {
     /** Runs a cleanup step. A failure is only logged, so that the subscriber still gets the error that ended the stream. */
     public Mono<Void> cleanUp(Disk.Step work) {
         return step(work).onErrorResume(failed -> {
-            if (!closed) { // a closed store has already closed its files
+            if (!closed) { // a closed snapshot store has already closed its files
                 log.warn("what is left of a snapshot in {} goes at the next start: {}", root, failed.toString());
             }
             return Mono.empty();

@@ -24,13 +24,13 @@ public final class SnapshotWriter implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotWriter.class);
 
-    /** Limits the dirty data, because an fsync of the log on the same disk may have to wait for all of it. */
+    /** The file is fsynced after this many bytes, because an fsync of the log on the same disk may have to wait for all dirty data. */
     private static final long SYNC_EVERY_BYTES = 4 << 20;
 
-    /** The longest throttling pause. It is limited because the sender of the snapshot waits during the pause. */
+    /** The longest pause between writes that leaves the disk to the log. It is limited because the snapshot's sender waits meanwhile. */
     private static final Duration MAX_REST = Duration.ofSeconds(1);
 
-    /** The buffer starts small, because most snapshots are small when there are many groups, and direct memory is freed late. */
+    /** The write buffer's initial size. It is small because with many groups most snapshots are small, and direct memory is freed late. */
     private static final int FIRST_CHUNK_BYTES = 16 << 10;
 
     private final SnapshotMetadata metadata;
@@ -136,7 +136,7 @@ public final class SnapshotWriter implements AutoCloseable {
         Files.deleteIfExists(temporary);
     }
 
-    /** A received snapshot keeps the sender's buffer boundaries, so its size and checksum must equal the sender's. */
+    /** Throws if a received snapshot differs from the sender's in size or checksum. A transfer keeps the buffers, so both must match. */
     private void checkAgainstSender(SnapshotMetadata whole) throws IOException {
         boolean told = metadata.getSizeBytes() != 0;
         boolean same = whole.getSizeBytes() == metadata.getSizeBytes() && whole.getCrc32C() == metadata.getCrc32C();

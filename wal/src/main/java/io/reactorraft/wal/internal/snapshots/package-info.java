@@ -4,8 +4,8 @@
  * <p>Files are read and written on the thread {@code raft-snapshots}. Start reading at {@code SnapshotShelf}, which manages the files.
  * {@code SnapshotStreams} drives each {@code SnapshotWriter} and {@code SnapshotReader}. {@code CheckedFile} verifies a file.
  *
- * <p>The {@code Flux} of {@code StateMachine.snapshot} runs on {@code reactor-raft-blocking} threads, never on the store's thread. If the
- * store rejects a snapshot, it subscribes to the {@code Flux} and cancels, so that the state machine can release what it has captured.
+ * <p>The {@code Flux} of {@code StateMachine.snapshot} runs on {@code reactor-raft-blocking} threads, never on {@code raft-snapshots}. If
+ * the store rejects a snapshot, it subscribes to the {@code Flux} and cancels, so that the state machine can release what it has captured.
  *
  * <p><b>At startup,</b> every file header is read. A file from another cluster or data directory, or with a newer format, fails the start
  * before anything is changed. A group's current snapshot is the one that the log references. The store deletes temporary files, other
