@@ -62,7 +62,7 @@ final class CallLedger {
         if (kind == Kind.BLOCKING) {
             Runnable end = held.beginCall();
             if (end != null) {
-                recorded(kind, busy).doOnTerminate(end).subscribe();
+                recorded(kind, busy).doOnTerminate(end).subscribe(null, error -> violation.accept(error.toString()));
             }
         } else if (kind == Kind.PUBLISHER || running.stream().noneMatch(call -> call.kind == Kind.STREAM)) {
             long before = token.getAsLong();

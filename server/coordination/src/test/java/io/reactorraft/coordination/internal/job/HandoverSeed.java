@@ -107,7 +107,8 @@ final class HandoverSeed {
     }
 
     private void start() {
-        PlacedInstance instance = new PlacedInstance(world.start("n" + (started.size() + 1), Duration.ZERO));
+        PlacedInstance instance =
+                new PlacedInstance(world.start("n" + (started.size() + 1), Duration.ZERO), violations::add);
         started.put(instance.id(), instance);
         for (String job : List.of("mail", "report", "sync", NIGHTLY, "prices", "rates", "stock")) {
             if (random.nextBoolean()) {
@@ -125,7 +126,7 @@ final class HandoverSeed {
                 new LeaderMoves(moves.canLead(), to -> checkAndHandOver(instance, to, moves), moves.assist());
         instance.placement()
                 .run(instance.process().coordination(), instance::id, checked)
-                .subscribe();
+                .subscribe(null, error -> violations.add(error.toString()));
     }
 
     private void schedule(PlacedInstance instance, String leadership, String job) {
@@ -155,7 +156,7 @@ final class HandoverSeed {
             case 0 ->
                 instance.close()
                         .doOnSuccess(closed -> world.stop(process, () -> {}))
-                        .subscribe();
+                        .subscribe(null, error -> violations.add(error.toString()));
             case 1 -> world.kill(process);
             case 2 -> {
                 process.standStill(true);

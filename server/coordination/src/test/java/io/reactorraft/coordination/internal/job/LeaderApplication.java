@@ -78,7 +78,9 @@ final class LeaderApplication {
             campaign.shareWithJobs();
             instance.schedule(
                     Job.of(name, SCHEDULE).inTurns(ledger::newTurn), firing -> ledger.recorded(Kind.RUN, busy()));
-            instance.delay(Duration.ofSeconds(1)).then(campaign.leaveToJob()).subscribe();
+            instance.delay(Duration.ofSeconds(1))
+                    .then(campaign.leaveToJob())
+                    .subscribe(null, error -> violation.accept(error.toString()));
         }
         campaign.start();
     }
@@ -154,7 +156,7 @@ final class LeaderApplication {
         Mono<Void> change = Mono.defer(() -> status.leading() ? checked : Mono.empty());
         Sinks.Empty<Void> over = Sinks.empty();
         Mono<Void> handover = switch (random.nextInt(3)) {
-            case 0 -> held.between(change);
+            case 0 -> inTime(held.between(change));
             case 1 -> held.whenIdle(change);
             default -> inTime(held.drainUntil(over.asMono())).then(change);
         };

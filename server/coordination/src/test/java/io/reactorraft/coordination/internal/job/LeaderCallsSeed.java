@@ -83,7 +83,9 @@ final class LeaderCallsSeed {
         if (applications.size() == IDS.size()) {
             applications.remove(instance.id());
             Runnable startAgain = () -> world.group().after(Duration.ofSeconds(1), () -> start(instance.id()));
-            drain.get().doOnSuccess(drained -> stop.accept(startAgain)).subscribe();
+            drain.get()
+                    .doOnSuccess(drained -> stop.accept(startAgain))
+                    .subscribe(null, error -> violations.add(error.toString()));
         }
     }
 

@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.reactivestreams.Publisher;
 import reactor.core.Disposable;
@@ -27,6 +28,7 @@ import reactor.core.scheduler.Scheduler;
 final class PlacedInstance {
     private static final Duration MOMENT = Duration.ofMillis(50);
 
+    private final Consumer<String> violation;
     private final JobInstance process;
     private final JobPlacement placement;
     private final Map<String, Set<String>> jobs = new TreeMap<>();
@@ -35,7 +37,8 @@ final class PlacedInstance {
     private boolean isClosed;
     private int calls;
 
-    PlacedInstance(JobInstance process) {
+    PlacedInstance(JobInstance process, Consumer<String> violation) {
+        this.violation = violation;
         this.process = process;
         this.placement = new JobPlacement(this::holds, this::betweenCalls, () -> new WithDate(process.timers()));
     }
@@ -86,7 +89,7 @@ final class PlacedInstance {
                         ? job.ownedWhile(leading.asFlux())
                         : job.ownedBy(leadership).readyWhile(placement.fit(leadership)),
                 work);
-        placement.offering(leadership, job.id()).subscribe();
+        placement.offering(leadership, job.id()).subscribe(null, error -> violation.accept(error.toString()));
     }
 
     boolean holds(String leadership) {
