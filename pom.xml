@@ -137,7 +137,7 @@
     <surefire.jdk.flags>-XX:+EnableDynamicAgentLoading --enable-native-access=ALL-UNNAMED -Dsun.misc.unsafe.memory.access=allow</surefire.jdk.flags>
     <surefire.jvm.flags/>
     <!-- Most tests end before the optimizing compiler and G1 pay off. The full campaigns set this empty. -->
-    <surefire.jit.flags>-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m</surefire.jit.flags>
+    <surefire.jit.flags>-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:MetaspaceSize=256m</surefire.jit.flags>
     <!-- JUnit tags. The profiles "slow" and "campaigns" run the tests that are left out here. -->
     <test.groups/>
     <test.excludedGroups>slow,campaign</test.excludedGroups>

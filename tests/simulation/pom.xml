@@ -14,9 +14,8 @@
   <properties>
     <main.class>io.reactorraft.simulation.SimulationMain</main.class>
     <maven.jar.forceCreation>true</maven.jar.forceCreation>
-    <!-- Simulations run long enough for the optimizing compiler, if it inlines little. -->
+    <!-- Simulations run long enough for the optimizing compiler, if it inlines little. They share one JVM, so it compiles them once. -->
     <surefire.jit.flags>-XX:+UseSerialGC -XX:FreqInlineSize=60 -XX:InlineSmallCode=600</surefire.jit.flags>
-    <forkCount>2</forkCount>
   </properties>
 
   <dependencies>

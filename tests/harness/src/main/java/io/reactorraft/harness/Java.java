@@ -20,9 +20,13 @@ public final class Java {
         return new Java(List.of(program()));
     }
 
-    /** A JVM that lives for seconds. The optimizing compiler and a concurrent collector would cost it more than they gain. */
+    /**
+     * A JVM that lives for seconds. The optimizing compiler and a concurrent collector would cost it more than they gain. It also skips the
+     * full collections that loading classes would trigger, and leaves the verification of bytecode to the JVMs that run the tests.
+     */
     public static Java quick() {
-        return plain().with("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
+        return plain().with("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:MetaspaceSize=256m")
+                .with("-XX:+UnlockDiagnosticVMOptions", "-XX:-BytecodeVerificationRemote");
     }
 
     /** Adds flags of the JVM. */

@@ -17,6 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -333,18 +334,7 @@ class KubernetesTest {
         }
     }
 
-    private interface Check {
-        boolean holds();
-    }
-
-    private void until(String what, Check check) {
-        long end = System.nanoTime() + SOON.toNanos();
-        while (!check.holds()) {
-            if (System.nanoTime() > end) {
-                throw new TooSlow("not within " + SOON + ": " + what + "\n"
-                        + pods.values().stream().map(ServerProcess::everything).toList());
-            }
-            ServerProcess.pause();
-        }
+    private void until(String what, BooleanSupplier reached) {
+        TooSlow.await(what, SOON, pods.values(), reached);
     }
 }

@@ -41,6 +41,7 @@ final class MemberProcesses implements AutoCloseable {
     private final Map<String, Serve> places = new ConcurrentHashMap<>();
     private final Map<String, String> seeds = new HashMap<>();
     private final Map<String, ServerProcess> processes = new LinkedHashMap<>();
+    private volatile boolean isAwaitingStart;
     private volatile Client client =
             new Client("http", HttpClient.newBuilder().connectTimeout(HANGS).build(), List.of());
 
@@ -124,6 +125,7 @@ final class MemberProcesses implements AutoCloseable {
 
     /** Waits until the member has read its log and knows a leader. */
     void awaitReady(String id) {
+        isAwaitingStart = true;
         await(id + " ready", () -> {
             assertThat(process(id).alive()).as(process(id)::everything).isTrue();
             try {
@@ -132,6 +134,11 @@ final class MemberProcesses implements AutoCloseable {
                 return false;
             }
         });
+        isAwaitingStart = false;
+    }
+
+    boolean isAwaitingStart() {
+        return isAwaitingStart;
     }
 
     /** Ends the member as an operator does, and expects exit code 0. */

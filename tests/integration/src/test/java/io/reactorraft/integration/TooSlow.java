@@ -1,5 +1,6 @@
 package io.reactorraft.integration;
 
+import io.reactorraft.harness.Pauses;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.function.BooleanSupplier;
@@ -15,13 +16,13 @@ final class TooSlow extends AssertionError {
 
     /** Looks again until it is so. A failure shows what these processes have written by then. */
     static void await(String what, Duration patience, Collection<ServerProcess> processes, BooleanSupplier reached) {
-        long end = System.nanoTime() + patience.toNanos();
+        long began = System.nanoTime();
         while (!reached.getAsBoolean()) {
-            if (System.nanoTime() > end) {
+            if (System.nanoTime() - began > patience.toNanos()) {
                 throw new TooSlow("no " + what + " within " + patience + "\n"
                         + processes.stream().map(ServerProcess::everything).collect(Collectors.joining("\n")));
             }
-            ServerProcess.pause();
+            Pauses.betweenPolls(began);
         }
     }
 }

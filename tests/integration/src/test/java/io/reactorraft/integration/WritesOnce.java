@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.reactorraft.harness.Pauses;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.util.Collections;
@@ -114,7 +115,7 @@ final class WritesOnce implements AutoCloseable {
                 return;
             }
             newest = key;
-            ServerProcess.pause();
+            Pauses.betweenRequests(members.isAwaitingStart());
         }
     }
 
@@ -141,7 +142,7 @@ final class WritesOnce implements AutoCloseable {
             } catch (IOException unreachable) {
                 // the member is being exchanged
             }
-            ServerProcess.pause();
+            Pauses.betweenRequests(members.isAwaitingStart());
         }
         return false;
     }
@@ -163,7 +164,7 @@ final class WritesOnce implements AutoCloseable {
             } catch (IOException unreachable) {
                 // the member is being exchanged
             }
-            ServerProcess.pause();
+            Pauses.betweenRequests(members.isAwaitingStart());
         }
     }
 

@@ -2,14 +2,12 @@ package io.reactorraft.jobs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.reactorraft.harness.Pauses;
 import io.reactorraft.jobs.SeatServer.Answer;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -17,9 +15,8 @@ import java.util.stream.Stream;
  * both accepts and rejects. No request is repeated.
  */
 final class Customers implements AutoCloseable {
-    private static final Duration PAUSE = Duration.ofMillis(25);
 
-    private final Supplier<List<SeatServer>> balanced;
+    private final SeatServers servers;
 
     /** By the line that the sale would have. */
     private final Map<String, Answer> answers = new ConcurrentHashMap<>();
@@ -27,8 +24,8 @@ final class Customers implements AutoCloseable {
     private final List<CompletableFuture<Void>> queues;
     private volatile boolean isRunning = true;
 
-    Customers(Supplier<List<SeatServer>> balanced) {
-        this.balanced = balanced;
+    Customers(SeatServers servers) {
+        this.servers = servers;
         this.queues = Stream.of("ann", "bob")
                 .map(name -> CompletableFuture.runAsync(() -> buy(name), work -> new Thread(work, name).start()))
                 .toList();
@@ -38,13 +35,13 @@ final class Customers implements AutoCloseable {
         for (int ticket = 0; isRunning; ticket++) {
             String customer = name + ticket / (Hall.USUAL_LIMIT + 1);
             String area = ticket % 3 == 0 ? "BALCONY" : "STALLS";
-            List<SeatServer> servers = balanced.get();
-            SeatServer server = servers.get(ticket % servers.size());
+            List<SeatServer> balanced = servers.balanced();
+            SeatServer server = balanced.get(ticket % balanced.size());
             answers.put(
                     customer + " " + ticket + " " + area,
                     server.post("/sales", purchase(customer, ticket, area, false))
                             .join());
-            LockSupport.parkNanos(PAUSE.toNanos());
+            Pauses.betweenRequests(servers.isAwaitingStart());
         }
     }
 

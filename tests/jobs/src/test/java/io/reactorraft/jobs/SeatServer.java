@@ -2,6 +2,7 @@ package io.reactorraft.jobs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.reactorraft.harness.Pauses;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -63,7 +64,11 @@ record SeatServer(Instance instance, Class<?> release, int port) {
 
     /** Until the probe succeeds, and the instance has all that was acknowledged. */
     void awaitServing() {
-        Instance.await("the readiness of " + instance.log(), () -> readiness() == 200);
+        long began = System.nanoTime();
+        Instance.await("the readiness of " + instance.log(), () -> {
+            Pauses.betweenPolls(began);
+            return readiness() == 200;
+        });
         read("/sales");
     }
 

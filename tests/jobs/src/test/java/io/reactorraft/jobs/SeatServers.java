@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The processes of the seat application in numbered places: three fixed members, or two instances that meet in PostgreSQL. The starter has
- * its default settings. For one thread, but for {@link #balanced}.
+ * its default settings. For one thread, but for {@link #balanced} and {@link #isAwaitingStart}.
  */
 final class SeatServers implements AutoCloseable {
     private final Path directory;
@@ -22,6 +22,7 @@ final class SeatServers implements AutoCloseable {
     private final List<String> addresses = Application.freeAddresses();
     private final List<SeatServer> started = new ArrayList<>();
     private final Map<Integer, SeatServer> balanced = new ConcurrentSkipListMap<>();
+    private volatile boolean isAwaitingStart;
 
     private SeatServers(Path directory, @Nullable Database database) {
         this.directory = directory;
@@ -43,6 +44,10 @@ final class SeatServers implements AutoCloseable {
     /** The instances to which a load balancer sends requests. */
     List<SeatServer> balanced() {
         return List.copyOf(balanced.values());
+    }
+
+    boolean isAwaitingStart() {
+        return isAwaitingStart;
     }
 
     List<SeatServer> started() {
@@ -78,7 +83,9 @@ final class SeatServers implements AutoCloseable {
 
     void start(int place, Class<?> release) {
         SeatServer server = launch(place, release, Hall.USUAL_LIMIT);
+        isAwaitingStart = true;
         server.awaitServing();
+        isAwaitingStart = false;
         balanced.put(place, server);
     }
 

@@ -33,7 +33,7 @@ class SecondReleaseTest {
     void withFixedMembers() {
         try (SeatServers servers = SeatServers.fixed(directory)) {
             servers.startAll(FirstSeats.class);
-            try (Customers customers = new Customers(servers::balanced)) {
+            try (Customers customers = new Customers(servers)) {
                 goForwardAndBack(servers, customers);
                 replace(servers, customers, 0, SecondSeats.class);
                 replace(servers, customers, 1, SecondSeats.class);
@@ -61,7 +61,7 @@ class SecondReleaseTest {
     void inTheDatabase() {
         try (SeatServers servers = SeatServers.inDatabase(directory)) {
             servers.startAll(FirstSeats.class);
-            try (Customers customers = new Customers(servers::balanced)) {
+            try (Customers customers = new Customers(servers)) {
                 goForwardAndBack(servers, customers);
                 replace(servers, customers, 0, SecondSeats.class);
 

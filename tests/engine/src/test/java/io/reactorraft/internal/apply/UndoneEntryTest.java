@@ -222,7 +222,8 @@ class UndoneEntryTest {
     }
 
     static LongStream seeds() {
-        return LongStream.concat(LongStream.rangeClosed(1, 40), LongStream.of(1039, 1042, 1059, 1185, 1410));
+        return LongStream.concat(
+                LongStream.rangeClosed(1, Campaigns.share(40, 10)), LongStream.of(1039, 1042, 1059, 1185, 1410));
     }
 
     @Tag("campaign")

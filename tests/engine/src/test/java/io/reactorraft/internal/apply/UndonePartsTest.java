@@ -86,7 +86,7 @@ class UndonePartsTest {
     }
 
     static LongStream seeds() {
-        return LongStream.rangeClosed(1, 12);
+        return LongStream.rangeClosed(1, Campaigns.share(12, 4));
     }
 
     @Tag("campaign")
