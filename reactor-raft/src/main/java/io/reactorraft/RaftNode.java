@@ -136,7 +136,7 @@ public interface RaftNode<C, R> {
 
     /**
      * Lets the application postpone or decline a handover of the leadership to a member with a higher
-     * {@linkplain RaftNodeBuilder#leaderPriority priority}. Guards are called on the signal thread, before the hooks of
+     * {@linkplain RaftNodeBuilder#leaderPriority priority}. Guards are called on the thread that calls subscribers, before the hooks of
      * {@link #beforeHandover}.
      *
      * @param guard receives the successor's id and a Mono that performs the handover when subscribed to. If the guard's
@@ -185,9 +185,9 @@ public interface RaftNode<C, R> {
     Flux<Leadership> leadership();
 
     /**
-     * Runs the publisher that {@code work} returns only while this node is the Raft leader. The node subscribes to the work on the signal
-     * thread each time it becomes the leader, and cancels the work when it loses the leadership. The returned Flux emits what the work
-     * emits, on the same thread.
+     * Runs the publisher that {@code work} returns only while this node is the Raft leader. The node subscribes to the work each time it
+     * becomes the leader, on the {@linkplain RaftNodeBuilder#signalOn thread that calls its subscribers}, and cancels the work when it loses
+     * the leadership. The returned Flux emits what the work emits, on the thread on which the work emits it.
      *
      * <p>The work may also restart within a term: after a failed handover or, with discovery through a database, when the leader renews the
      * group's expired lease there.

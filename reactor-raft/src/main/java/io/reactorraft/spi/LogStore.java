@@ -226,9 +226,9 @@ public interface LogStore {
     default void evict(String groupId, long upTo) {}
 
     /**
-     * Deletes the entries up to {@code upTo} (inclusive), in whole segments. Always keeps the entries after the newest
-     * {@link #mark}, and segments that any group still needs. A node compacts up to the older of its two snapshots,
-     * minus the entries that slow followers may need.
+     * Deletes the entries up to {@code upTo} (inclusive), in whole segments. Always keeps the entries after the newest snapshot that
+     * {@link #mark} has recorded, and segments that any group still needs. A node keeps its two newest snapshots, and compacts up to the
+     * older one, minus the entries that slow followers may need.
      */
     Mono<Void> compact(String groupId, long upTo);
 

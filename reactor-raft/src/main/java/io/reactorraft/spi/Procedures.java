@@ -8,27 +8,27 @@ package io.reactorraft.spi;
  */
 public interface Procedures {
 
-    /** Returns the instruction for adding a member at this address. */
+    /** Returns the text with which a message tells an operator how to add a member at this address. */
     default String add(String id, String address) {
         return "Membership.add(Member.voter(\"" + id + "\", \"" + address + "\"))";
     }
 
-    /** Returns the instruction for letting a member rejoin with an empty data directory. */
+    /** Returns the text that tells an operator how to let a member rejoin with an empty data directory. */
     default String replace(String id) {
         return "Membership.replace(\"" + id + "\")";
     }
 
-    /** Returns the instruction for saving the state of a member whose log has diverged from the leader's. */
+    /** Returns the text that tells an operator how to save the state of a member whose log has diverged from the leader's. */
     default String saveState() {
         return "RaftNode.inspect";
     }
 
-    /** Returns the instruction for letting this member continue alone after the majority is lost. Its log ends at this index. */
+    /** Returns the text that tells an operator how to continue with this member after losing the majority. Its log ends at this index. */
     default String forceNewCluster(String id, long lastIndex) {
         return "build it with forceNewCluster(\"" + id + "\", " + lastIndex + ", ...)";
     }
 
-    /** Returns the instruction for bootstrapping without a listed address at which no member runs. */
+    /** Returns the text that tells an operator how to bootstrap without a listed address at which no member runs. */
     default String bootstrapWithout(String address) {
         return "SelfManagedGroup.bootstrapWithout(\"" + address + "\")";
     }

@@ -9,8 +9,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 
 /**
- * Runs a node's Raft loop on the I/O thread. Once a millisecond, a task is deferred until the thread has read its sockets. Netty would
- * otherwise run queued tasks for up to a second first, so a busy Raft loop would leave heartbeats unread.
+ * Runs a node's Raft loop on the I/O thread. Once a millisecond, the loop's next task waits until the thread has read its sockets.
+ * Netty would otherwise run queued tasks for up to a second first, so a busy Raft loop would leave heartbeats unread.
  */
 final class LentThread implements Executor {
 
