@@ -71,7 +71,7 @@ public final class Jackson3Codecs implements JsonCodecs {
     }
 
     /**
-     * Creates the default codecs, but writes properties under the names that the given mapper uses. Members that run release 0.1 of this
+     * Creates the default codecs, but writes properties under the names that the given mapper uses. Members that run release 0.2 of this
      * library know only those names and would silently ignore others. The codecs can read all names.
      */
     public static Jackson3Codecs withNamesOf(JsonMapper application) {
