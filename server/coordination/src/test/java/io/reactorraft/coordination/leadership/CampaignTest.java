@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.coordination.Election;
 import io.reactorraft.coordination.Grant;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -12,17 +13,21 @@ import org.junit.jupiter.api.Test;
 import org.reactivestreams.Publisher;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import reactor.core.publisher.Sinks;
+import reactor.test.StepVerifier;
 import reactor.test.publisher.TestPublisher;
 import reactor.util.context.Context;
 
 class CampaignTest {
     private static final Grant GRANT = new Grant("feed", 7);
 
-    /** Leads at once, until its subscriber cancels. */
+    /** Leads immediately. It never revokes its grant, so a poll cannot detect the loss. */
     private static final class Led implements Election {
+        private final Sinks.Empty<Void> lost = Sinks.empty();
+
         @Override
         public <T> Flux<T> whileLeader(Function<? super Grant, ? extends Publisher<? extends T>> work) {
-            return Flux.from(work.apply(GRANT));
+            return Flux.<T>from(work.apply(GRANT)).takeUntilOther(lost.asMono());
         }
 
         @Override
@@ -53,5 +58,22 @@ class CampaignTest {
 
         work.assertCancelled();
         assertThat(told.join()).isNotEqualTo(Thread.currentThread());
+    }
+
+    @Test
+    void theLossOfALeadershipThatJobsShareCancelsACallWithoutAPoll() {
+        Led election = new Led();
+        HeldLeadership group = new HeldLeadership(HeldLeadership.Feed.NONE, LeaderThreads.shared(), Mono.empty());
+        Campaign leadership = new Campaign("feed", election, () -> "n1", group, LeaderThreads.shared());
+        leadership.shareWithJobs();
+        TestPublisher<Object> work = TestPublisher.create();
+        Flux<Object> call = Objects.requireNonNull(leadership.held().beginPublisher(Context.empty(), true, work::flux));
+
+        StepVerifier.create(call.then(leadership.held().idle()))
+                .then(work::assertSubscribers)
+                .then(election.lost::tryEmitEmpty)
+                .then(work::assertCancelled)
+                .expectComplete()
+                .verify(Duration.ofMinutes(1));
     }
 }

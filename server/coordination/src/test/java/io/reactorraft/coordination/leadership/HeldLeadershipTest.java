@@ -89,6 +89,17 @@ class HeldLeadershipTest {
         takes(true, true);
     }
 
+    @Test
+    void aHandoverThatAShutdownAbortsLetsNoCallStartAgain() {
+        CompletableFuture<Void> handover = calls.between(Mono.never()).toFuture();
+        takes(false, false);
+
+        calls.close();
+        handover.cancel(true);
+
+        takes(false, false);
+    }
+
     private void takes(boolean call, boolean run) {
         List<Boolean> taken = List.of(calls.beginCall() != null, calls.beginRun());
         taken.stream().filter(each -> each).forEach(each -> calls.end());
