@@ -5,8 +5,8 @@ public enum Consistency {
     /** Sees every write acknowledged before the read started. A quorum confirms the read (Raft thesis §6.4). */
     LINEARIZABLE,
     /**
-     * Like LINEARIZABLE, but if {@link RaftConfig#leaseReads} is enabled, the leader does not contact a quorum for each read. It relies on
-     * its clock to know that no other leader can have accepted writes since the last heartbeats.
+     * Like LINEARIZABLE, but if {@linkplain RaftNode#setLeaseReads lease reads} are enabled, the leader does not contact a quorum for each
+     * read. It relies on its clock to know that no other leader can have committed writes since the last heartbeats.
      */
     LEASE,
     /**

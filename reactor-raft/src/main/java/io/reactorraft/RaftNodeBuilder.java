@@ -87,19 +87,19 @@ public final class RaftNodeBuilder<C, R> {
         return this;
     }
 
-    /** Supplies a new transport each time a node with a {@link Discovery} becomes a member. The node closes each transport. */
+    /** Supplies a new transport each time a node with a {@link Discovery} starts to search for a group. The node closes each transport. */
     public RaftNodeBuilder<C, R> transports(Supplier<? extends Transport> transports) {
         plan.transports = transports;
         return this;
     }
 
-    /** Supplies a new log store each time a node with a {@link Discovery} becomes a member. It is never reopened, so it needs no fsync. */
+    /** Supplies a new log store each time a {@link Discovery} starts to search for a group. It is never reopened, so needs no fsync. */
     public RaftNodeBuilder<C, R> logStores(Supplier<? extends LogStore> logStores) {
         plan.logStores = logStores;
         return this;
     }
 
-    /** Supplies a new snapshot store each time a node with a {@link Discovery} becomes a member, like {@link #transports}. */
+    /** Supplies a new snapshot store each time a node with a {@link Discovery} starts to search for a group. */
     public RaftNodeBuilder<C, R> snapshotStores(Supplier<? extends SnapshotStore> snapshotStores) {
         plan.snapshotStores = snapshotStores;
         return this;
@@ -109,8 +109,8 @@ public final class RaftNodeBuilder<C, R> {
      * Sets the directory for the log and the snapshots. No other node may ever use it, except that groups which share a {@link
      * #logStore} in one process also share the directory. Their nodes must have the same node id and cluster id.
      *
-     * <p>A node with a {@link Discovery} creates a temporary subdirectory each time it joins a group, and deletes it when it leaves. For
-     * such a node, the default is {@code java.io.tmpdir}.
+     * <p>A node with a {@link Discovery} creates a temporary subdirectory each time it starts to search for a group, and deletes it when it
+     * leaves that group or stops. For such a node, the default is {@code java.io.tmpdir}.
      */
     public RaftNodeBuilder<C, R> dataDir(Path dataDir) {
         plan.dataDir = dataDir;

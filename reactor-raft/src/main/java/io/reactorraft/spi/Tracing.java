@@ -78,7 +78,7 @@ public interface Tracing {
 
         /**
          * Reports that the proposal failed. After {@code RaftException.OutcomeUnknown}, the command may still be applied. After any other
-         * {@code RaftException}, it was not applied.
+         * {@code RaftException}, it was not applied. If the proposal has several commands, the earlier ones may have been applied.
          */
         void failed(Throwable failure);
 

@@ -165,7 +165,7 @@ final class Handshake {
         return needsNoOthers ? named : groups.joined();
     }
 
-    /** Returns the groups of which at least one must accept the connecting peer for its connection to stay open. */
+    /** Returns the groups of which at least one must accept the connecting peer, or be undecided, for its connection to stay open. */
     Set<String> concerned(Introduction caller, Purpose purpose) {
         Set<String> named = caller.groups();
         return caller.hello().getByGroup() && !named.isEmpty()
@@ -250,7 +250,7 @@ final class Handshake {
         }
         long ours = standing(groupId).getGeneration();
         if (ours <= 0) {
-            return null; // no new cluster was ever forced, so the peer cannot be from an earlier one
+            return null; // this node knows of no forced new cluster, and so of no earlier generation
         }
         Standing shown = other.standing(groupId);
         long theirs = shown != null && shown.hasGeneration()

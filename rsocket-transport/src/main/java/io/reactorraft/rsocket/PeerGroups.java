@@ -69,7 +69,7 @@ final class PeerGroups {
         return now.isEmpty() ? null : now.get(groupId);
     }
 
-    /** Returns why the group's handshake is still undecided. Returns null if it is decided, or if at most one group lists this peer. */
+    /** Returns why the group's handshake is still undecided, or null. See {@link PeerLink#awaitedStart} for the conditions. */
     @Nullable
     Refusal awaitedStart(String groupId, boolean isConnected) {
         if (named.size() <= 1) {
@@ -82,7 +82,7 @@ final class PeerGroups {
         return objection.refusal().isNotYet() && (!isConnected || named.contains(groupId)) ? objection.refusal() : null;
     }
 
-    /** Whether every local group is blocked by a handshake rejection, so that a connection would be useless. */
+    /** Whether every local group is blocked, by a rejection or an undecided handshake, so that a connection would be useless. */
     boolean areAllRefused() {
         Set<String> joined = wiring.groups().joined();
         return !joined.isEmpty() && objections.keySet().containsAll(joined);
@@ -100,7 +100,7 @@ final class PeerGroups {
                 .anyMatch(each -> each != null && each.refusal().isNotYet());
     }
 
-    /** Whether to tell a group with a rejected handshake that the peer is unreachable: at most once per minimum reconnect delay. */
+    /** Whether to tell a rejected or undecided group that the peer is unreachable: at most once per minimum reconnect delay. */
     boolean reportIsDue(String groupId) {
         long now = System.nanoTime();
         long pause = wiring.config().minRedialDelay().toNanos();

@@ -153,7 +153,7 @@ final class PeerLink {
         }
     }
 
-    /** Decides again whether the group accepts the peer, after a membership change. Returns true if rejections now block all groups. */
+    /** Decides again whether the group accepts the peer, after a membership change. Returns true if all groups are now blocked. */
     boolean judgeAgain(String groupId) {
         PeerConnection current = active;
         if (current == null || wiring.groups().find(groupId) == null) {

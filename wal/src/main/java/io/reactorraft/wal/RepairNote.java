@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class RepairNote {
 
-    /** The most bytes that the parity data covers. Batches are split at 1 MiB, so only a single larger record gets no parity. */
+    /** The most bytes that the parity data covers. Batches are split at 1 MiB, so only one large record can exceed this. */
     private static final int MAX_COVERED = (2 << 20) + Disk.PAGE;
 
     /** The maximum size of the parity data, with its header, that follows a batch of records. */
