@@ -5,6 +5,7 @@ import io.reactorraft.coordination.internal.threads.Workers;
 import java.time.Duration;
 import java.util.concurrent.ThreadFactory;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
@@ -14,10 +15,11 @@ import reactor.core.scheduler.Scheduler;
  * busy. If a cancel waited for those threads, the work would continue after another instance has started it.
  *
  * @param timer detects a loss, and times handovers. Its tasks must not block
- * @param signals completes the subscribers of cancelled work
+ * @param signals completes the subscribers of cancelled work. It is looked up late, since an application may configure
+ *     Reactor's schedulers while it starts
  * @param cancels cancels work. Its tasks may block
  */
-public record LeaderThreads(Scheduler timer, Scheduler signals, Scheduler cancels) {
+public record LeaderThreads(Scheduler timer, Supplier<Scheduler> signals, Scheduler cancels) {
     /** Further cancels wait while this many block. Draining can cancel thousands of streams, so locks have separate threads. */
     public static final int MAX_CANCELS = 64;
 
@@ -27,7 +29,7 @@ public record LeaderThreads(Scheduler timer, Scheduler signals, Scheduler cancel
 
     /** Returns the threads that the whole process shares. They end when they are idle, so they need no shutdown. */
     public static LeaderThreads shared() {
-        return new LeaderThreads(CLOCK, Workers.ofTheApplication(), CANCELS);
+        return new LeaderThreads(CLOCK, Workers::ofTheApplication, CANCELS);
     }
 
     /** Returns a factory of daemon threads, on which Reactor allows blocking calls. */

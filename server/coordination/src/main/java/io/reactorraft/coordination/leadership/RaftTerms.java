@@ -53,6 +53,9 @@ public record RaftTerms(
             return tenure == null
                     ? work // the firing is claimed, so no other instance would run it
                     : tenure.guard(work, threads)
+                            // Nested calls are skipped as soon as the status shows the loss, which may be before its
+                            // signal. A result after that moment may stand for half of the work.
+                            .takeWhile(result -> tenure.lasts())
                             .doFinally(signal -> isOpen.set(false))
                             .contextWrite(context -> context.put(Run.class, new Run(tenure, isOpen)));
         });

@@ -14,6 +14,7 @@ import org.reactivestreams.Publisher;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
+import reactor.core.scheduler.Schedulers;
 import reactor.test.StepVerifier;
 import reactor.test.publisher.TestPublisher;
 import reactor.util.context.Context;
@@ -58,6 +59,17 @@ class CampaignTest {
 
         work.assertCancelled();
         assertThat(told.join()).isNotEqualTo(Thread.currentThread());
+    }
+
+    @Test
+    void subscribersCompleteOnASchedulerThatTheApplicationHasSetUpLater() {
+        LeaderThreads early = LeaderThreads.shared();
+        Schedulers.Snapshot before = Schedulers.setFactoryWithSnapshot(new Schedulers.Factory() {});
+        try {
+            assertThat(early.signals().get()).isSameAs(Schedulers.parallel());
+        } finally {
+            Schedulers.resetFrom(before);
+        }
     }
 
     @Test

@@ -21,7 +21,7 @@ class HeldLeadershipTest {
     private static final Leadership LEADING = new Leadership("default", 1, Role.LEADER, "n1");
 
     private final VirtualTimeScheduler time = VirtualTimeScheduler.create();
-    private final LeaderThreads threads = new LeaderThreads(time, time, time);
+    private final LeaderThreads threads = new LeaderThreads(time, () -> time, time);
     private final HeldLeadership calls =
             new HeldLeadership(new RaftTerms(() -> true, () -> LEADING, Flux.never(), threads), threads, Mono.empty());
 
@@ -44,6 +44,20 @@ class HeldLeadershipTest {
 
         StepVerifier.create(call.then(held.idle())).expectComplete().verify(Duration.ofMinutes(1));
         work.assertWasNotSubscribed();
+    }
+
+    @Test
+    void aRunHasNoResultIfItsNestedCallWasSkippedBeforeTheLossWasSignalled() {
+        AtomicReference<Leadership> status = new AtomicReference<>(LEADING);
+        RaftTerms terms = new RaftTerms(() -> true, status::get, Flux.never(), threads);
+        Flux<String> run = Flux.deferContextual(context -> {
+            status.set(new Leadership("default", 2, Role.FOLLOWER, "n2"));
+            assertThat(calls.sibling(terms).beginPublisher(context, false, Flux::never))
+                    .isNull();
+            return Flux.just("done");
+        });
+
+        StepVerifier.create(terms.guardRun(run)).expectComplete().verify(Duration.ofMinutes(1));
     }
 
     @Test

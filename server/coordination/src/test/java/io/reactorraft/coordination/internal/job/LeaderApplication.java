@@ -51,7 +51,7 @@ final class LeaderApplication {
         this.hasFaults = hasFaults;
         Function<String, Consumer<String>> report =
                 name -> text -> violations.add(instance.id() + ", leadership '" + name + "': " + text);
-        LeaderThreads threads = new LeaderThreads(instance.timers(), instance.timers(), instance.timers());
+        LeaderThreads threads = new LeaderThreads(instance.timers(), instance::timers, instance.timers());
         RaftTerms terms = new RaftTerms(() -> status.leading(), () -> status, changes.asFlux(), threads);
         this.group = new CallLedger(
                 new HeldLeadership(terms, threads, Mono.empty()),

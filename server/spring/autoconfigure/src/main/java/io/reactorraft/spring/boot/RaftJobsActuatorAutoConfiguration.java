@@ -55,7 +55,7 @@ public class RaftJobsActuatorAutoConfiguration {
     }
 
     @Configuration(proxyBeanMethods = false)
-    @ConditionalOnClass({MeterRegistry.class, Coordination.class})
+    @ConditionalOnClass(MeterRegistry.class)
     @ConditionalOnSingleCandidate(MeterRegistry.class)
     @ConditionalOnBean({RunningJobs.class, Coordination.class})
     static class JobMetersConfiguration {
@@ -71,7 +71,7 @@ public class RaftJobsActuatorAutoConfiguration {
     }
 
     @Configuration(proxyBeanMethods = false)
-    @ConditionalOnClass({MeterRegistry.class, Coordination.class})
+    @ConditionalOnClass(MeterRegistry.class)
     @ConditionalOnSingleCandidate(MeterRegistry.class)
     @ConditionalOnBean(CoordinationCalls.class)
     static class LockMetersConfiguration {
@@ -86,7 +86,7 @@ public class RaftJobsActuatorAutoConfiguration {
     }
 
     @Configuration(proxyBeanMethods = false)
-    @ConditionalOnClass({WebEndpoint.class, ConditionalOnAvailableEndpoint.class, Coordination.class})
+    @ConditionalOnClass({WebEndpoint.class, ConditionalOnAvailableEndpoint.class})
     @ConditionalOnBean({Instance.class, Coordination.class})
     static class EndpointConfiguration {
 

@@ -7,8 +7,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 /**
  * The properties of the session under which this instance holds locks and leaderships, and runs jobs.
  *
- * @param sessionTime Session timeout, from 1s to 10m. After this time without a heartbeat, an instance is considered
- *     dead, and other instances take over its locks, named leaderships and jobs.
+ * @param sessionTime Session timeout, from 1s to 10m, and at least 5s for a client. After this time without a heartbeat,
+ *     an instance is considered dead, and other instances take over its locks, named leaderships and jobs.
  */
 @ConfigurationProperties("reactor-raft.coordination")
 public record CoordinationProperties(@DefaultValue("15s") Duration sessionTime) {
