@@ -77,7 +77,7 @@ final class StoredJson {
         }
     }
 
-    /** Whether two trees of JSON mean the same. */
+    /** Compares two JSON trees, ignoring the order of elements, the format of numbers and the offset of times. */
     static boolean isAlike(@Nullable Object one, @Nullable Object other) {
         return Objects.equals(one, other) || Objects.equals(plain(one), plain(other));
     }
