@@ -111,7 +111,8 @@ public final class Campaign implements HeldLeadership.Feed {
     private Tenure tenureOf(Grant grant, Sinks.Empty<Void> lost, Disposable pin) {
         LongPredicate isValid =
                 token -> election.grant().filter(now -> now.fence() == token).isPresent();
-        return new Tenure(grant.fence(), isValid, lost.asMono(), threads.signals().get(), pin);
+        return new Tenure(
+                grant.fence(), isValid, lost.asMono(), threads.signals().get(), pin);
     }
 
     /**
