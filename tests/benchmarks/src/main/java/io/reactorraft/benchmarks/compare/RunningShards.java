@@ -38,6 +38,7 @@ final class RunningShards {
     private final RunningSystem system;
     private final RunningStores stores;
     private final NodeProcess writer;
+    private final boolean allowsFailedWrites;
     private final PrintStream out;
     private final PrintStream progress;
     private final List<String> faults = new ArrayList<>();
@@ -47,10 +48,11 @@ final class RunningShards {
     private long stepBegan = System.nanoTime();
     private long reported = System.nanoTime();
 
-    RunningShards(RunningSystem system, PrintStream out, PrintStream progress) {
+    RunningShards(RunningSystem system, boolean allowsFailedWrites, PrintStream out, PrintStream progress) {
         this.system = system;
         this.stores = new RunningStores(system);
         this.writer = system.processes().get(0);
+        this.allowsFailedWrites = allowsFailedWrites;
         this.out = out;
         this.progress = progress;
     }
@@ -58,18 +60,18 @@ final class RunningShards {
     /** Begins the steady load, and writes new keys beside it until a disk or the state has reached its limit. */
     void fill(int rate, int percent, int mostMib, Duration steady) throws InterruptedException {
         ask(writer, "spread");
-        ask(writer, "range 0 " + HOT_MIB * WRITES_A_MIB);
+        checkedWrites("range 0 " + HOT_MIB * WRITES_A_MIB);
         ask(writer, "pace " + rate);
         int mib = HOT_MIB;
         while (mib < mostMib && Arrays.stream(peakPercent).allMatch(peak -> peak < percent)) {
             int more = Math.min(FILL_STEP_MIB, mostMib - mib);
-            ask(writer, "range " + (long) mib * WRITES_A_MIB + " " + more * WRITES_A_MIB);
+            checkedWrites("range " + (long) mib * WRITES_A_MIB + " " + more * WRITES_A_MIB);
             mib += more;
             look();
         }
-        endStep("fill", writesThatMustSucceed("lap").with("stateMb", mib));
+        endStep("fill", checkedLap("lap").with("stateMb", mib));
         await("the steady load", any -> System.nanoTime() - stepBegan >= steady.toNanos());
-        endStep("steady", writesThatMustSucceed("lap"));
+        endStep("steady", checkedLap("lap"));
     }
 
     /** Follows the manual, and ends the steady load. A write belongs to the step in which it was proposed. */
@@ -84,7 +86,7 @@ final class RunningShards {
                 "the new member's votes",
                 status -> ofShards(status, "voters").stream().allMatch("3"::equals));
         ask(victim(), "counts");
-        endStep("replace", writesThatMustSucceed("last-lap").with("restores", restores()));
+        endStep("replace", checkedLap("last-lap").with("restores", restores()));
     }
 
     /** The first shard is busy while the member is down. The others are quiet, and the member has led some of them. */
@@ -97,8 +99,8 @@ final class RunningShards {
         kill();
         awaitOtherLeaders();
         for (int half = 0; half < 2; half++) {
-            ask(writer, "range 0 " + QUIET_WRITES * SHARDS);
-            ask(writer, "write " + (long) busyMib * WRITES_A_MIB / 2 + " " + SHARDS);
+            checkedWrites("range 0 " + QUIET_WRITES * SHARDS);
+            checkedWrites("write " + (long) busyMib * WRITES_A_MIB / 2 + " " + SHARDS);
             look();
         }
         long began = System.nanoTime();
@@ -129,12 +131,20 @@ final class RunningShards {
         return List.copyOf(faults);
     }
 
-    private ResultLine writesThatMustSucceed(String lap) throws InterruptedException {
-        ResultLine load = ask(writer, lap);
+    private ResultLine checkedLap(String lap) throws InterruptedException {
+        return RunningStores.writes(checkedWrites(lap));
+    }
+
+    private ResultLine checkedWrites(String order) throws InterruptedException {
+        ResultLine load = ask(writer, order);
         if (load.number("errors") > 0) {
-            faults.add(load.text("errors") + " writes failed, the first with " + load.text("firstError"));
+            String failure = load.text("errors") + " writes failed, the first with " + load.text("firstError");
+            progress.println(failure);
+            if (!allowsFailedWrites) {
+                faults.add(failure);
+            }
         }
-        return RunningStores.writes(load);
+        return load;
     }
 
     private void endStep(String step, ResultLine result) throws InterruptedException {

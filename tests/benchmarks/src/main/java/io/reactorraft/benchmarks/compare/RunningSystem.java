@@ -27,7 +27,7 @@ import java.util.stream.Stream;
 final class RunningSystem {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final Duration BETWEEN_QUESTIONS = Duration.ofMillis(100);
-    private static final int TAIL_LINES = 10;
+    private static final int TAIL_LINES = 100;
 
     private final Entrant entrant;
     private final Path folder;

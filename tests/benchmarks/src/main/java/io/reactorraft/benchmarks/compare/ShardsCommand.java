@@ -81,6 +81,11 @@ public final class ShardsCommand implements Callable<Integer> {
             description = "What the busy shard writes while n3 is down (default: ${DEFAULT-VALUE}).")
     private int busy = 600;
 
+    @Option(
+            names = "--allow-failed-writes",
+            description = "Only reports failed writes. Use it on an overloaded machine, whose pauses cause elections.")
+    private boolean allowsFailedWrites;
+
     @Option(names = "--jvm", paramLabel = "FLAG", description = "One more JVM flag for all processes; may be repeated.")
     private List<String> flags = new ArrayList<>();
 
@@ -117,7 +122,7 @@ public final class ShardsCommand implements Callable<Integer> {
                 scope.atEnd(directory::end);
                 directories.add(directory.path());
             }
-            RunningShards shards = new RunningShards(start(directories, scope), out, progress);
+            RunningShards shards = new RunningShards(start(directories, scope), allowsFailedWrites, out, progress);
             shards.fill(rate, peak, state, Duration.ofSeconds(steady));
             shards.replace(directories.get(RunningShards.VICTIM));
             shards.restart(true, busy);

@@ -7,7 +7,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
@@ -23,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 final class StoreOrders {
     private static final int BULK_IN_FLIGHT = 1024;
     private static final int BULK_BYTES_IN_FLIGHT = 4 << 20;
+    private static final Duration BULK_RETRY_DELAY = Duration.ofMillis(500);
     private static final int PADDING_BYTES = 8 << 10;
     private static final int SAMPLED_KEYS = 200;
     private static final Duration BETWEEN_READS = Duration.ofMillis(10);
@@ -46,15 +46,20 @@ final class StoreOrders {
     ResultLine obey(String[] words) throws Exception {
         ResultLine answer = ResultLine.empty().with("done", words[1]);
         switch (words[1]) {
-            case "fill" -> writeAll(keys, commandBytes, number -> number);
-            case "range" ->
-                writeAll(Long.parseLong(words[3]), commandBytes, number -> Long.parseLong(words[2]) + number);
+            case "fill" -> answer = answer.with(writeAll(keys, commandBytes, number -> number));
+            case "range" -> {
+                long first = Long.parseLong(words[2]);
+                return answer.with(writeAll(Long.parseLong(words[3]), commandBytes, number -> first + number));
+            }
             case "write" -> {
                 int step = words.length > 3 ? Integer.parseInt(words[3]) : 1;
-                writeAll(Long.parseLong(words[2]), commandBytes, number -> anyKey() / step * step);
+                return answer.with(writeAll(Long.parseLong(words[2]), commandBytes, number -> anyKey() / step * step));
             }
-            // One key beyond the others gets all values, so the log grows and the store does not.
-            case "pad" -> writeAll((Long.parseLong(words[2]) << 20) / PADDING_BYTES, PADDING_BYTES, number -> keys);
+            case "pad" -> {
+                // One key beyond the others gets all values, so the log grows and the store does not.
+                long writes = (Long.parseLong(words[2]) << 20) / PADDING_BYTES;
+                return answer.with(writeAll(writes, PADDING_BYTES, number -> keys));
+            }
             case "pace" -> paced = new PacedLoad(Integer.parseInt(words[2]), this::writeAnyKey);
             case "lap", "last-lap" -> {
                 return answer.with(Objects.requireNonNull(paced)
@@ -138,19 +143,9 @@ final class StoreOrders {
         });
     }
 
-    /** A failed write ends the run, because the store would be smaller than the result says. */
-    private void writeAll(long writes, int bytes, LongUnaryOperator keyOfNumber) throws InterruptedException {
-        long failedBefore = failed.get();
-        int inFlight = Math.min(BULK_IN_FLIGHT, BULK_BYTES_IN_FLIGHT / bytes);
-        Semaphore permits = new Semaphore(inFlight);
-        for (long number = 0; number < writes && failed.get() == failedBefore; number++) {
-            permits.acquire();
-            write(keyOfNumber.applyAsLong(number), bytes).whenComplete((result, error) -> permits.release());
-        }
-        permits.acquire(inFlight);
-        if (failed.get() != failedBefore) {
-            throw new BenchmarkException("a write failed; the first error: " + firstError.get());
-        }
+    private ResultLine writeAll(long writes, int bytes, LongUnaryOperator keyOfNumber) throws InterruptedException {
+        return new BulkLoad(Math.min(BULK_IN_FLIGHT, BULK_BYTES_IN_FLIGHT / bytes), BULK_RETRY_DELAY)
+                .run(writes, number -> write(keyOfNumber.applyAsLong(number), bytes));
     }
 
     private Background beginLoad(int inFlight) {

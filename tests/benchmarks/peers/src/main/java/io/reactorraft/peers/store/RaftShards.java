@@ -109,7 +109,8 @@ public final class RaftShards implements ShardMember {
 
     @Override
     public void replace(int member) {
-        each(shard -> shard.node.membership().replace(Place.id(member))).blockLast();
+        each(shard -> shard.node.membership().replace(Place.id(member)).retryWhen(FOR_TWO_MINUTES))
+                .blockLast();
     }
 
     @Override

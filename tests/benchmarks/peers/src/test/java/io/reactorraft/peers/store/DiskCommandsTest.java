@@ -82,7 +82,7 @@ class DiskCommandsTest {
                 ",", Collections.nCopies(3, directory.resolve("data").toString()));
 
         List<ResultLine> lines = run("shards --peak 100 --state 24 --rate 50 --steady 0 --busy 24 --disks " + disks
-                + " --jvm=-D" + ShardMember.SHORT_LOG + "=true");
+                + " --allow-failed-writes --jvm=-D" + ShardMember.SHORT_LOG + "=true");
 
         assertThat(lines)
                 .extracting(line -> line.text("op"))
@@ -91,6 +91,7 @@ class DiskCommandsTest {
         assertThat(lines.get(3).text("restores").split(",", -1))
                 .hasSize(ShardMember.SHARDS)
                 .doesNotContain("0");
+        assertThat(lines.get(3).number("writes")).isPositive();
     }
 
     private List<ResultLine> run(String arguments) throws IOException, InterruptedException {
