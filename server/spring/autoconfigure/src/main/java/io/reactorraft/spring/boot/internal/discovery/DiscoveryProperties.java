@@ -22,8 +22,8 @@ import org.springframework.context.annotation.Lazy;
  * @param earlyReadiness Whether an instance reports readiness after 5 s if every listed address either knows no leader
  *     or refuses the connection. Required for the first rollout.
  * @param patience Time that an instance stays unready while it cannot rule out that a group is running. Any sign of a
- *     group, such as a rejected handshake, restarts this time. Defaults to twelve times reactor-raft.discovery.settle,
- *     which is 8m if that property is not set.
+ *     group, such as a rejected handshake, restarts this time. Defaults to twelve times reactor-raft.discovery.settle.
+ *     If neither property is set, this time is 8m.
  * @param voters Maximum number of voting members, either 3 or 5.
  * @param zone Availability zone of this instance. The group spreads its voters across zones.
  * @param stateMayBeLost Whether the application accepts that its replicated state is lost when the last instance stops,
