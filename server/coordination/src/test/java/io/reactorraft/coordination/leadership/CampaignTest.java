@@ -22,9 +22,10 @@ import reactor.util.context.Context;
 class CampaignTest {
     private static final Grant GRANT = new Grant("feed", 7);
 
-    /** Leads immediately. It never revokes its grant, so a poll cannot detect the loss. */
+    /** Leads immediately. The signal of the loss does not revoke the grant, so a poll cannot detect that loss. */
     private static final class Led implements Election {
         private final Sinks.Empty<Void> lost = Sinks.empty();
+        private volatile boolean isRevoked;
 
         @Override
         public <T> Flux<T> whileLeader(Function<? super Grant, ? extends Publisher<? extends T>> work) {
@@ -33,7 +34,7 @@ class CampaignTest {
 
         @Override
         public Optional<Grant> grant() {
-            return Optional.of(GRANT);
+            return isRevoked ? Optional.empty() : Optional.of(GRANT);
         }
 
         @Override
@@ -70,6 +71,23 @@ class CampaignTest {
         } finally {
             Schedulers.resetFrom(before);
         }
+    }
+
+    @Test
+    void aRunHasNoResultIfTheLossHasEndedItsNestedCall() {
+        Led election = new Led();
+        HeldLeadership group = new HeldLeadership(HeldLeadership.Feed.NONE, LeaderThreads.shared(), Mono.empty());
+        Campaign leadership = new Campaign("feed", election, () -> "n1", group, LeaderThreads.shared());
+        leadership.shareWithJobs();
+        Flux<String> nested =
+                Objects.requireNonNull(leadership.held().beginPublisher(Context.empty(), false, Flux::never));
+
+        StepVerifier.create(leadership.guardRun(nested.startWith("begun").concatWithValues("done")))
+                .expectNext("begun")
+                .then(() -> election.isRevoked = true)
+                .then(election.lost::tryEmitEmpty)
+                .expectComplete()
+                .verify(Duration.ofMinutes(1));
     }
 
     @Test

@@ -76,8 +76,7 @@ final class LeaderApplication {
             campaign.outrank(random.nextBoolean());
         } else {
             campaign.shareWithJobs();
-            instance.schedule(
-                    Job.of(name, SCHEDULE).inTurns(ledger::newTurn), firing -> ledger.recorded(Kind.RUN, busy()));
+            instance.schedule(Job.of(name, SCHEDULE).inTurns(ledger::newTurn), firing -> run(campaign, ledger));
             instance.delay(Duration.ofSeconds(1))
                     .then(campaign.leaveToJob())
                     .subscribe(null, error -> violation.accept(error.toString()));
@@ -94,6 +93,12 @@ final class LeaderApplication {
                 .hasElements()
                 .doOnNext(
                         isDone -> group.require(isDone || status.term() != term, "a run is cancelled within its term"));
+    }
+
+    private Mono<?> run(Campaign campaign, CallLedger ledger) {
+        return campaign.guardRun(ledger.recorded(Kind.RUN, busy()).thenMany(Flux.just(true)))
+                .hasElements()
+                .doOnNext(isDone -> ledger.require(isDone || hasFaults, "a run loses its result without a fault"));
     }
 
     private Mono<Long> busy() {

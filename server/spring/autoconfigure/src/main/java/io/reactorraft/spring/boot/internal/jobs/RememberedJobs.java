@@ -119,7 +119,7 @@ public final class RememberedJobs {
                         .readyWhile(canRun.thenMany(guards.placement().fit(name)));
         ThreadTurn.Place place = new ThreadTurn.Place(
                 pool.threads, leadership, interruptions, method.method(), () -> timerRuns.get() == 0);
-        JobWork work = work(job.id(), method, campaign == null, spring.getObservationRegistry());
+        JobWork work = work(job.id(), method, campaign, spring.getObservationRegistry());
         guards.awaitAtShutdown(jobs.run(owned, place, () -> work, mayRegister, end));
         canRun.then(guards.placement().offering(name, job.id())).or(end).subscribe();
         if (campaign != null) {
@@ -152,13 +152,17 @@ public final class RememberedJobs {
      * the group's leadership is also cancelled when this instance steps down.
      */
     private JobWork work(
-            String id, ScheduledMethod method, boolean followsTheGroup, @Nullable ObservationRegistry observations) {
+            String id,
+            ScheduledMethod method,
+            @Nullable Campaign campaign,
+            @Nullable ObservationRegistry observations) {
         ReactiveMethod reactive = ReactiveMethod.of(method, observations);
         if (reactive == null) {
             return new JobWork.Blocking(method.task().getRunnable());
         }
         Flux<?> call = JobWork.logged(id, reactive.call());
-        return new JobWork.Reactive(followsTheGroup ? JobWork.within(guards.terms()::guardRun, call) : call.then());
+        return new JobWork.Reactive(
+                JobWork.within(campaign == null ? guards.terms()::guardRun : campaign::guardRun, call));
     }
 
     /**
