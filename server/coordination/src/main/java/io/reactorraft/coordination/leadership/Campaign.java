@@ -130,7 +130,8 @@ public final class Campaign implements HeldLeadership.Feed {
     public <T> Flux<T> guardRun(Flux<T> work) {
         return Flux.defer(() -> {
             Optional<Grant> atStart = election.grant();
-            return work.takeWhile(result -> election.grant().equals(atStart));
+            return work.takeWhile(
+                    result -> atStart.isPresent() && election.grant().equals(atStart));
         });
     }
 

@@ -88,6 +88,8 @@ class CampaignTest {
                 .then(election.lost::tryEmitEmpty)
                 .expectComplete()
                 .verify(Duration.ofMinutes(1));
+        StepVerifier.create(leadership.guardRun(Flux.just("begun after the loss")))
+                .verifyComplete();
     }
 
     @Test
