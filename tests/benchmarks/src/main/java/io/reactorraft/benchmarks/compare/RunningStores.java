@@ -54,10 +54,9 @@ final class RunningStores {
      * Ends a follower right after some writes, and measures from the start of its new process until that has answered a linearizable read.
      */
     ResultLine restart(boolean orderly, int writesBefore) throws InterruptedException {
-        NodeProcess leader = system.leader();
-        int member = system.processes().get(0) == leader ? 1 : 0;
+        ask(system.leader(), "write " + writesBefore);
+        int member = system.processes().get(0) == system.leader() ? 1 : 0;
         NodeProcess follower = system.processes().get(member);
-        ask(leader, "write " + writesBefore);
         ledger.keep(ask(follower, "counts"));
         if (orderly) {
             ask(follower, "stop");
