@@ -238,6 +238,14 @@ public final class RawNode {
         writes.written(number);
     }
 
+    /**
+     * The writes up to the one with this number are durable in part: the disk has their snapshots, and the log that they
+     * produce up to {@code index}. What remains of them changes no entry up to that index.
+     */
+    public void writtenUpTo(long number, long index) {
+        writes.writtenUpTo(number, index);
+    }
+
     /** The {@link ApplyBatch} that ends at this index is applied, and all before it. A report of anything else is refused. */
     public StepOutcome applied(long last) {
         if (!log.applying().isOutstanding(last)) {

@@ -96,6 +96,11 @@ final class WriteQueue {
 
     /** All writes up to this number are durable. */
     void written(long number) {
+        writtenUpTo(number, Long.MAX_VALUE);
+    }
+
+    /** See {@link RawNode#writtenUpTo}. */
+    void writtenUpTo(long number, long index) {
         if (number > lastNumber) {
             throw new IllegalArgumentException(
                     "write " + number + " was never handed out; the last one is " + lastNumber);
@@ -103,9 +108,13 @@ final class WriteQueue {
         forgetOvertakenWrites();
         long durable = 0;
         while (!outstanding.isEmpty() && outstanding.getFirst().number <= number) {
-            durable = outstanding.removeFirst().lastIndex;
+            durable = outstanding.getFirst().lastIndex;
+            if (durable > index) {
+                break; // a later report completes this write
+            }
+            outstanding.removeFirst();
         }
-        tail.dropUpTo(durable);
+        tail.dropUpTo(Math.min(durable, index));
         // A snapshot holds only committed entries, so its term does not matter.
         if (number >= snapshotWrite && !hasNewSnapshot()) {
             snapshotWrite = NONE;

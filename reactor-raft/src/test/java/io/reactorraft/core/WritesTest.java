@@ -310,6 +310,33 @@ class WritesTest {
         assertThat(node.raw().durableCommitIndex()).isZero();
     }
 
+    @Test
+    void aWriteBecomesDurablePartByPart() {
+        TestNode node = node(config -> config);
+        node.raw().step(append("n2", "n1", 1, after(0, 0), 3, 1, 1, 1));
+        long number = write(node).number();
+        node.raw().writtenUpTo(number, 1);
+        assertThat(node.raw().durableCommitIndex()).isEqualTo(1);
+        node.raw().writtenUpTo(number, 2);
+        assertThat(node.raw().durableCommitIndex()).isEqualTo(2);
+        node.raw().written(number);
+        assertThat(node.raw().durableCommitIndex()).isEqualTo(3);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aPartialReportOfReplacedEntriesMakesNothingDurable(boolean isReplacementHandedOut) {
+        TestNode node = node(config -> config);
+        node.raw().step(append("n2", "n1", 2, after(0, 0), 0, 1, 1, 1));
+        Write first = write(node);
+        node.raw().step(append("n2", "n1", 2, after(1, 1), 2, 2));
+        if (isReplacementHandedOut) {
+            write(node);
+        }
+        node.raw().writtenUpTo(first.number(), 2);
+        assertThat(node.raw().durableCommitIndex()).isZero();
+    }
+
     /** The runtime puts writes together while the disk is busy, and reports only the last of them. */
     @Test
     void oneReportCoversAllWritesBeforeIt() {

@@ -43,6 +43,7 @@ public final class MemoryLog implements LogStore, LogView {
     private Mono<Void> reading = Mono.empty();
     private @Nullable RuntimeException failure;
     private boolean marksRefused;
+    private long fullAt = Long.MAX_VALUE;
     private String lacks = "";
     private long held;
     private long due;
@@ -105,6 +106,12 @@ public final class MemoryLog implements LogStore, LogView {
         } else {
             disk.makeRoom();
         }
+    }
+
+    /** The disk has room until the log reaches this index, and is then full. */
+    public void fillAt(long index) {
+        fullAt = index;
+        fill(false);
     }
 
     /** No entries are taken for lack of this. */
@@ -320,6 +327,9 @@ public final class MemoryLog implements LogStore, LogView {
                     RuntimeException broken = failure;
                     return inOrder(() -> {
                         claimed = state.equals(HardState.getDefaultInstance()) ? claimed : null;
+                        if (lastIndex() >= fullAt) {
+                            fill(true);
+                        }
                         return (broken == null ? store.append(groupId, state, appended) : Mono.<Void>error(broken))
                                 .doOnTerminate(() -> outstanding--);
                     });

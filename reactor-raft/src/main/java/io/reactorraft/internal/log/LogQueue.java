@@ -1,5 +1,6 @@
 package io.reactorraft.internal.log;
 
+import io.reactorraft.core.RawNode;
 import io.reactorraft.core.Write;
 import io.reactorraft.internal.apply.Applier;
 import io.reactorraft.internal.context.NodeContext;
@@ -127,13 +128,14 @@ public final class LogQueue {
      * Once a tick: writes the latest commit index, and what a full disk refused if there is room now. If there is none, it writes votes
      * alone.
      */
-    public void tick() {
+    public void tick(RawNode core) {
         writeNotice();
         if (refused.isEmpty() || outstanding > 0) {
             return;
         }
         refused.gather(waiting);
         waiting.clear();
+        refused.reportDurablePart(core::writtenUpTo);
         if (!log.isFull() || refused.hasSnapshot()) {
             refusedFrom = NOTHING_REFUSED;
             handedTo = log.view(groupId).lastIndex();

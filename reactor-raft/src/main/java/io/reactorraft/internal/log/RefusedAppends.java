@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -66,6 +67,16 @@ final class RefusedAppends {
         fresh.clear();
         later.forEach(held::add);
         held.keepLatestResponses();
+    }
+
+    /**
+     * Tells the core that the log before the refused entries is durable. Call it after {@link #gather}. A retry may have
+     * filled the disk with its first parts, and only a snapshot of those entries can make room for the other parts.
+     */
+    void reportDurablePart(BiConsumer<Long, Long> writtenUpTo) {
+        if (!hasSnapshot() && !held.entries().isEmpty()) {
+            writtenUpTo.accept(held.lastWrite(), held.entries().get(0).getIndex() - 1);
+        }
     }
 
     /** Takes all pieces, in order, to be written again. */

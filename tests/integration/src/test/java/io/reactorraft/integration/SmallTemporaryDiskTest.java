@@ -174,6 +174,22 @@ class SmallTemporaryDiskTest {
         await("end of the alarms", () -> nodes.stream().noneMatch(SmallTemporaryDiskTest::lacksRoom));
     }
 
+    @Test
+    void aFollowerCatchesUpOnMoreRefusedEntriesThanItsDiskHolds() throws Exception {
+        startThree();
+        Path file = disks.get(2).path().resolve("other");
+        Files.write(file.resolveSibling("kept"), new byte[16 << 20]);
+        Tmpfs.fill(file);
+        // These entries fit into the leader's window. With more entries, the leader would send a snapshot instead.
+        writes(1, 512 << 10, 1).retryWhen(RealNodes.patiently()).repeat(15).blockLast(SOON);
+        await("alarm", () -> lacksRoom(nodes.get(2)));
+        long end = nodes.get(0).status().commitIndex();
+
+        Files.delete(file);
+
+        await("end of the log", () -> nodes.get(2).status().appliedIndex() >= end);
+    }
+
     private static boolean lacksRoom(RaftNode<?, ?> node) {
         return node.status().alarms().stream().anyMatch(alarm -> alarm.kind() == Alarm.Kind.DISK_FULL);
     }

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A full disk costs its node the office and nobody an entry; with room on it all goes on. */
@@ -176,6 +177,46 @@ class FullDiskTest {
         assertThat(cluster.applied(full))
                 .containsExactly("kept 0", "kept 1", "kept 2", "kept 3")
                 .isEqualTo(cluster.applied(next));
+    }
+
+    /** Only applied entries can be compacted, which may be the only way to make room for the others. */
+    @ParameterizedTest
+    @CsvSource({"false, false", "true, false", "true, true"})
+    void refusedEntriesAreAppliedAsFarAsTheDiskTakesThem(boolean changesLeader, boolean restarts) {
+        VirtualCluster cluster = new VirtualCluster(95, 3).started();
+        cluster.pass(SECOND);
+        String leader = cluster.leader();
+        String full = cluster.follower();
+        cluster.log(full).fill(true);
+        String large = "x".repeat(RefusedAppends.MAX_PIECE_BYTES);
+        List<Long> indexes = IntStream.range(0, 6)
+                .mapToObj(i -> Told.of(cluster.node(leader).propose(i + large))
+                        .after(cluster)
+                        .value()
+                        .index())
+                .toList();
+        if (changesLeader) {
+            Told.of(cluster.node(leader).transferLeadership(third(cluster, leader, full)))
+                    .after(cluster)
+                    .value();
+        }
+
+        for (long end : indexes.subList(1, 4)) {
+            cluster.log(full).fillAt(end);
+            cluster.pass(SECOND);
+            assertThat(cluster.log(full).lastIndex()).isEqualTo(end);
+            assertThat(cluster.node(full).status().appliedIndex()).isEqualTo(end);
+        }
+
+        cluster.log(full).fillAt(Long.MAX_VALUE);
+        if (restarts) {
+            cluster.kill(full);
+            cluster.start(full);
+        }
+        cluster.pass(Duration.ofSeconds(5));
+        assertThat(cluster.applied(full))
+                .map(command -> command.charAt(0))
+                .containsExactly('0', '1', '2', '3', '4', '5');
     }
 
     /** It would speak of the entries that the snapshot was to replace. */

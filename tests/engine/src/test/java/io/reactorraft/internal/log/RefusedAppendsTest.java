@@ -6,12 +6,36 @@ import com.google.protobuf.ByteString;
 import io.reactorraft.MemoryLog;
 import io.reactorraft.proto.Entry;
 import io.reactorraft.proto.HardState;
+import io.reactorraft.proto.SnapshotMetadata;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import reactor.core.scheduler.Schedulers;
 
 class RefusedAppendsTest {
+
+    @Test
+    void theLogBeforeRefusedEntriesIsDurableOnlyOnceTheirSnapshotIsWritten() {
+        SnapshotMetadata snapshot =
+                SnapshotMetadata.newBuilder().setIndex(9).setTerm(1).build();
+        Entry next = Entry.newBuilder().setIndex(10).setTerm(1).build();
+        List<String> reports = new ArrayList<>();
+        BiConsumer<Long, Long> core = (write, index) -> reports.add("write " + write + " up to " + index);
+        RefusedAppends refused = new RefusedAppends("default", new MemoryLog(Schedulers.immediate(), "n1"));
+        refused.add(1, new LogPiece(snapshot, HardState.getDefaultInstance(), List.of(next), List.of()).completing(7));
+        refused.gather(List.of());
+        refused.reportDurablePart(core);
+        assertThat(reports).isEmpty();
+
+        LogPiece afterSnapshot = refused.take().get(1);
+        refused.add(3, afterSnapshot);
+        refused.gather(List.of());
+        refused.reportDurablePart(core);
+
+        assertThat(reports).containsExactly("write 7 up to 9");
+    }
 
     @Test
     void eachPartCommitsWhatItHolds() {
