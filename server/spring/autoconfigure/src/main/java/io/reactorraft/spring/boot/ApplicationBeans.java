@@ -52,8 +52,8 @@ class ApplicationBeans {
     }
 
     @Bean
-    static LeaderOnlyProcessor raftLeaderOnlyProcessor() {
-        return new LeaderOnlyProcessor();
+    static LeaderOnlyProcessor raftLeaderOnlyProcessor(ConfigurableListableBeanFactory beans) {
+        return new LeaderOnlyProcessor(beans);
     }
 
     @Bean

@@ -106,7 +106,7 @@ class CircularReferenceTest {
             AtomicInteger sent = new AtomicInteger();
             new ApplicationContextRunner()
                     .withAllowCircularReferences(true)
-                    .withBean(LeaderOnlyProcessor.class, LeaderOnlyProcessor::new)
+                    .withBean(LeaderOnlyProcessor.class)
                     .withBean(SettableLeadership.class, () -> leadership)
                     .withBean(AtomicInteger.class, () -> sent)
                     .withUserConfiguration(configuration)

@@ -20,7 +20,7 @@ class LeaderOnlyTest {
 
     private final SettableLeadership leadership = new SettableLeadership();
     private final ApplicationContextRunner runner = new ApplicationContextRunner()
-            .withBean(LeaderOnlyProcessor.class, LeaderOnlyProcessor::new)
+            .withBean(LeaderOnlyProcessor.class)
             .withBean(SettableLeadership.class, () -> leadership);
 
     static class Job {

@@ -3,8 +3,6 @@ package io.reactorraft.spring.boot.internal.leader;
 import io.reactorraft.spring.LeaderOnly;
 import io.reactorraft.spring.RaftLeadership;
 import java.util.List;
-import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.aop.framework.Advised;
@@ -14,7 +12,6 @@ import org.springframework.aop.framework.autoproxy.AbstractBeanFactoryAwareAdvis
 import org.springframework.aop.framework.autoproxy.AutoProxyUtils;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.aop.support.DefaultPointcutAdvisor;
-import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.FactoryBean;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -44,31 +41,25 @@ public final class LeaderOnlyProcessor extends AbstractBeanFactoryAwareAdvisingP
             ClassUtils.isPresent("org.mockito.Mockito", LeaderOnlyProcessor.class.getClassLoader());
 
     private final transient LeaderOnlyMethods methods = new LeaderOnlyMethods();
-    private transient @Nullable LeaderGuards guards;
-    private transient @Nullable ConfigurableListableBeanFactory beans;
-    private transient @Nullable EarlyProxies early;
+    private final transient ConfigurableListableBeanFactory beans;
+    private final transient EarlyProxies early;
+    private final transient LeaderGuards guards;
 
     /** Whether all singletons exist. A later bean registers its leaderships as soon as it is created. */
     private transient boolean isStarted;
 
-    public LeaderOnlyProcessor() {
+    public LeaderOnlyProcessor(ConfigurableListableBeanFactory beans) {
+        this.beans = beans;
+        this.early = new EarlyProxies(beans);
+        this.guards = new LeaderGuards(
+                SingletonSupplier.of(() -> beans.getBean(RaftLeadership.class)),
+                new LeadershipNames(new EmbeddedValueResolver(beans)),
+                () -> beans.getBeanProvider(NamedLeaderships.class).getIfAvailable());
+        advisor = new DefaultPointcutAdvisor(methods, new LeaderOnlyInterceptor(methods, guards));
         setProxyTargetClass(true);
         setBeforeExistingAdvisors(true);
         // With this order, the leadership of an @Async call is checked on the thread that runs the method.
         setOrder(LOWEST_PRECEDENCE - 1);
-    }
-
-    @Override
-    public void setBeanFactory(BeanFactory factory) {
-        super.setBeanFactory(factory);
-        beans = factory instanceof ConfigurableListableBeanFactory all ? all : null;
-        early = beans == null ? null : new EarlyProxies(beans);
-        LeaderGuards created = new LeaderGuards(
-                SingletonSupplier.of(() -> factory.getBean(RaftLeadership.class)),
-                new LeadershipNames(beans == null ? text -> text : new EmbeddedValueResolver(beans)),
-                () -> factory.getBeanProvider(NamedLeaderships.class).getIfAvailable());
-        guards = created;
-        advisor = new DefaultPointcutAdvisor(methods, new LeaderOnlyInterceptor(methods, created));
     }
 
     /** Returns whether the class has a {@link LeaderOnly} method with a schedule. */
@@ -82,7 +73,7 @@ public final class LeaderOnlyProcessor extends AbstractBeanFactoryAwareAdvisingP
 
     /** Returns the guards that all proxies of this processor share. */
     public LeaderGuards guards() {
-        return Objects.requireNonNull(guards, "the container has yet to give the processor its beans");
+        return guards;
     }
 
     @Override
@@ -93,7 +84,7 @@ public final class LeaderOnlyProcessor extends AbstractBeanFactoryAwareAdvisingP
     /** Creates the proxy early for a bean in a circular reference: see {@link EarlyProxies}. */
     @Override
     public Object getEarlyBeanReference(Object bean, String name) {
-        if (early == null || !methods.areIn(AopUtils.getTargetClass(bean))) {
+        if (!methods.areIn(AopUtils.getTargetClass(bean))) {
             return bean;
         }
         Object guarded = guard(bean, name);
@@ -103,7 +94,7 @@ public final class LeaderOnlyProcessor extends AbstractBeanFactoryAwareAdvisingP
 
     @Override
     public Object postProcessAfterInitialization(Object bean, String name) {
-        Object proxy = early == null ? null : early.of(bean, name);
+        Object proxy = early.of(bean, name);
         Object guarded = proxy == null ? guard(bean, name) : proxy;
         if (isStarted && !(bean instanceof AopInfrastructureBean)) {
             requireNames(AopUtils.getTargetClass(guarded));
@@ -131,25 +122,22 @@ public final class LeaderOnlyProcessor extends AbstractBeanFactoryAwareAdvisingP
 
     @Override
     public void afterSingletonsInstantiated() {
-        ConfigurableListableBeanFactory all = beans;
         isStarted = true;
-        if (all != null) {
-            all.getBeanNamesIterator().forEachRemaining(name -> check(all, name));
-        }
+        beans.getBeanNamesIterator().forEachRemaining(this::check);
     }
 
-    private void check(ConfigurableListableBeanFactory all, String name) {
-        Class<?> type = AutoProxyUtils.determineTargetClass(all, name);
-        if (type != null) {
-            requireNames(type);
-            warnOfOptionsWithoutEffect(all, methods.in(type));
-            methods.in(type).stream()
-                    .filter(marked -> marked.hasSchedule() && !isSchedulingOn(all))
-                    .forEach(marked -> LOG.warn(
-                            "{} is not scheduled, since the application lacks @EnableScheduling", marked.method()));
+    private void check(String name) {
+        Class<?> type = AutoProxyUtils.determineTargetClass(beans, name);
+        if (type == null) {
+            return;
         }
-        Object made =
-                type != null && methods.areIn(type) && all.containsSingleton(name) ? all.getSingleton(name) : null;
+        requireNames(type);
+        warnOfOptionsWithoutEffect(methods.in(type));
+        methods.in(type).stream()
+                .filter(marked -> marked.hasSchedule() && !isSchedulingOn())
+                .forEach(marked -> LOG.warn(
+                        "{} is not scheduled, since the application lacks @EnableScheduling", marked.method()));
+        Object made = methods.areIn(type) && beans.containsSingleton(name) ? beans.getSingleton(name) : null;
         if (made != null && !(made instanceof FactoryBean)) {
             requireGuard(made, name);
         }
@@ -159,11 +147,11 @@ public final class LeaderOnlyProcessor extends AbstractBeanFactoryAwareAdvisingP
      * Warns of job options on methods that are not remembered jobs. Options on a class are meant for the jobs of that
      * class, so its other methods cause no warning if the class has a job.
      */
-    private static void warnOfOptionsWithoutEffect(BeanFactory all, List<MarkedMethod> marked) {
+    private void warnOfOptionsWithoutEffect(List<MarkedMethod> marked) {
         boolean hasJobs = marked.stream().anyMatch(MarkedMethod::recurs);
         for (MarkedMethod each : marked) {
             String why = each.whyNotRemembered();
-            if (why == null && !all.containsBean(MEMORY)) {
+            if (why == null && !beans.containsBean(MEMORY)) {
                 why = "the group remembers no jobs. Set reactor-raft.jobs.memory=true";
             }
             if (why != null && each.hasJobOptions() && (each.isMarkedItself() || each.recurs() || !hasJobs)) {
@@ -177,23 +165,19 @@ public final class LeaderOnlyProcessor extends AbstractBeanFactoryAwareAdvisingP
 
     /** Registers the leaderships of a class. This must wait for the singletons, since named leaderships need beans. */
     private void requireNames(Class<?> type) {
-        methods.in(type).forEach(marked -> guards().require(marked, isSwitchedOn(marked)));
+        methods.in(type).forEach(marked -> guards.require(marked, isSwitchedOn(marked)));
     }
 
     private boolean isSwitchedOn(MarkedMethod marked) {
-        ConfigurableListableBeanFactory all = beans;
         try {
-            return all != null
-                    && marked.hasSchedule()
-                    && isSchedulingOn(all)
-                    && marked.isSwitchedOn(new EmbeddedValueResolver(all));
+            return marked.hasSchedule() && isSchedulingOn() && marked.isSwitchedOn(new EmbeddedValueResolver(beans));
         } catch (IllegalArgumentException unresolved) {
             return false; // Spring refuses such a bean once it is made
         }
     }
 
-    private static boolean isSchedulingOn(ConfigurableListableBeanFactory all) {
-        return all.getBeanNamesForType(ScheduledAnnotationBeanPostProcessor.class, true, false).length > 0;
+    private boolean isSchedulingOn() {
+        return beans.getBeanNamesForType(ScheduledAnnotationBeanPostProcessor.class, true, false).length > 0;
     }
 
     private void requireGuard(Object bean, String name) {

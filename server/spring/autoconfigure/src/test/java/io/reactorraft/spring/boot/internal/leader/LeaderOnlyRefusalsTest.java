@@ -38,7 +38,7 @@ import reactor.core.publisher.Mono;
 class LeaderOnlyRefusalsTest {
     private final SettableLeadership leadership = new SettableLeadership();
     private final ApplicationContextRunner runner = new ApplicationContextRunner()
-            .withBean(LeaderOnlyProcessor.class, LeaderOnlyProcessor::new)
+            .withBean(LeaderOnlyProcessor.class)
             .withBean(SettableLeadership.class, () -> leadership);
 
     static class Work {

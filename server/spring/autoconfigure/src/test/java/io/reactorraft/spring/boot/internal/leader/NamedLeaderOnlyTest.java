@@ -31,7 +31,7 @@ class NamedLeaderOnlyTest {
     private final Map<String, Seat> seats = new ConcurrentHashMap<>();
     private final SettableLeadership group = new SettableLeadership();
     private final ApplicationContextRunner withoutLibrary = new ApplicationContextRunner()
-            .withBean(LeaderOnlyProcessor.class, LeaderOnlyProcessor::new)
+            .withBean(LeaderOnlyProcessor.class)
             .withBean(SettableLeadership.class, () -> group);
     private final ApplicationContextRunner runner = withoutLibrary
             .withBean(
