@@ -6,6 +6,7 @@ import io.reactorraft.spring.boot.internal.leader.LeaderGuards;
 import io.reactorraft.spring.boot.internal.leader.LeaderOnlyMethods;
 import io.reactorraft.spring.boot.internal.leader.LeaderOnlyProcessor;
 import io.reactorraft.spring.boot.internal.leader.MarkedMethod;
+import io.reactorraft.spring.boot.internal.runs.ThreadLocals;
 import io.reactorraft.spring.boot.internal.schedules.JobOptions;
 import io.reactorraft.spring.boot.internal.schedules.JobRegistrar;
 import io.reactorraft.spring.boot.internal.schedules.ScheduledMethod;
@@ -72,16 +73,12 @@ public final class JobSchedulingProcessor extends ScheduledAnnotationBeanPostPro
 
     @Override
     public Object postProcessAfterInitialization(Object bean, String beanName) {
-        String outer = currentBeanName.get(); // an expression in an annotation may make another bean
-        currentBeanName.set(beanName);
+        // Calls may nest, because an expression in an annotation may make another bean.
+        Runnable leave = ThreadLocals.enter(currentBeanName, beanName);
         try {
             return Objects.requireNonNull(super.postProcessAfterInitialization(bean, beanName));
         } finally {
-            if (outer == null) {
-                currentBeanName.remove();
-            } else {
-                currentBeanName.set(outer);
-            }
+            leave.run();
         }
     }
 

@@ -3,6 +3,7 @@ package io.reactorraft.spring.boot.internal.leader;
 import io.reactorraft.coordination.Firing;
 import io.reactorraft.coordination.leadership.HeldLeadership;
 import io.reactorraft.spring.boot.internal.runs.ThreadFiring;
+import io.reactorraft.spring.boot.internal.runs.ThreadLocals;
 import java.lang.reflect.Method;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -43,18 +44,13 @@ public record ClaimedRun(Firing firing, @Nullable Method method, HeldLeadership 
 
     /** Calls the body with this run and its firing set on the current thread. */
     public @Nullable Object call(Callable<@Nullable Object> body) throws Exception {
-        ClaimedRun before = CURRENT.get();
-        CURRENT.set(this);
-        Runnable leave = ThreadFiring.enter(firing);
+        Runnable leaveRun = ThreadLocals.enter(CURRENT, this);
+        Runnable leaveFiring = ThreadFiring.enter(firing);
         try {
             return calls.run(body);
         } finally {
-            leave.run();
-            if (before == null) {
-                CURRENT.remove();
-            } else {
-                CURRENT.set(before);
-            }
+            leaveFiring.run();
+            leaveRun.run();
         }
     }
 }

@@ -44,8 +44,7 @@ public final class ReactorTasks {
             Schedulers.onScheduleHook(ReactorTasks.class.getName(), ReactorTasks::follow);
             isHooked = true;
         }
-        ReactorTasks outer = CURRENT.get();
-        CURRENT.set(this);
+        Runnable leave = ThreadLocals.enter(CURRENT, this);
         CompletableFuture<Void> ended = new CompletableFuture<>();
         running.putIfAbsent(Thread.currentThread(), ended);
         try {
@@ -59,11 +58,7 @@ public final class ReactorTasks {
         } finally {
             running.remove(Thread.currentThread(), ended);
             ended.complete(null);
-            if (outer == null) {
-                CURRENT.remove();
-            } else {
-                CURRENT.set(outer);
-            }
+            leave.run();
         }
     }
 

@@ -23,9 +23,7 @@ public final class ThreadFiring {
      * run when the work is over.
      */
     public static Runnable enter(Firing firing) {
-        Firing before = CURRENT.get();
-        CURRENT.set(firing);
-        return before == null ? CURRENT::remove : () -> CURRENT.set(before);
+        return ThreadLocals.enter(CURRENT, firing);
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.reactorraft.spring.boot.internal.schedules;
 
+import io.reactorraft.spring.boot.internal.runs.ThreadLocals;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -50,16 +51,11 @@ public final class JobRegistrar extends ScheduledTaskRegistrar {
 
     /** Runs {@code spring}, and offers each task that it registers on this thread to {@code annotation}. */
     public void read(Reading annotation, Runnable spring) {
-        Reading outer = READING.get();
-        READING.set(annotation);
+        Runnable leave = ThreadLocals.enter(READING, annotation);
         try {
             spring.run();
         } finally {
-            if (outer == null) {
-                READING.remove();
-            } else {
-                READING.set(outer);
-            }
+            leave.run();
         }
     }
 
