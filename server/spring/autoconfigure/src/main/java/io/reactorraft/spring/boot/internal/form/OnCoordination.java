@@ -1,9 +1,7 @@
 package io.reactorraft.spring.boot.internal.form;
 
 import org.springframework.boot.autoconfigure.condition.ConditionOutcome;
-import org.springframework.boot.autoconfigure.condition.SpringBootCondition;
 import org.springframework.context.annotation.ConditionContext;
-import org.springframework.context.annotation.ConfigurationCondition;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 
 /**
@@ -11,15 +9,10 @@ import org.springframework.core.type.AnnotatedTypeMetadata;
  * their library. But their part prevents the rollback of a group with fixed members, so such a group has to ask for the
  * part.
  */
-public final class OnCoordination extends SpringBootCondition implements ConfigurationCondition {
+public final class OnCoordination extends LateCondition {
 
     /** In {@code reactor-raft-coordination-marker}, which the library brings and the starters exclude. */
     public static final String MARKER = "META-INF/reactor-raft/coordination-declared";
-
-    @Override
-    public ConfigurationPhase getConfigurationPhase() {
-        return ConfigurationPhase.REGISTER_BEAN;
-    }
 
     @Override
     public ConditionOutcome getMatchOutcome(ConditionContext context, AnnotatedTypeMetadata metadata) {

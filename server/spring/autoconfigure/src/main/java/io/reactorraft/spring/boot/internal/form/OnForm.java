@@ -2,22 +2,15 @@ package io.reactorraft.spring.boot.internal.form;
 
 import java.util.Set;
 import org.springframework.boot.autoconfigure.condition.ConditionOutcome;
-import org.springframework.boot.autoconfigure.condition.SpringBootCondition;
 import org.springframework.context.annotation.ConditionContext;
-import org.springframework.context.annotation.ConfigurationCondition;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 
-/** Conditions on the {@link Form}. They are asked once the application's own beans are defined, since a bean may choose the form. */
-public abstract class OnForm extends SpringBootCondition implements ConfigurationCondition {
+/** Conditions on the {@link Form}. */
+public abstract class OnForm extends LateCondition {
     private final Set<Form> wanted;
 
     private OnForm(Form... wanted) {
         this.wanted = Set.of(wanted);
-    }
-
-    @Override
-    public ConfigurationPhase getConfigurationPhase() {
-        return ConfigurationPhase.REGISTER_BEAN;
     }
 
     @Override

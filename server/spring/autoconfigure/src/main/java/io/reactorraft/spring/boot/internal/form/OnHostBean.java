@@ -9,22 +9,15 @@ import java.util.stream.Stream;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.config.DependencyDescriptor;
 import org.springframework.boot.autoconfigure.condition.ConditionOutcome;
-import org.springframework.boot.autoconfigure.condition.SpringBootCondition;
 import org.springframework.context.annotation.ConditionContext;
-import org.springframework.context.annotation.ConfigurationCondition;
 import org.springframework.core.env.Environment;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 import org.springframework.util.ReflectionUtils;
 
 /** A condition that matches if the application has one {@code RaftHost} bean, or prefers one of several. Makes no bean. */
-public final class OnHostBean extends SpringBootCondition implements ConfigurationCondition {
+public final class OnHostBean extends LateCondition {
     /** Stands for the places where the starter injects these beans. */
     private record Injected(RaftHost host, RaftNode<?, ?> node) {}
-
-    @Override
-    public ConfigurationPhase getConfigurationPhase() {
-        return ConfigurationPhase.REGISTER_BEAN;
-    }
 
     @Override
     public ConditionOutcome getMatchOutcome(ConditionContext context, AnnotatedTypeMetadata metadata) {
