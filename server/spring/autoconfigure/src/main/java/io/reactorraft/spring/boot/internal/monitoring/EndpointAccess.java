@@ -70,9 +70,9 @@ public record EndpointAccess(String id, Level level) {
 
     /** The answer to a write that is not allowed. Its status is that of Spring Boot for an operation that it hides. */
     public WebEndpointResponse<Map<String, Object>> refusal() {
-        return new WebEndpointResponse<>(
-                Map.of("reason", "the endpoint is read-only: see management.endpoint." + id + ".access"),
-                WebEndpointResponse.STATUS_NOT_FOUND);
+        return EndpointAnswers.refusal(
+                WebEndpointResponse.STATUS_NOT_FOUND,
+                "the endpoint is read-only: see management.endpoint." + id + ".access");
     }
 
     /** For an endpoint that is exposed. {@code writes} says what its callers can do. */

@@ -13,14 +13,16 @@ final class EndpointAnswers {
     /** Only this status means that a failed request may have been carried out. */
     private static final int UNKNOWN_OUTCOME = 504;
 
+    /** The node and the group's requests give up earlier. */
+    private static final Duration MAX_DURATION = Duration.ofMinutes(5);
+
     private EndpointAnswers() {}
 
-    static WebEndpointResponse<Map<String, Object>> await(
-            Mono<WebEndpointResponse<Map<String, Object>>> request, Duration longest) {
+    static WebEndpointResponse<Map<String, Object>> await(Mono<WebEndpointResponse<Map<String, Object>>> request) {
         return request.onErrorResume(
                         failed -> failed instanceof RaftException || failed instanceof IllegalArgumentException,
                         failed -> Mono.just(refusal(status(failed), String.valueOf(failed.getMessage()))))
-                .blockOptional(longest)
+                .blockOptional(MAX_DURATION)
                 .orElseThrow();
     }
 

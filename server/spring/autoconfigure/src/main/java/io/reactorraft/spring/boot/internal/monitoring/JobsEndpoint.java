@@ -3,7 +3,6 @@ package io.reactorraft.spring.boot.internal.monitoring;
 import static io.reactorraft.spring.boot.internal.monitoring.EndpointAnswers.refusal;
 
 import io.reactorraft.coordination.CoordinationAdmin;
-import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -27,9 +26,6 @@ import reactor.core.publisher.Mono;
 public final class JobsEndpoint {
     private static final Logger LOG = LoggerFactory.getLogger(JobsEndpoint.class);
 
-    /** The group's requests give up earlier. */
-    private static final Duration MAX_DURATION = Duration.ofMinutes(5);
-
     private final Supplier<CoordinationAdmin> admin;
     private final boolean hasMemory;
     private final EndpointAccess access;
@@ -45,7 +41,7 @@ public final class JobsEndpoint {
     @ReadOperation
     public WebEndpointResponse<Map<String, Object>> list(@org.springframework.lang.Nullable @Nullable String after) {
         CoordinationAdmin group = admin.get();
-        return answer(Mono.zip(
+        return EndpointAnswers.await(Mono.zip(
                         after == null ? group.jobs() : group.jobsAfter(after),
                         group.locks(),
                         group.leaderships(),
@@ -87,17 +83,12 @@ public final class JobsEndpoint {
                 oneLine(name),
                 reason == null ? "" : ": " + oneLine(reason));
         String missing = action.equals("free") ? "nobody holds the lock '" : "the group remembers no job '";
-        return answer(request.map(found -> found
+        return EndpointAnswers.await(request.map(found -> found
                 ? new WebEndpointResponse<>(Map.<String, Object>of("action", action, "name", name))
                 : refusal(WebEndpointResponse.STATUS_NOT_FOUND, missing + name + "'")));
     }
 
     private static String oneLine(String text) {
         return text.replaceAll("[\\p{Cc}\\u2028\\u2029]", "?");
-    }
-
-    private static WebEndpointResponse<Map<String, Object>> answer(
-            Mono<WebEndpointResponse<Map<String, Object>>> request) {
-        return EndpointAnswers.await(request, MAX_DURATION);
     }
 }

@@ -13,7 +13,6 @@ import io.reactorraft.RaftStatus;
 import io.reactorraft.RaftVersion;
 import io.reactorraft.SnapshotMeta;
 import io.reactorraft.spring.boot.internal.discovery.DiscoveryReport;
-import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -43,9 +42,6 @@ import reactor.core.publisher.Mono;
 @WebEndpoint(id = "raft")
 public final class RaftEndpoint {
     private static final Logger LOG = LoggerFactory.getLogger(RaftEndpoint.class);
-
-    /** The node itself gives up earlier. */
-    private static final Duration MAX_DURATION = Duration.ofMinutes(5);
 
     private final RaftNode<?, ?> node;
     private final @Nullable RaftHost host;
@@ -256,6 +252,6 @@ public final class RaftEndpoint {
     }
 
     private static WebEndpointResponse<Map<String, Object>> answer(Supplier<Mono<Map<String, Object>>> request) {
-        return EndpointAnswers.await(Mono.defer(request).map(WebEndpointResponse::new), MAX_DURATION);
+        return EndpointAnswers.await(Mono.defer(request).map(WebEndpointResponse::new));
     }
 }
