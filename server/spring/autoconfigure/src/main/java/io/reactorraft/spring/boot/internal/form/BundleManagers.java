@@ -61,20 +61,18 @@ public final class BundleManagers {
     private static SslBundle requireMember(String name, SslBundle bundle) {
         SslStoreBundle stores = bundle.getStores();
         if (stores != SslStoreBundle.NONE && stores.getTrustStore() == null) {
-            throw new InvalidRaftPropertyException(
+            throw InvalidRaftPropertyException.of(
                     BUNDLE,
                     "the SSL bundle '" + name + "' does not say which authorities the members trust",
                     "Add a trust store to the bundle, for instance spring.ssl.bundle.pem." + name
-                            + ".truststore.certificate, with the authority that issues the members' certificates.",
-                    null);
+                            + ".truststore.certificate, with the authority that issues the members' certificates.");
         }
         if (stores != SslStoreBundle.NONE && !hasKey(stores.getKeyStore())) {
-            throw new InvalidRaftPropertyException(
+            throw InvalidRaftPropertyException.of(
                     BUNDLE,
                     "the SSL bundle '" + name + "' has no private key, so no other member would accept this one",
                     "Add this member's certificate and key to the bundle, for instance as spring.ssl.bundle.pem." + name
-                            + ".keystore.certificate and spring.ssl.bundle.pem." + name + ".keystore.private-key.",
-                    null);
+                            + ".keystore.certificate and spring.ssl.bundle.pem." + name + ".keystore.private-key.");
         }
         return bundle;
     }

@@ -91,12 +91,11 @@ record MemberAddresses(
         }
         boolean founds = members.stream().anyMatch(member -> member.startsWith(id.trim() + "="));
         if (!founds && seeds.isEmpty()) {
-            throw new InvalidRaftPropertyException(
+            throw InvalidRaftPropertyException.of(
                     ID,
                     "'" + id + "' is not among the members " + String.join(", ", members),
                     "Set " + ID + " to the id of one of " + MEMBERS + ", or add this node to that list on every member"
-                            + " before the bootstrap. To join a group that exists, set reactor-raft.join.",
-                    null);
+                            + " before the bootstrap. To join a group that exists, set reactor-raft.join.");
         }
         return new MemberAddresses(id.trim(), members, seeds, tidy(properties.address()), tidy(properties.listen()));
     }
@@ -123,29 +122,27 @@ record MemberAddresses(
     /** The pods {@code orders-0}, {@code orders-1} … are the founders; pods with a higher number join them. */
     private static MemberAddresses ofStatefulSet(RaftProperties properties, String service, Supplier<String> hostName) {
         if (!properties.members().isEmpty()) {
-            throw new InvalidRaftPropertyException(
+            throw InvalidRaftPropertyException.of(
                     MEMBERS,
                     "the initial members are given twice, here and by reactor-raft.dns.service",
-                    "Remove one of the two.",
-                    null);
+                    "Remove one of the two.");
         }
         RaftProperties.Dns dns = properties.dns();
         if (dns.founders() < 1) {
-            throw new InvalidRaftPropertyException(
-                    "reactor-raft.dns.founders", "a group has at least one initial member", "Set it to 3 or 5.", null);
+            throw InvalidRaftPropertyException.of(
+                    "reactor-raft.dns.founders", "a group has at least one initial member", "Set it to 3 or 5.");
         }
         String id = properties.id() == null || properties.id().isBlank()
                 ? hostName.get()
                 : properties.id().trim();
         Matcher name = ORDINAL.matcher(id);
         if (!name.matches()) {
-            throw new InvalidRaftPropertyException(
+            throw InvalidRaftPropertyException.of(
                     ID,
                     "with reactor-raft.dns.service, an id ends with a number, as that of a StatefulSet's pod does; got '"
                             + id + "'",
                     "Run the application in a StatefulSet, set " + ID
-                            + " to the name of its pod, or list the members in " + MEMBERS + ".",
-                    null);
+                            + " to the name of its pod, or list the members in " + MEMBERS + ".");
         }
         List<String> hosts = IntStream.range(0, dns.founders())
                 .mapToObj(number -> name.group(1) + "-" + number + "." + service)
@@ -176,6 +173,6 @@ record MemberAddresses(
     }
 
     static InvalidRaftPropertyException missing(String property, String reason, String action) {
-        return new InvalidRaftPropertyException(property, "is not set: " + reason, action, null);
+        return InvalidRaftPropertyException.of(property, "is not set: " + reason, action);
     }
 }

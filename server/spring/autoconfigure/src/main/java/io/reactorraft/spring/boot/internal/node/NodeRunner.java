@@ -76,12 +76,11 @@ public final class NodeRunner extends Runner {
             @Nullable GroupOutlook outlook,
             Consumer<@Nullable Throwable> endedByItself) {
         if (node.status() == null) { // that of a mock
-            throw new InvalidRaftPropertyException(
+            throw InvalidRaftPropertyException.of(
                     "reactor-raft.enabled",
                     "the bean of type RaftNode is a mock, which cannot start",
                     "Put @AutoConfigureTestRaft on the test, from reactor-raft-spring-boot-starter-test: its node works in memory."
-                            + " Or set reactor-raft.enabled=false for the test.",
-                    null);
+                            + " Or set reactor-raft.enabled=false for the test.");
         }
         this.node = node;
         this.timeouts = timeouts;
@@ -125,13 +124,12 @@ public final class NodeRunner extends Runner {
 
     private InvalidRaftPropertyException noGroup() {
         Object reason = health().details().getOrDefault("reason", "the node has not caught up");
-        return new InvalidRaftPropertyException(
+        return InvalidRaftPropertyException.of(
                 "reactor-raft.start-timeout",
                 "a bean has waited for the group for " + timeouts.start() + " while it was made: " + reason,
                 (hasStore() ? "Remove that cause" : "Start the other members at the same time")
                         + ", or let the bean wait after the start, in an ApplicationRunner."
-                        + " On a laptop, set " + Form.STANDALONE_PROPERTY + "=true.",
-                null);
+                        + " On a laptop, set " + Form.STANDALONE_PROPERTY + "=true.");
     }
 
     private void opened() {
@@ -175,11 +173,10 @@ public final class NodeRunner extends Runner {
                 .timeout(timeouts.start(), Mono.just(false))
                 .block();
         if (!Boolean.TRUE.equals(inTime)) {
-            throw new InvalidRaftPropertyException(
+            throw InvalidRaftPropertyException.of(
                     "reactor-raft.start-timeout",
                     "the node has not started within " + timeouts.start(),
-                    "Look in the log for what it does. If it reads back a long log, give it more time.",
-                    null);
+                    "Look in the log for what it does. If it reads back a long log, give it more time.");
         }
         node.closed().subscribe(this::ended, this::failed);
     }

@@ -29,12 +29,11 @@ public record RecoveryProperties(@Nullable String forceNewCluster) {
         }
         Matcher asked = SURVIVOR.matcher(forceNewCluster.strip());
         if (!asked.matches()) {
-            throw new InvalidRaftPropertyException(
+            throw InvalidRaftPropertyException.of(
                     FORCE,
                     "'" + forceNewCluster + "' is not ID@LASTINDEX",
                     "Set it to the id of the survivor and the end of its log, for instance n1@4711. The survivor's log and"
-                            + " GET /actuator/raft show that index.",
-                    null);
+                            + " GET /actuator/raft show that index.");
         }
         builder.forceNewCluster(asked.group(1), Long.parseLong(asked.group(2)), LOG::warn);
     }
