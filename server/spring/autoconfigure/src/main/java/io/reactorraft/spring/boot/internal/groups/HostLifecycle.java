@@ -72,10 +72,7 @@ public final class HostLifecycle extends LeadershipLifecycle implements Applicat
 
     /** If a handover fails, the stop of the host tries again. */
     private static Mono<?> handOver(RaftNode<?, ?> node) {
-        return node.prepareToStop()
-                .then(Mono.defer(
-                        () -> node.status().leadership().leading() ? Handover.toBestVoter(node) : Mono.empty()))
-                .onErrorComplete();
+        return node.prepareToStop().then(Handover.ifLeading(node)).onErrorComplete();
     }
 
     /** Before the application's own runners. */

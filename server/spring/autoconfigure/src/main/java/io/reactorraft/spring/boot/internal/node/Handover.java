@@ -29,6 +29,11 @@ public final class Handover {
                 .then();
     }
 
+    /** As {@link #toBestVoter}, but completes empty if the node does not lead at the subscription. */
+    public static Mono<Leadership> ifLeading(RaftNode<?, ?> node) {
+        return Mono.defer(() -> node.status().leadership().leading() ? toBestVoter(node) : Mono.empty());
+    }
+
     /**
      * To the best voter that the leader does not refuse: by priority, and then by its log. Completes empty if there is none that could
      * lead. The status may be a second old, so an obstacle there only puts a voter last.

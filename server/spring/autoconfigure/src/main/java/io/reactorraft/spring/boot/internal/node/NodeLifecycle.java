@@ -78,8 +78,7 @@ public final class NodeLifecycle extends LeadershipLifecycle {
     private Mono<Void> handOver() {
         node.prepareToStop().subscribe();
         shutdown.beforeNodeStops(leaving::awaitLastCalls);
-        Mono<Void> handover = Mono.defer(
-                        () -> node.status().leadership().leading() ? Handover.toBestVoter(node) : Mono.empty())
+        Mono<Void> handover = Handover.ifLeading(node)
                 .doOnError(error -> LOG.info("Leadership is handed over when the node stops: {}", error.getMessage()))
                 .onErrorComplete()
                 .then();
