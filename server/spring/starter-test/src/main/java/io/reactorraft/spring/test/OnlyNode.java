@@ -27,9 +27,4 @@ final class OnlyNode implements BeanDefinitionRegistryPostProcessor {
             registry.registerAlias(name, "raftNode");
         }
     }
-
-    @Override
-    public void postProcessBeanFactory(ConfigurableListableBeanFactory beans) {
-        // The definitions are all that it changes.
-    }
 }

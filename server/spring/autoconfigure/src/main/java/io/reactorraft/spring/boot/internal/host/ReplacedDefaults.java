@@ -114,7 +114,4 @@ public final class ReplacedDefaults implements BeanDefinitionRegistryPostProcess
             }
         });
     }
-
-    @Override
-    public void postProcessBeanFactory(ConfigurableListableBeanFactory beans) {}
 }

@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.core.CoroutinesUtils;
+import org.springframework.core.KotlinDetector;
 import org.springframework.core.ReactiveAdapter;
 import org.springframework.scheduling.support.DefaultScheduledTaskObservationConvention;
 import org.springframework.scheduling.support.ScheduledTaskObservationContext;
@@ -59,7 +60,7 @@ record ReactiveMethod(
 
     private Publisher<?> invoke() {
         Method method = scheduled.method();
-        if (LeaderOnlyMethods.isSuspending(method)) {
+        if (KotlinDetector.isSuspendingFunction(method)) {
             return CoroutinesUtils.invokeSuspendingFunction(method, scheduled.bean(), new Object[1]);
         }
         Method invocable =

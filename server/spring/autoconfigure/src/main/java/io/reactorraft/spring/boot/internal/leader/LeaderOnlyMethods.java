@@ -213,7 +213,7 @@ public final class LeaderOnlyMethods extends StaticMethodMatcherPointcut {
         ReactiveAdapter adapter = adapter(result);
         boolean isFitting =
                 adapter == null || (adapter.supportsEmpty() && result.isInstance(adapter.fromPublisher(Flux.empty())));
-        if (isSuspending(method)
+        if (KotlinDetector.isSuspendingFunction(method)
                 && !ClassUtils.isPresent(COROUTINES_BRIDGE, LeaderOnlyMethods.class.getClassLoader())) {
             throw new IllegalStateException("@LeaderOnly on the suspending function " + method
                     + " needs the library kotlinx-coroutines-reactor: add it to the dependencies of the application");
@@ -245,14 +245,10 @@ public final class LeaderOnlyMethods extends StaticMethodMatcherPointcut {
      * and back.
      */
     public static Class<?> resultOf(Method method) {
-        if (!isSuspending(method)) {
+        if (!KotlinDetector.isSuspendingFunction(method)) {
             return method.getReturnType();
         }
         return new MethodParameter(method, -1).getParameterType().getName().equals(FLOW) ? Flux.class : Mono.class;
-    }
-
-    public static boolean isSuspending(Method method) {
-        return KotlinDetector.isSuspendingFunction(method);
     }
 
     /**

@@ -46,6 +46,7 @@ record MemberAddresses(
             To run this application without a Raft node, set reactor-raft.enabled=false.""";
     private static final Pattern ORDINAL = Pattern.compile("(.+)-(\\d{1,9})");
 
+    /** @param hostName the name of this pod */
     static MemberAddresses of(RaftProperties properties, Environment environment, Supplier<String> hostName) {
         String service = properties.dns().service();
         return service == null || service.isBlank()
@@ -164,12 +165,6 @@ record MemberAddresses(
                 address == null ? id + "." + service + ":" + dns.port() : address,
                 // A pod's own name may resolve only once the pod is ready.
                 listen == null ? "0.0.0.0:" + dns.port() : listen);
-    }
-
-    /** The name of this pod. */
-    static String hostName(Map<String, String> environment) {
-        String name = environment.get("HOSTNAME");
-        return name == null ? "" : name;
     }
 
     static InvalidRaftPropertyException missing(String property, String reason, String action) {

@@ -32,8 +32,8 @@ public final class NodeAssembly {
     }
 
     public RaftNodeBuilder<?, ?> withFixedMembers(@Nullable StateMachine<?, ?> stateMachine) {
-        MemberAddresses addresses =
-                MemberAddresses.of(properties, environment, () -> MemberAddresses.hostName(System.getenv()));
+        MemberAddresses addresses = MemberAddresses.of(
+                properties, environment, () -> System.getenv().getOrDefault("HOSTNAME", ""));
         RaftNodeBuilder<?, ?> builder = stateMachine == null
                 ? RaftNode.builder(addresses.id())
                 : RaftNode.builder(addresses.id(), stateMachine);
