@@ -71,20 +71,12 @@ public final class Operations {
 
     /** The key of this text, which is checked. */
     public static Key key(ByteString bytes) {
-        try {
-            return new Key(bytes);
-        } catch (IllegalArgumentException refused) {
-            throw Problem.invalid("key", String.valueOf(refused.getMessage()));
-        }
+        return Problem.checked("key", () -> new Key(bytes));
     }
 
     /** The prefix of this text, which is checked. Without a text, it is that of all keys. */
     public static ByteString prefix(@Nullable String text) {
-        try {
-            return Key.prefix(text == null ? "" : text);
-        } catch (IllegalArgumentException refused) {
-            throw Problem.invalid("prefix", String.valueOf(refused.getMessage()));
-        }
+        return Problem.checked("prefix", () -> Key.prefix(text == null ? "" : text));
     }
 
     /** How fresh a read has to be; linearizable unless said. */
@@ -116,11 +108,7 @@ public final class Operations {
         if (idempotencyKey == null) {
             return change;
         }
-        try {
-            return Commands.once(IdempotencyKey.parse(idempotencyKey), change);
-        } catch (IllegalArgumentException refused) {
-            throw Problem.invalid("Idempotency-Key", String.valueOf(refused.getMessage()));
-        }
+        return Commands.once(Problem.checked("Idempotency-Key", () -> IdempotencyKey.parse(idempotencyKey)), change);
     }
 
     /** The store, as fresh or as old as asked for. */

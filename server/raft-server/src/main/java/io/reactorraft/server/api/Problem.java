@@ -2,6 +2,7 @@ package io.reactorraft.server.api;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.time.Duration;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,6 +51,15 @@ public final class Problem extends RuntimeException {
     /** The request is wrong at {@code field}: a header, a query parameter or a part of the path. */
     public static Problem invalid(String field, String detail) {
         return new Problem(ProblemType.INVALID, detail, new Details(false, field, null, null, null, null));
+    }
+
+    /** Returns what {@code made} supplies. If it throws {@link IllegalArgumentException}, the request is {@link #invalid} at the field. */
+    public static <T> T checked(String field, Supplier<T> made) {
+        try {
+            return made.get();
+        } catch (IllegalArgumentException wrong) {
+            throw invalid(field, String.valueOf(wrong.getMessage()));
+        }
     }
 
     /** The condition failed; the key's revision, 0 where it has no value, tells what to compare with next. */

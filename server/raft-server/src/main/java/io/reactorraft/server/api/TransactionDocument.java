@@ -161,10 +161,6 @@ public final class TransactionDocument {
     }
 
     private static <T> T parsed(Fields object, String name, Function<String, T> parser) {
-        try {
-            return parser.apply(object.requiredText(name));
-        } catch (IllegalArgumentException wrong) {
-            throw Problem.invalid(object.path(name), String.valueOf(wrong.getMessage()));
-        }
+        return Problem.checked(object.path(name), () -> parser.apply(object.requiredText(name)));
     }
 }

@@ -22,7 +22,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import reactor.core.publisher.Mono;
 
@@ -95,7 +94,7 @@ record LockRoutes(RequestGate gate, PortAccess portAccess) {
                 .delayUntil(asked -> remembersCaller)
                 .flatMap(asked -> LockAnswers.within(
                                 exchange.remaining(),
-                                valid("time", () -> sessions.open(asked.client(), asked.time(), caller)))
+                                Problem.checked("time", () -> sessions.open(asked.client(), asked.time(), caller)))
                         .map(opened -> opened(exchange, opened.number(), asked.time())));
     }
 
@@ -153,9 +152,10 @@ record LockRoutes(RequestGate gate, PortAccess portAccess) {
         Query query = exchange.query();
         query.only(Set.of("session", "request", "wait"));
         Request request = request(exchange, kind, path);
-        valid("name", () -> LockNames.check(request.name())); // not for a release: an older member may have granted it
+        // A release skips this check, because an older member may have granted the name.
+        Problem.checked("name", () -> LockNames.check(request.name()));
         exchange.permit().require(Role.WRITE, request.name()); // a release needs only the session
-        Duration wait = valid("wait", () -> Durations.parseOrZero(query.one("wait", "0s")));
+        Duration wait = Problem.checked("wait", () -> Durations.parseOrZero(query.one("wait", "0s")));
         if (wait.compareTo(MAX_WAIT) > 0) {
             throw Problem.invalid("wait", "is at most " + MAX_WAIT.toHours() + "h: ask again after that");
         }
@@ -179,7 +179,7 @@ record LockRoutes(RequestGate gate, PortAccess portAccess) {
         long session = required(exchange, "session");
         long number = required(exchange, "request");
         String name = name(exchange, path);
-        return valid("name", () -> new Request(kind, name, session, number));
+        return Problem.checked("name", () -> new Request(kind, name, session, number));
     }
 
     private static long required(Exchange exchange, String parameter) {
@@ -196,14 +196,5 @@ record LockRoutes(RequestGate gate, PortAccess portAccess) {
             throw Problem.invalid("name", "must be UTF-8");
         }
         return name.toStringUtf8();
-    }
-
-    /** What refuses its arguments by an exception, whose message names the wrong one. */
-    static <T> T valid(String parameter, Supplier<T> made) {
-        try {
-            return made.get();
-        } catch (IllegalArgumentException wrong) {
-            throw Problem.invalid(parameter, String.valueOf(wrong.getMessage()));
-        }
     }
 }

@@ -151,11 +151,8 @@ record MembersRoutes(RequestGate gate) {
         if (learner != null && learner.equals(voter)) {
             throw Problem.invalid(where + "voter", "contradicts learner: a member is one or the other");
         }
-        try {
-            return new Member(id, address, Boolean.TRUE.equals(learner) || Boolean.FALSE.equals(voter), Map.of());
-        } catch (IllegalArgumentException wrong) {
-            throw Problem.invalid(where + "address", String.valueOf(wrong.getMessage()));
-        }
+        boolean learns = Boolean.TRUE.equals(learner) || Boolean.FALSE.equals(voter);
+        return Problem.checked(where + "address", () -> new Member(id, address, learns, Map.of()));
     }
 
     private static void requireObject(JsonNode body, String what) {

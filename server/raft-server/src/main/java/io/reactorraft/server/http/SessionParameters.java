@@ -37,7 +37,7 @@ record SessionParameters(String client, Duration time) {
                     "client", "has 1 to " + ClientSessions.MAX_NAME + " characters, got " + client.length());
         }
         String time = value("time", query, body, DEFAULT_TIME);
-        return new SessionParameters(client, LockRoutes.valid("time", () -> Durations.parse(time)));
+        return new SessionParameters(client, Problem.checked("time", () -> Durations.parse(time)));
     }
 
     private static String value(String name, Query query, JsonNode body, String otherwise) {

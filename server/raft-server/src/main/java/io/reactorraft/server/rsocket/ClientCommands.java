@@ -77,11 +77,7 @@ record ClientCommands(ClientSessions sessions, SessionSecret secret, AtomicRefer
 
     private Command opening(Open open) {
         Duration time = Duration.ofMillis(Integer.toUnsignedLong(open.getSessionMillis()));
-        try {
-            return sessions.opening(open.getInstance(), time, secret.caller());
-        } catch (IllegalArgumentException wrong) {
-            throw Problem.invalid("open", String.valueOf(wrong.getMessage()));
-        }
+        return Problem.checked("open", () -> sessions.opening(open.getInstance(), time, secret.caller()));
     }
 
     private static long endedByOwner(End end) {
