@@ -9,7 +9,6 @@ import io.reactorraft.server.metrics.ServerMetrics;
 import io.reactorraft.spi.RaftSchedulers;
 import java.time.Duration;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import reactor.core.publisher.Mono;
 import reactor.netty.http.server.HttpServerResponse;
@@ -40,8 +39,7 @@ final class BackupRoute {
 
     private Mono<Reply> get(Exchange exchange) {
         Replica replica = gate.pass();
-        Query query = exchange.query();
-        query.only(Set.of("consistency"));
+        Query query = exchange.parameters("consistency");
         Consistency consistency = Operations.consistency(query.one("consistency"));
         if (running.get() >= MAX_BACKUPS) {
             throw tooMany();

@@ -154,14 +154,27 @@ final class Exchange {
         return authority;
     }
 
+    /** The query, whatever parameters it has. */
     Query query() {
         return new Query(rawQuery);
+    }
+
+    /** The query of a route that takes these parameters. Any other parameter is refused. */
+    Query parameters(String... known) {
+        Query query = query();
+        query.only(Set.of(known));
+        return query;
+    }
+
+    /** For a route that takes no parameters. */
+    void refuseParameters() {
+        query().only(Set.of());
     }
 
     /** The replica, for a request that takes no parameters; any in its query are refused. */
     Replica pass(RequestGate gate) {
         Replica replica = gate.pass();
-        query().only(Set.of());
+        refuseParameters();
         return replica;
     }
 

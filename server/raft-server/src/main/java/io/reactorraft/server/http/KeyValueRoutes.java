@@ -24,7 +24,6 @@ import io.reactorraft.server.api.Warnings;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
@@ -53,8 +52,7 @@ record KeyValueRoutes(RequestGate gate, PortAccess portAccess) {
         Replica replica = gate.pass();
         Key key = key(exchange);
         exchange.permit().require(Role.READ, key.toString());
-        Query query = exchange.query();
-        query.only(Set.of("consistency", "revision"));
+        Query query = exchange.parameters("consistency", "revision");
         Operations.At at =
                 new Operations.At(Operations.consistency(query.one("consistency")), query.number("revision", 0));
         EntityTags ifMatch = EntityTags.parse(Conditions.IF_MATCH, exchange.header(Conditions.IF_MATCH));
@@ -97,7 +95,7 @@ record KeyValueRoutes(RequestGate gate, PortAccess portAccess) {
     private Mono<Answer> put(Exchange exchange) {
         Replica replica = gate.pass();
         Key key = key(exchange);
-        Fields options = options(exchange, Set.of("ttl", "session", "lock", "fence"));
+        Fields options = options(exchange.parameters("ttl", "session", "lock", "fence"));
         Condition condition = Conditions.ofChange(exchange);
         String idempotencyKey = idempotencyKey(exchange);
         exchange.refuseHeader("Content-Range", "a value is replaced as a whole");
@@ -114,7 +112,7 @@ record KeyValueRoutes(RequestGate gate, PortAccess portAccess) {
     private Mono<Answer> delete(Exchange exchange) {
         Replica replica = gate.pass();
         Key key = key(exchange);
-        Fields options = options(exchange, Set.of("lock", "fence"));
+        Fields options = options(exchange.parameters("lock", "fence"));
         Command delete = TransactionDocument.withOptions(Commands.delete(key, Conditions.ofChange(exchange)), options);
         return change(replica, Operations.once(idempotencyKey(exchange), delete), exchange)
                 .onErrorMap(Problem.class, Problem::ofSingleWrite)
@@ -122,9 +120,7 @@ record KeyValueRoutes(RequestGate gate, PortAccess portAccess) {
     }
 
     /** The parameters of the query, as RSocket has them in its document. */
-    private static Fields options(Exchange exchange, Set<String> known) {
-        Query query = exchange.query();
-        query.only(known);
+    private static Fields options(Query query) {
         return new Fields(Json.object()
                 .put("ttl", query.one("ttl"))
                 .put("session", query.number("session", 1))
@@ -152,9 +148,7 @@ record KeyValueRoutes(RequestGate gate, PortAccess portAccess) {
 
     private Mono<Answer> compact(Exchange exchange) {
         Replica replica = gate.pass();
-        Query query = exchange.query();
-        query.only(Set.of("revision"));
-        Long revision = query.number("revision", 0);
+        Long revision = exchange.parameters("revision").number("revision", 0);
         JsonBody.refuseOtherPages(exchange);
         // If a revision in the body were ignored, more would be forgotten than the caller wants.
         return Body.read(exchange, "the body", TransactionDocument.MAX_BYTES)

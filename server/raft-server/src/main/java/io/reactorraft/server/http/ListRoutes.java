@@ -18,7 +18,6 @@ import io.reactorraft.server.api.ProblemType;
 import io.reactorraft.server.api.RequestGate;
 import io.reactorraft.server.text.Durations;
 import java.util.Objects;
-import java.util.Set;
 import java.util.function.BiConsumer;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
@@ -84,9 +83,7 @@ record ListRoutes(RequestGate gate) {
     }
 
     private static Query query(Exchange exchange) {
-        Query query = exchange.query();
-        query.only(Set.of("prefix", "after", "limit", "consistency"));
-        return query;
+        return exchange.parameters("prefix", "after", "limit", "consistency");
     }
 
     private static int limit(Query query) {

@@ -21,7 +21,6 @@ import io.reactorraft.server.text.Durations;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.regex.Pattern;
 import reactor.core.publisher.Mono;
 
@@ -149,9 +148,8 @@ record LockRoutes(RequestGate gate, PortAccess portAccess) {
 
     private Mono<Answer> take(Exchange exchange, Kind kind, String path) {
         ClientSessions sessions = gate.pass().sessions();
-        Query query = exchange.query();
-        query.only(Set.of("session", "request", "wait"));
-        Request request = request(exchange, kind, path);
+        Query query = exchange.parameters("session", "request", "wait");
+        Request request = request(exchange, query, kind, path);
         // A release skips this check, because an older member may have granted the name.
         Problem.checked("name", () -> LockNames.check(request.name()));
         exchange.permit().require(Role.WRITE, request.name()); // a release needs only the session
@@ -168,22 +166,22 @@ record LockRoutes(RequestGate gate, PortAccess portAccess) {
 
     private Mono<Answer> release(Exchange exchange, Kind kind, String path) {
         ClientSessions sessions = gate.pass().sessions();
-        exchange.query().only(Set.of("session", "request"));
-        Request request = request(exchange, kind, path);
+        Query query = exchange.parameters("session", "request");
+        Request request = request(exchange, query, kind, path);
         SessionAccess access = new SessionAccess(portAccess, exchange, sessions, request.session());
         return LockAnswers.ofRelease(exchange.remaining(), access.change(sessions.release(request)))
                 .map(released -> Answer.json(Documents.request(request)));
     }
 
-    private static Request request(Exchange exchange, Kind kind, String path) {
-        long session = required(exchange, "session");
-        long number = required(exchange, "request");
+    private static Request request(Exchange exchange, Query query, Kind kind, String path) {
+        long session = required(query, "session");
+        long number = required(query, "request");
         String name = name(exchange, path);
         return Problem.checked("name", () -> new Request(kind, name, session, number));
     }
 
-    private static long required(Exchange exchange, String parameter) {
-        Long number = exchange.query().number(parameter, 1);
+    private static long required(Query query, String parameter) {
+        Long number = query.number(parameter, 1);
         if (number == null) {
             throw Problem.invalid(parameter, "is missing");
         }

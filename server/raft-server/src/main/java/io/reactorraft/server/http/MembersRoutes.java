@@ -11,7 +11,6 @@ import io.reactorraft.server.api.RequestGate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
@@ -58,10 +57,10 @@ record MembersRoutes(RequestGate gate) {
 
     private Mono<Answer> remove(Exchange exchange) {
         Replica replica = gate.pass();
-        exchange.query().only(Set.of("dataId"));
+        Query query = exchange.parameters("dataId");
         String id = exchange.path().substring(ONE.length());
         requireId(id);
-        String dataId = hexadecimal(exchange.query().one("dataId"));
+        String dataId = hexadecimal(query.one("dataId"));
         return change(exchange, replica, members -> dataId.isEmpty() ? members.remove(id) : members.remove(id, dataId));
     }
 

@@ -16,7 +16,6 @@ import io.reactorraft.server.api.RequestGate;
 import io.reactorraft.server.text.EnumNames;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -45,7 +44,7 @@ final class NodeRoutes {
     }
 
     private static Mono<Answer> access(Exchange exchange) {
-        exchange.query().only(Set.of());
+        exchange.refuseParameters();
         Caller caller = exchange.permit().caller();
         ObjectNode body = Json.object().put("name", caller.name()).put("role", EnumNames.of(caller.role()));
         ArrayNode prefixes = body.putArray("prefixes");
@@ -57,7 +56,7 @@ final class NodeRoutes {
 
     /** As it changes, or once where JSON is asked for. */
     private static Mono<? extends Reply> leadership(RequestGate gate, EventStream.Settings streams, Exchange exchange) {
-        exchange.query().only(Set.of());
+        exchange.refuseParameters();
         if (wantsJson(new Accept(exchange.header(HttpHeaderNames.ACCEPT)))) {
             return gate.pass()
                     .node()

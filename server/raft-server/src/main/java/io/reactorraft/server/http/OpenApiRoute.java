@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.Yaml;
 import org.yaml.snakeyaml.constructor.SafeConstructor;
@@ -27,7 +26,7 @@ final class OpenApiRoute {
                 .map(Answer::json)
                 .cache();
         return new Route("/v1/openapi.json", Map.of("GET", exchange -> {
-                    exchange.query().only(Set.of());
+                    exchange.refuseParameters();
                     return document;
                 }))
                 .with(Route.Trait.BY_PREFIX);

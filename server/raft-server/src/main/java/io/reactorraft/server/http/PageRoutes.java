@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -43,7 +42,7 @@ final class PageRoutes {
     }
 
     private static Mono<Answer> answer(Exchange exchange, String file, String mediaType) {
-        exchange.query().only(Set.of());
+        exchange.refuseParameters();
         return Mono.fromCallable(() -> read(file))
                 .subscribeOn(RaftSchedulers.blocking())
                 .switchIfEmpty(Mono.error(exchange::notFound))

@@ -43,7 +43,7 @@ final class Probes {
     }
 
     private static Mono<Answer> scrape(Exchange exchange, ServerMetrics metrics) {
-        exchange.query().only(Set.of());
+        exchange.refuseParameters();
         return metrics.count()
                 .then(Mono.fromCallable(metrics::scrape).subscribeOn(RaftSchedulers.blocking()))
                 .map(text -> Answer.text(200, "text/plain; version=0.0.4; charset=utf-8", text));

@@ -9,7 +9,6 @@ import io.reactorraft.server.api.Problem;
 import io.reactorraft.server.api.Replica;
 import io.reactorraft.server.api.RequestGate;
 import java.util.Map;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
@@ -30,8 +29,7 @@ final class RangeRoute {
     }
 
     private static Mono<Answer> get(Replica replica, Exchange exchange) {
-        Query query = exchange.query();
-        query.only(Set.of("prefix", "limit", "after", "revision", "consistency", "fold"));
+        Query query = exchange.parameters("prefix", "limit", "after", "revision", "consistency", "fold");
         ByteString prefix = exchange.permit().range(Operations.prefix(query.one("prefix")));
         String after = query.one("after");
         int limit = Operations.pageLimit(query.number("limit", 1));

@@ -13,7 +13,6 @@ import io.reactorraft.server.api.RequestGate;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -40,8 +39,7 @@ final class WatchRoute {
     }
 
     private Mono<? extends Reply> get(Exchange exchange) {
-        Query query = exchange.query();
-        query.only(Set.of("prefix", "from"));
+        Query query = exchange.parameters("prefix", "from");
         ByteString prefix = Operations.prefix(query.one("prefix"));
         exchange.permit().require(Role.READ, prefix.toStringUtf8());
         Long asked = query.number("from", 1);
