@@ -28,7 +28,7 @@ class CurrentGrantTest {
                 .thenCancel()
                 .verify(PATIENCE);
 
-        group.await(state -> state.leader("feed").isEmpty());
+        group.await(state -> StateFacts.leader(state, "feed").isEmpty());
         assertThat(feed.grant()).isEmpty();
     }
 }

@@ -87,14 +87,14 @@ class LeadershipTest {
 
         feed.dispose();
 
-        group.await(state -> state.leader("feed").equals(Optional.of("third")));
+        group.await(state -> StateFacts.leader(state, "feed").equals(Optional.of("third")));
     }
 
     @Test
     void workThatIsDoneKeepsTheLeadership() {
         StepVerifier.create(one.leadership("feed").whileLeader(grant -> Mono.just(grant.name())))
                 .expectNext("feed")
-                .then(() -> assertThat(group.<Optional<String>>look(state -> state.leader("feed")))
+                .then(() -> assertThat(group.<Optional<String>>look(state -> StateFacts.leader(state, "feed")))
                         .contains("one"))
                 .thenCancel()
                 .verify(PATIENCE);
@@ -106,7 +106,7 @@ class LeadershipTest {
                         one.leadership("feed").whileLeader(grant -> Mono.error(new IllegalStateException("no feed"))))
                 .expectErrorMessage("no feed")
                 .verify(PATIENCE);
-        group.await(state -> state.leader("feed").isEmpty());
+        group.await(state -> StateFacts.leader(state, "feed").isEmpty());
     }
 
     @Test
@@ -122,7 +122,7 @@ class LeadershipTest {
     private Disposable lead(Coordination instance, String name) {
         Disposable leads =
                 instance.leadership(name).whileLeader(grant -> Mono.never()).subscribe();
-        group.await(state -> state.leader(name).isPresent());
+        group.await(state -> StateFacts.leader(state, name).isPresent());
         return leads;
     }
 }

@@ -124,7 +124,8 @@ class PageTest {
 
             Disposable feeding = (Disposable) form.run();
 
-            group.await(state -> runs.get() == 2 && state.leader("feed").isPresent());
+            group.await(
+                    state -> runs.get() == 2 && StateFacts.leader(state, "feed").isPresent());
             feeding.dispose();
         }
     }

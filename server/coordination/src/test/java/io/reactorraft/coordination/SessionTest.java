@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.Codec;
 import io.reactorraft.RaftException;
-import io.reactorraft.coordination.internal.state.CoordinationState;
 import io.reactorraft.coordination.proto.Kind;
 import java.time.Duration;
 import java.util.List;
@@ -94,7 +93,7 @@ class SessionTest {
 
         assertThat(next).succeedsWithin(PATIENCE).isEqualTo("mine");
         assertThat(held).failsWithin(PATIENCE);
-        assertThat(group.look(CoordinationState::instances)).containsExactly("other");
+        assertThat(group.look(StateFacts::instances)).containsExactly("other");
     }
 
     @Test
@@ -123,7 +122,7 @@ class SessionTest {
         other.group().letThrough();
         other.coordination().map("seen", Codec.utf8()).put("all", "before").block(PATIENCE);
 
-        assertThat(group.look(CoordinationState::instances)).contains("one");
+        assertThat(group.look(StateFacts::instances)).contains("one");
         assertThat(held).isNotDone();
         held.cancel(true);
     }
@@ -168,20 +167,20 @@ class SessionTest {
                 .failsWithin(PATIENCE)
                 .withThrowableThat()
                 .withCauseInstanceOf(RaftException.OutcomeUnknown.class);
-        assertThat(group.look(CoordinationState::instances)).containsExactly("other");
+        assertThat(group.look(StateFacts::instances)).containsExactly("other");
     }
 
     @Test
     void aProcessThatStoodStillLearnsThatItLostItsLock() {
         CompletableFuture<Object> held = hold(one, "stock", Mono.never());
         other.pass(Duration.ofSeconds(18)); // the clock of the one stands still
-        assertThat(group.look(CoordinationState::instances)).contains("other");
+        assertThat(group.look(StateFacts::instances)).contains("other");
 
         assertThat(held)
                 .failsWithin(PATIENCE)
                 .withThrowableThat()
                 .withCauseInstanceOf(RaftException.OutcomeUnknown.class);
-        group.await(state -> state.instances().contains("one")); // with a new session
+        group.await(state -> StateFacts.instances(state).contains("one")); // with a new session
     }
 
     @Test
@@ -193,8 +192,8 @@ class SessionTest {
         one.pass(Duration.ofSeconds(13));
         one.group().mend();
         one.pass(Duration.ofSeconds(2));
-        group.await(state ->
-                state.instances().contains("one") && state.names(Kind.LOCK).requests() == 2);
+        group.await(state -> StateFacts.instances(state).contains("one")
+                && state.names(Kind.LOCK).requests() == 2);
 
         held.cancel(true);
 
@@ -222,7 +221,7 @@ class SessionTest {
                         .doOnSubscribe(begun -> happened.add("one begins"))
                         .doOnCancel(() -> happened.add("one ends")))
                 .subscribe();
-        group.await(state -> state.leader("feed").isPresent());
+        group.await(state -> StateFacts.leader(state, "feed").isPresent());
         other.coordination()
                 .leadership("feed")
                 .whileLeader(grant -> Mono.never().doOnSubscribe(begun -> happened.add("other begins")))

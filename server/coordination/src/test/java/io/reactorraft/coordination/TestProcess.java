@@ -1,7 +1,6 @@
 package io.reactorraft.coordination;
 
 import io.reactorraft.coordination.internal.rules.Limits;
-import io.reactorraft.coordination.internal.state.CoordinationState;
 import io.reactorraft.coordination.internal.threads.CancelThreads;
 import io.reactorraft.coordination.internal.threads.Workers;
 import java.time.Duration;
@@ -29,7 +28,7 @@ public final class TestProcess {
                 CancelThreads.start("raft-cancel-" + id, CancelThreads.MAX_THREADS),
                 () -> time.now(TimeUnit.NANOSECONDS) + stoodStill.get());
         this.coordination = new LocalCoordination(group, workers, Limits.DEFAULT_SESSION_TIME).start();
-        around.await(state -> state.instances().contains(id));
+        around.await(state -> StateFacts.instances(state).contains(id));
     }
 
     public Coordination coordination() {
@@ -50,7 +49,7 @@ public final class TestProcess {
     public void pass(Duration duration) {
         for (Duration left = duration; !left.isNegative() && !left.isZero(); left = left.minus(STEP)) {
             time.advanceTimeBy(left.compareTo(STEP) < 0 ? left : STEP);
-            around.look(CoordinationState::instances);
+            around.look(StateFacts::instances);
         }
     }
 }

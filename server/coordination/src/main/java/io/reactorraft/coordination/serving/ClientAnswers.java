@@ -6,7 +6,6 @@ import io.reactorraft.coordination.internal.replica.Group;
 import io.reactorraft.coordination.internal.state.CoordinationState;
 import io.reactorraft.coordination.internal.state.OwnerSession;
 import io.reactorraft.coordination.proto.Command;
-import io.reactorraft.coordination.proto.Kind;
 import io.reactorraft.coordination.proto.Result;
 import io.reactorraft.coordination.serving.ClientSessions.Answer;
 import io.reactorraft.coordination.serving.ClientSessions.Outcome;
@@ -55,12 +54,6 @@ final class ClientAnswers {
             return null;
         }
         return new Session(
-                session.instance(), session.caller(), Duration.ofMillis(session.millis()), requests(state, id));
-    }
-
-    /** How many names the session holds or waits for. */
-    static int requests(CoordinationState state, long session) {
-        return state.names(Kind.LOCK).requestsOf(session)
-                + state.names(Kind.LEADERSHIP).requestsOf(session);
+                session.instance(), session.caller(), Duration.ofMillis(session.millis()), state.requestsOf(id));
     }
 }

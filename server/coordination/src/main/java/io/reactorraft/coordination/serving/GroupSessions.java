@@ -43,14 +43,14 @@ final class GroupSessions implements ClientSessions {
     private final Workers workers;
     private final WaitingClients waiting = new WaitingClients();
     private final ReplicaBackend backend;
-    private final StateLists lists;
+    private final SessionLists lists;
     private final Mono<Answer> outOfTouch;
 
     GroupSessions(Group group, Workers workers) {
         this.group = group;
         this.workers = workers;
         this.backend = new ReplicaBackend(group, workers, Limits.DEFAULT_SESSION_TIME, waiting);
-        this.lists = new StateLists(group);
+        this.lists = new SessionLists(group);
         this.outOfTouch = outOfTouch(group, workers);
     }
 

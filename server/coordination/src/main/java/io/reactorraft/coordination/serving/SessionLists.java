@@ -2,40 +2,113 @@ package io.reactorraft.coordination.serving;
 
 import io.reactorraft.Consistency;
 import io.reactorraft.RaftNode;
-import io.reactorraft.coordination.serving.ClientSessions.Kind;
+import io.reactorraft.coordination.internal.replica.Group;
+import io.reactorraft.coordination.internal.rules.Limits;
+import io.reactorraft.coordination.internal.rules.Rules;
+import io.reactorraft.coordination.internal.state.LockTable;
+import io.reactorraft.coordination.internal.state.OwnerSession;
+import io.reactorraft.coordination.proto.Kind;
 import io.reactorraft.coordination.serving.ClientSessions.Owner;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import reactor.core.publisher.Mono;
 
-/** Shows operators the sessions, locks and leaderships, a page at a time. Thread-safe. Errors: as {@link RaftNode#read}. */
-public interface SessionLists {
+/**
+ * Shows operators the sessions, locks and leaderships in the replica of one node, a page at a time. Thread-safe.
+ * Errors: as {@link RaftNode#read}.
+ */
+public final class SessionLists {
+    private final Group group;
+    private volatile Usage counted = new Usage(0, 0, 0);
+
+    SessionLists(Group group) {
+        this.group = group;
+    }
 
     /**
      * The visible sessions above the number {@code after} whose client's name begins with the prefix, oldest first.
      *
      * @param visible is given the client's name and the caller of each session
      */
-    Mono<Page<ListedSession>> sessions(
-            BiPredicate<String, Long> visible, String prefix, long after, int limit, Consistency consistency);
+    public Mono<Page<ListedSession>> sessions(
+            BiPredicate<String, Long> visible, String prefix, long after, int limit, Consistency consistency) {
+        return group.read(consistency, state -> {
+            List<OwnerSession> all = state.sessions().values().stream()
+                    .filter(session -> visible.test(session.instance(), session.caller()))
+                    .toList();
+            Stream<ListedSession> sessions = all.stream()
+                    .filter(session ->
+                            session.id() > after && session.instance().startsWith(prefix))
+                    .map(session -> new ListedSession(
+                            session.id(),
+                            session.instance(),
+                            Duration.ofMillis(session.millis()),
+                            state.requestsOf(session.id())));
+            return page(sessions, all.size(), limit);
+        });
+    }
 
     /** The visible held names behind the name {@code after} that begin with the prefix, in their order. */
-    Mono<Page<HeldName>> names(
-            Predicate<String> visible, Kind kind, String prefix, String after, int limit, Consistency consistency);
+    public Mono<Page<HeldName>> names(
+            Predicate<String> visible,
+            ClientSessions.Kind kind,
+            String prefix,
+            String after,
+            int limit,
+            Consistency consistency) {
+        return group.read(consistency, state -> {
+            List<Map.Entry<String, LockTable.Holding>> all =
+                    state.names(ClientRequests.kind(kind)).all().entrySet().stream()
+                            .filter(held -> visible.test(held.getKey()))
+                            .toList();
+            Stream<HeldName> names = all.stream()
+                    .filter(held ->
+                            held.getKey().startsWith(prefix) && held.getKey().compareTo(after) > 0)
+                    .map(held -> new HeldName(
+                            held.getKey(),
+                            GroupSessions.owner(state, held.getValue().owner()),
+                            held.getValue().fence(),
+                            held.getValue().waiting().size()));
+            return page(names, all.size(), limit);
+        });
+    }
+
+    private static <T> Page<T> page(Stream<T> items, int total, int limit) {
+        List<T> first = items.limit(limit + 1L).toList();
+        return new Page<>(first.subList(0, Math.min(limit, first.size())), total, first.size() > limit);
+    }
 
     /** Counts what this replica has now. */
-    Mono<Usage> count();
+    public Mono<Usage> count() {
+        return group.read(Consistency.STALE, state -> {
+            long idle = state.sessions().keySet().stream()
+                    .filter(id -> state.requestsOf(id) == 0)
+                    .count();
+            int requests = state.names(Kind.LOCK).requests()
+                    + state.names(Kind.LEADERSHIP).requests();
+            counted = new Usage(state.sessions().size(), (int) idle, requests);
+            return counted;
+        });
+    }
 
     /** What {@link #count} found last. */
-    Usage counted();
+    public Usage counted() {
+        return counted;
+    }
 
     /** How many sessions the group takes under this version of its rules. */
-    int maxSessions(int version);
+    public int maxSessions(int version) {
+        return Rules.of(version) == Rules.FIRST ? Limits.FIRST_MAX_SESSIONS : Limits.MAX_SESSIONS;
+    }
 
     /** How many held names and waiting requests the group takes. */
-    int maxRequests();
+    public int maxRequests() {
+        return Limits.MAX_REQUESTS;
+    }
 
     /**
      * A part of a list.
@@ -43,7 +116,7 @@ public interface SessionLists {
      * @param total how many are visible under all prefixes
      * @param more whether the list goes on behind this page
      */
-    record Page<T>(List<T> items, int total, boolean more) {}
+    public record Page<T>(List<T> items, int total, boolean more) {}
 
     /**
      * A session that lives.
@@ -51,10 +124,10 @@ public interface SessionLists {
      * @param time without a heartbeat until the session ends
      * @param requests how many names it holds or waits for
      */
-    record ListedSession(long id, String client, Duration time, int requests) {}
+    public record ListedSession(long id, String client, Duration time, int requests) {}
 
     /** A lock or a leadership, with its holder and the number of requests that wait. */
-    record HeldName(String name, Owner owner, long fence, int waitingCount) {}
+    public record HeldName(String name, Owner owner, long fence, int waitingCount) {}
 
     /**
      * The numbers of sessions and requests that count against the group's limits.
@@ -62,5 +135,5 @@ public interface SessionLists {
      * @param idleSessions those of the sessions that neither hold a name nor wait for one
      * @param requests names that are held, and requests that wait for one
      */
-    record Usage(int sessions, int idleSessions, int requests) {}
+    public record Usage(int sessions, int idleSessions, int requests) {}
 }

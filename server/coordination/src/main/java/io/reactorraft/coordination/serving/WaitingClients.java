@@ -81,9 +81,6 @@ final class WaitingClients implements StateListener {
     }
 
     @Override
-    public void changed() {}
-
-    @Override
     public void replaced(CoordinationState state) {
         if (waiting.isEmpty()) {
             return;

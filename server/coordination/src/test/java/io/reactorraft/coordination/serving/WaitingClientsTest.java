@@ -27,7 +27,7 @@ class WaitingClientsTest {
     private final ClientSessions sessions = new GroupSessions(group, group.workers()).start();
     private final long holder = group.takeElsewhere("stock");
     private final List<ByteBuffer> beforeTheClient = group.snapshot();
-    private final long client = group.commit(Commands.openForClient("client", Limits.MAX_SESSION_MILLIS))
+    private final long client = group.commit(Commands.openForClient("client", Limits.MAX_SESSION_MILLIS, 0))
             .getNumber();
 
     @Test

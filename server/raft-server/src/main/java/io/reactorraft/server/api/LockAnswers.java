@@ -5,7 +5,6 @@ import io.reactorraft.coordination.serving.ClientSessions.Answer;
 import io.reactorraft.coordination.serving.ClientSessions.Outcome;
 import io.reactorraft.coordination.serving.ClientSessions.Request;
 import java.time.Duration;
-import java.util.concurrent.TimeoutException;
 import reactor.core.publisher.Mono;
 
 /**
@@ -58,8 +57,7 @@ public final class LockAnswers {
 
     /** Anything else. */
     public static <T> Mono<T> within(Duration timeout, Mono<T> asked, String what) {
-        return asked.timeout(
-                timeout, Mono.error(() -> new TimeoutException(what + " was not done within the request timeout")));
+        return asked.timeout(timeout, Operations.late(what));
     }
 
     private static void requireSession(Answer answer) {

@@ -225,7 +225,7 @@ public final class Operations {
 
     /** Names the alarm where the cluster's clock may be to blame, and not the key. */
     private static String clockAhead(Replica replica) {
-        return replica.node().status().alarms().stream().anyMatch(alarm -> alarm.kind() == Alarm.Kind.TIME_AHEAD)
+        return replica.raises(Alarm.Kind.TIME_AHEAD)
                 ? ". The cluster's clock is ahead: see the alarm time-ahead in the status (raft-server status, or /v1/status)"
                 : "";
     }
@@ -311,7 +311,7 @@ public final class Operations {
                                 "the snapshot is not done yet; it goes on, and asking again tells of it")));
     }
 
-    private static <T> Mono<T> late(String what) {
+    static <T> Mono<T> late(String what) {
         return Mono.error(() -> new TimeoutException(what + " was not done within the request timeout"));
     }
 
@@ -337,9 +337,7 @@ public final class Operations {
 
     /** A member that is quarantined has changes that its cluster never had, and gets none of the others. */
     private static Mono<Void> refuseOtherHistory(Replica replica) {
-        boolean isAlarmed =
-                replica.node().status().alarms().stream().anyMatch(alarm -> alarm.kind() == Alarm.Kind.TWO_HISTORIES);
-        return isAlarmed
+        return replica.raises(Alarm.Kind.TWO_HISTORIES)
                 ? replica.node()
                         .readIndex(Consistency.STALE)
                         .then()

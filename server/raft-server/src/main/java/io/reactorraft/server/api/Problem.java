@@ -53,7 +53,7 @@ public final class Problem extends RuntimeException {
         return new Problem(ProblemType.INVALID, detail, new Details(false, field, null, null, null, null));
     }
 
-    /** Returns what {@code made} supplies. If it throws {@link IllegalArgumentException}, the request is {@link #invalid} at the field. */
+    /** Returns the supplier's value. Its {@link IllegalArgumentException} becomes {@link #invalid} at the field. */
     public static <T> T checked(String field, Supplier<T> made) {
         try {
             return made.get();

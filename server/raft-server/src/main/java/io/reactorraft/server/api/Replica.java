@@ -2,6 +2,7 @@ package io.reactorraft.server.api;
 
 import static io.reactorraft.coordination.serving.ServedState.requireSecondVersion;
 
+import io.reactorraft.Alarm;
 import io.reactorraft.Consistency;
 import io.reactorraft.Member;
 import io.reactorraft.RaftNode;
@@ -40,19 +41,19 @@ public record Replica(
     /** A lock of ShedLock takes less. */
     private static final long SMALL_ENTRY_BYTES = 1 << 10;
 
-    /** A replica of a member whose tokens have no prefixes. */
-    public Replica(
-            RaftNode<Command, Result> node,
-            KeyValueStore store,
-            Watches watches,
-            ClientSessions sessions,
-            String clusterId) {
-        this(node, store, watches, sessions, clusterId, () -> false);
-    }
-
     /** Whether the store has no room for a small entry. Any thread. */
     public boolean isStoreFull() {
         return store.bytes() + SMALL_ENTRY_BYTES > store.settings().getQuotaBytes();
+    }
+
+    /** How many sessions the group takes under its present rules. Any thread. */
+    public int maxSessions() {
+        return sessions.lists().maxSessions(rulesVersion());
+    }
+
+    /** Whether the node raises this alarm now. Any thread. */
+    public boolean raises(Alarm.Kind kind) {
+        return node.status().alarms().stream().anyMatch(alarm -> alarm.kind() == kind);
     }
 
     /** Whose state was found to differ, of those that are still members; null: nobody's. Any thread. */

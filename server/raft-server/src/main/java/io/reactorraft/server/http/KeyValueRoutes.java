@@ -21,6 +21,7 @@ import io.reactorraft.server.api.Replica;
 import io.reactorraft.server.api.RequestGate;
 import io.reactorraft.server.api.TransactionDocument;
 import io.reactorraft.server.api.Warnings;
+import io.reactorraft.server.http.Route.Trait;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -38,13 +39,13 @@ record KeyValueRoutes(RequestGate gate, PortAccess portAccess) {
 
     List<Route> routes() {
         return List.of(
-                new Route(PREFIX, Map.of("GET", this::get, "PUT", this::put, "DELETE", this::delete))
-                        .with(Route.Trait.HEEDS_CONDITIONS)
-                        .with(Route.Trait.BY_PREFIX)
-                        .with(Route.Trait.KEYS),
-                new Route("/v1/transactions", Map.of("POST", this::transact))
-                        .with(Route.Trait.BY_PREFIX)
-                        .with(Route.Trait.KEYS),
+                new Route(
+                        PREFIX,
+                        Map.of("GET", this::get, "PUT", this::put, "DELETE", this::delete),
+                        Trait.HEEDS_CONDITIONS,
+                        Trait.BY_PREFIX,
+                        Trait.KEYS),
+                new Route("/v1/transactions", Map.of("POST", this::transact), Trait.BY_PREFIX, Trait.KEYS),
                 new Route("/v1/compact", Map.of("POST", this::compact)));
     }
 

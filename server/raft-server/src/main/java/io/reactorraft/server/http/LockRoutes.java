@@ -17,6 +17,7 @@ import io.reactorraft.server.api.Problem;
 import io.reactorraft.server.api.ProblemType;
 import io.reactorraft.server.api.Replica;
 import io.reactorraft.server.api.RequestGate;
+import io.reactorraft.server.http.Route.Trait;
 import io.reactorraft.server.text.Durations;
 import java.time.Duration;
 import java.util.List;
@@ -42,39 +43,35 @@ record LockRoutes(RequestGate gate, PortAccess portAccess) {
 
     List<Route> routes() {
         ListRoutes lists = new ListRoutes(gate);
+        Map<String, Route.Handler> ofSession = Map.of(
+                "GET",
+                exchange -> lists.session(exchange, session(exchange)),
+                "PUT",
+                this::heartbeat,
+                "DELETE",
+                this::end);
         return List.of(
-                keys("/v1/sessions", Map.of("GET", lists::sessions, "POST", this::open)),
-                new Route("/v1/locks", Map.of("GET", exchange -> lists.names(exchange, Kind.LOCK)))
-                        .with(Route.Trait.BY_PREFIX),
-                new Route("/v1/leaderships", Map.of("GET", exchange -> lists.names(exchange, Kind.LEADERSHIP)))
-                        .with(Route.Trait.BY_PREFIX),
-                keys(
-                                SESSIONS,
-                                Map.of(
-                                        "GET",
-                                        exchange -> lists.session(exchange, session(exchange)),
-                                        "PUT",
-                                        this::heartbeat,
-                                        "DELETE",
-                                        this::end))
-                        .with(Route.Trait.HEARTBEATS)
-                        .with(Route.Trait.GIVES_BACK),
+                new Route(
+                        "/v1/sessions",
+                        Map.of("GET", lists::sessions, "POST", this::open),
+                        Trait.KEYS,
+                        Trait.BY_PREFIX),
+                new Route("/v1/locks", Map.of("GET", exchange -> lists.names(exchange, Kind.LOCK)), Trait.BY_PREFIX),
+                new Route(
+                        "/v1/leaderships",
+                        Map.of("GET", exchange -> lists.names(exchange, Kind.LEADERSHIP)),
+                        Trait.BY_PREFIX),
+                new Route(SESSIONS, ofSession, Trait.KEYS, Trait.BY_PREFIX, Trait.HEARTBEATS, Trait.GIVES_BACK),
                 names("/v1/locks/", Kind.LOCK),
                 names("/v1/leaderships/", Kind.LEADERSHIP));
     }
 
     private Route names(String path, Kind kind) {
-        return keys(
-                        path,
-                        Map.of(
-                                "GET", exchange -> get(exchange, kind, path),
-                                "PUT", exchange -> take(exchange, kind, path),
-                                "DELETE", exchange -> release(exchange, kind, path)))
-                .with(Route.Trait.GIVES_BACK);
-    }
-
-    private static Route keys(String path, Map<String, Route.Handler> handlers) {
-        return new Route(path, handlers).with(Route.Trait.KEYS).with(Route.Trait.BY_PREFIX);
+        Map<String, Route.Handler> handlers = Map.of(
+                "GET", exchange -> get(exchange, kind, path),
+                "PUT", exchange -> take(exchange, kind, path),
+                "DELETE", exchange -> release(exchange, kind, path));
+        return new Route(path, handlers, Trait.KEYS, Trait.BY_PREFIX, Trait.GIVES_BACK);
     }
 
     private Mono<Answer> open(Exchange exchange) {

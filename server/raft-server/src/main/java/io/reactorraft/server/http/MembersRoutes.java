@@ -8,6 +8,7 @@ import io.reactorraft.server.api.Operations;
 import io.reactorraft.server.api.Problem;
 import io.reactorraft.server.api.Replica;
 import io.reactorraft.server.api.RequestGate;
+import io.reactorraft.server.http.Route.Trait;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -30,8 +31,10 @@ record MembersRoutes(RequestGate gate) {
 
     List<Route> routes() {
         return List.of(
-                new Route("/v1/members", Map.of("GET", this::get, "POST", this::add, "PUT", this::reconcile))
-                        .with(Route.Trait.BY_PREFIX),
+                new Route(
+                        "/v1/members",
+                        Map.of("GET", this::get, "POST", this::add, "PUT", this::reconcile),
+                        Trait.BY_PREFIX),
                 new Route(ONE, Map.of("DELETE", this::remove, "POST", this::promoteOrReplace)),
                 new Route("/v1/leadership/transfer", Map.of("POST", this::transfer)));
     }

@@ -13,6 +13,7 @@ import io.reactorraft.server.api.Problem;
 import io.reactorraft.server.api.ProblemType;
 import io.reactorraft.server.api.Replica;
 import io.reactorraft.server.api.RequestGate;
+import io.reactorraft.server.http.Route.Trait;
 import io.reactorraft.server.text.EnumNames;
 import java.util.List;
 import java.util.Map;
@@ -26,21 +27,24 @@ final class NodeRoutes {
 
     static List<Route> all(RequestGate gate, String version, EventStream.Settings streams) {
         return List.of(
-                new Route("/v1/leadership", Map.of("GET", exchange -> leadership(gate, streams, exchange)))
-                        .with(Route.Trait.BY_PREFIX),
-                new Route("/v1/access", Map.of("GET", NodeRoutes::access)).with(Route.Trait.BY_PREFIX),
-                new Route("/v1/status", Map.of("GET", exchange -> {
-                            Replica replica = exchange.pass(gate);
-                            return Mono.just(Answer.json(Documents.status(
-                                    replica, version, exchange.permit().seesEverything())));
-                        }))
-                        .with(Route.Trait.BY_PREFIX),
+                new Route(
+                        "/v1/leadership",
+                        Map.of("GET", exchange -> leadership(gate, streams, exchange)),
+                        Trait.BY_PREFIX),
+                new Route("/v1/access", Map.of("GET", NodeRoutes::access), Trait.BY_PREFIX),
+                new Route("/v1/status", Map.of("GET", exchange -> status(gate, version, exchange)), Trait.BY_PREFIX),
                 new Route("/v1/snapshot", Map.of("POST", exchange -> {
                     Replica replica = exchange.pass(gate);
                     JsonBody.refuseOtherPages(exchange);
                     return Operations.snapshot(replica, exchange.remaining())
                             .map(snapshot -> Answer.json(Documents.snapshot(snapshot)));
                 })));
+    }
+
+    private static Mono<Answer> status(RequestGate gate, String version, Exchange exchange) {
+        Replica replica = exchange.pass(gate);
+        return Mono.just(
+                Answer.json(Documents.status(replica, version, exchange.permit().seesEverything())));
     }
 
     private static Mono<Answer> access(Exchange exchange) {

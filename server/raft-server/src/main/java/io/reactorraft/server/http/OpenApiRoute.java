@@ -2,6 +2,7 @@ package io.reactorraft.server.http;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.reactorraft.server.http.Route.Trait;
 import io.reactorraft.spi.RaftSchedulers;
 import java.io.IOException;
 import java.io.InputStream;
@@ -25,11 +26,11 @@ final class OpenApiRoute {
                         () -> Mono.fromCallable(OpenApiRoute::read).subscribeOn(RaftSchedulers.blocking()))
                 .map(Answer::json)
                 .cache();
-        return new Route("/v1/openapi.json", Map.of("GET", exchange -> {
-                    exchange.refuseParameters();
-                    return document;
-                }))
-                .with(Route.Trait.BY_PREFIX);
+        Route.Handler get = exchange -> {
+            exchange.refuseParameters();
+            return document;
+        };
+        return new Route("/v1/openapi.json", Map.of("GET", get), Trait.BY_PREFIX);
     }
 
     private static ObjectNode read() throws IOException {

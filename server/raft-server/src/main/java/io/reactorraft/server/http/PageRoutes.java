@@ -1,5 +1,6 @@
 package io.reactorraft.server.http;
 
+import io.reactorraft.server.http.Route.Trait;
 import io.reactorraft.spi.RaftSchedulers;
 import java.io.IOException;
 import java.io.InputStream;
@@ -28,9 +29,8 @@ final class PageRoutes {
 
     static List<Route> all() {
         return List.of(
-                new Route("/", Map.of("GET", exchange -> answer(exchange, "index.html", "text/html")))
-                        .with(Route.Trait.OPEN),
-                new Route("/page/", Map.of("GET", PageRoutes::part)).with(Route.Trait.OPEN));
+                new Route("/", Map.of("GET", exchange -> answer(exchange, "index.html", "text/html")), Trait.OPEN),
+                new Route("/page/", Map.of("GET", PageRoutes::part), Trait.OPEN));
     }
 
     private static Mono<Answer> part(Exchange exchange) {

@@ -5,6 +5,7 @@ import io.reactorraft.server.api.Problem;
 import io.reactorraft.server.api.ProblemType;
 import io.reactorraft.server.api.Replica;
 import io.reactorraft.server.api.RequestGate;
+import io.reactorraft.server.http.Route.Trait;
 import io.reactorraft.server.metrics.ServerMetrics;
 import io.reactorraft.spi.RaftSchedulers;
 import java.time.Duration;
@@ -38,7 +39,7 @@ final class Probes {
     static List<Route> of(RequestGate gate, ServerMetrics metrics) {
         List<Route> routes = new ArrayList<>(probe("/livez", () -> alive(gate)));
         routes.addAll(probe("/readyz", () -> ready(gate)));
-        routes.add(new Route("/metrics", Map.of("GET", exchange -> scrape(exchange, metrics))).with(Route.Trait.PROBE));
+        routes.add(new Route("/metrics", Map.of("GET", exchange -> scrape(exchange, metrics)), Trait.PROBE));
         return routes;
     }
 
@@ -52,12 +53,12 @@ final class Probes {
     /** All checks, and each of them below. */
     private static List<Route> probe(String path, Supplier<Map<String, @Nullable String>> checks) {
         return List.of(
-                new Route(path, Map.of("GET", exchange -> answer(exchange, checks.get())))
-                        .with(Route.Trait.PROBE)
-                        .with(Route.Trait.OPEN),
-                new Route(path + "/", Map.of("GET", exchange -> answer(exchange, one(exchange, path, checks.get()))))
-                        .with(Route.Trait.PROBE)
-                        .with(Route.Trait.OPEN));
+                new Route(path, Map.of("GET", exchange -> answer(exchange, checks.get())), Trait.PROBE, Trait.OPEN),
+                new Route(
+                        path + "/",
+                        Map.of("GET", exchange -> answer(exchange, one(exchange, path, checks.get()))),
+                        Trait.PROBE,
+                        Trait.OPEN));
     }
 
     private static Map<String, @Nullable String> one(

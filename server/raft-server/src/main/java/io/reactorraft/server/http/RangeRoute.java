@@ -8,6 +8,7 @@ import io.reactorraft.server.api.Operations;
 import io.reactorraft.server.api.Problem;
 import io.reactorraft.server.api.Replica;
 import io.reactorraft.server.api.RequestGate;
+import io.reactorraft.server.http.Route.Trait;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
@@ -25,7 +26,7 @@ final class RangeRoute {
     private RangeRoute() {}
 
     static Route of(RequestGate gate) {
-        return new Route("/v1/kv", Map.of("GET", exchange -> get(gate.pass(), exchange))).with(Route.Trait.BY_PREFIX);
+        return new Route("/v1/kv", Map.of("GET", exchange -> get(gate.pass(), exchange)), Trait.BY_PREFIX);
     }
 
     private static Mono<Answer> get(Replica replica, Exchange exchange) {

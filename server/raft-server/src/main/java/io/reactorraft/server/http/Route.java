@@ -2,7 +2,6 @@ package io.reactorraft.server.http;
 
 import io.reactorraft.server.access.Reach;
 import io.reactorraft.server.access.Role;
-import java.util.EnumSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -35,14 +34,8 @@ record Route(String path, Map<String, Handler> handlers, Set<Trait> traits) {
         HEARTBEATS
     }
 
-    Route(String path, Map<String, Handler> handlers) {
-        this(path, handlers, Set.of());
-    }
-
-    Route with(Trait trait) {
-        Set<Trait> more = EnumSet.of(trait);
-        more.addAll(traits);
-        return new Route(path, handlers, more);
+    Route(String path, Map<String, Handler> handlers, Trait... traits) {
+        this(path, handlers, Set.of(traits));
     }
 
     /** Answers the requests of one method. Fails with a {@link Problem} or an error that {@link Problems} knows. */

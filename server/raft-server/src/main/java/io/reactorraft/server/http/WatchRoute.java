@@ -10,6 +10,7 @@ import io.reactorraft.server.api.Json;
 import io.reactorraft.server.api.Operations;
 import io.reactorraft.server.api.Replica;
 import io.reactorraft.server.api.RequestGate;
+import io.reactorraft.server.http.Route.Trait;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
@@ -21,21 +22,13 @@ import reactor.core.publisher.Mono;
  * {@code /v1/watch}: changes under a prefix as server-sent events, each with its revision as id, so that a browser which
  * comes back resumes by itself. Paced by the connection: what is not yet written has not been asked for.
  */
-final class WatchRoute {
+record WatchRoute(RequestGate gate, EventStream.Settings streams) {
 
     private static final String LAST_EVENT_ID = "Last-Event-ID";
     private static final WatchEvent.Encoding ENCODING = WatchRoute::encode;
 
-    private final RequestGate gate;
-    private final EventStream.Settings streams;
-
-    WatchRoute(RequestGate gate, EventStream.Settings streams) {
-        this.gate = gate;
-        this.streams = streams;
-    }
-
     Route route() {
-        return new Route("/v1/watch", Map.of("GET", this::get)).with(Route.Trait.BY_PREFIX);
+        return new Route("/v1/watch", Map.of("GET", this::get), Trait.BY_PREFIX);
     }
 
     private Mono<? extends Reply> get(Exchange exchange) {

@@ -23,7 +23,6 @@ import io.reactorraft.coordination.serving.SessionLists;
 import io.reactorraft.coordination.store.KeyValueStore;
 import io.reactorraft.server.api.Replica;
 import io.reactorraft.server.api.ServerAlarm;
-import io.reactorraft.server.api.Shortage;
 import io.reactorraft.server.text.EnumNames;
 import io.reactorraft.spi.RaftMetrics;
 import java.time.Duration;
@@ -149,7 +148,7 @@ public final class ServerMetrics implements AutoCloseable {
         gauge("raft.alarm", group.and("kind", "divergence"), replica, each -> each.divergence() == null ? 0 : 1);
         for (Alarm.Kind kind : Alarm.Kind.values()) {
             if (!RECORDED.contains(kind)) {
-                gauge("raft.alarm", group.and("kind", EnumNames.of(kind)), replica, each -> raises(each, kind) ? 1 : 0);
+                gauge("raft.alarm", group.and("kind", EnumNames.of(kind)), replica, each -> each.raises(kind) ? 1 : 0);
             }
         }
         for (Role role : Role.values()) {
@@ -172,9 +171,9 @@ public final class ServerMetrics implements AutoCloseable {
         SessionLists lists = replica.sessions().lists();
         gauge("raft.lock.sessions", group, replica, each -> lists.counted().sessions());
         gauge("raft.lock.sessions.idle", group, replica, each -> lists.counted().idleSessions());
-        gauge("raft.lock.sessions.limit", group, replica, Shortage.SESSIONS_NEARLY_FULL::limit);
+        gauge("raft.lock.sessions.limit", group, replica, Replica::maxSessions);
         gauge("raft.lock.requests", group, replica, each -> lists.counted().requests());
-        gauge("raft.lock.requests.limit", group, replica, Shortage.LOCKS_NEARLY_FULL::limit);
+        gauge("raft.lock.requests.limit", group, replica, each -> lists.maxRequests());
         for (ServerAlarm kind : ServerAlarm.values()) {
             gauge(
                     "raft.alarm",
@@ -191,10 +190,6 @@ public final class ServerMetrics implements AutoCloseable {
                 .timeout(COUNT_TIMEOUT)
                 .onErrorComplete()
                 .then();
-    }
-
-    private static boolean raises(Replica replica, Alarm.Kind kind) {
-        return replica.node().status().alarms().stream().anyMatch(alarm -> alarm.kind() == kind);
     }
 
     private static Role role(Replica replica) {

@@ -30,9 +30,8 @@ public final class Attachment {
      * Does nothing until the node runs.
      *
      * @param ready runs once the listeners listen and the node has caught up with a leader
-     * @param ended runs when the node has ended
      */
-    void start(Runnable ready, Runnable ended) {
+    void start(Runnable ready) {
         group.ready()
                 .then(attach())
                 .retryWhen(workers.retry()) // the replica may have halted
@@ -43,10 +42,7 @@ public final class Attachment {
                             expiry.start();
                         },
                         stopped -> {}); // told below
-        group.ended().subscribe(nothing -> {}, impossible -> {}, () -> {
-            expiry.end();
-            ended.run();
-        });
+        group.ended().subscribe(nothing -> {}, impossible -> {}, expiry::end);
     }
 
     /** Begins to listen now, for a request that does not wait until the node has caught up. */

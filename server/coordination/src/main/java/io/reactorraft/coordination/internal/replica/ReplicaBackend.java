@@ -59,7 +59,7 @@ public final class ReplicaBackend implements Backend {
 
     /** Does nothing until the node runs, and ends with the node. */
     public ReplicaBackend start() {
-        attachment.start(ready::tryEmitEmpty, () -> {});
+        attachment.start(ready::tryEmitEmpty);
         keepExpiring(
                 maps.feeds()::firstDeadlineMillis,
                 gate.propose(KeyCommand.newBuilder().setExpire(Expire.getDefaultInstance()))

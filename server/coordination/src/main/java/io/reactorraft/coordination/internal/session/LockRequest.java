@@ -52,10 +52,6 @@ public final class LockRequest {
         this.thread = thread;
     }
 
-    Kind kind() {
-        return kind;
-    }
-
     public String name() {
         return name;
     }
@@ -196,10 +192,10 @@ public final class LockRequest {
     }
 
     public Command acquire(long session) {
-        return Commands.acquire(session, number(), kind(), name(), ifFree());
+        return Commands.acquire(session, number, kind, name, ifFree());
     }
 
     public Command release(long session) {
-        return Commands.release(session, number(), kind(), name());
+        return Commands.release(session, number, kind, name);
     }
 }

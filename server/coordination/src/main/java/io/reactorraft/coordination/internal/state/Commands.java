@@ -27,12 +27,7 @@ public final class Commands {
                 .build();
     }
 
-    /** A client that is no member opens a session. */
-    public static Command openForClient(String name, long sessionMillis) {
-        return openForClient(name, sessionMillis, 0);
-    }
-
-    /** The same, for a client that showed a token. */
+    /** A client that is no member opens a session. The caller is 0 unless the client showed a token. */
     public static Command openForClient(String name, long sessionMillis, long caller) {
         return Command.newBuilder()
                 .setOpen(Open.newBuilder()

@@ -28,10 +28,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.SortedSet;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
 import java.util.function.ObjLongConsumer;
@@ -93,11 +90,6 @@ public final class CoordinationState implements StateMachine<Command, Result>, C
                 throw new RaftException.Rejected("the names of the locks and leaderships that are held take " + held
                         + " of " + Limits.MAX_NAME_BYTES + " bytes: release some, or use shorter names");
             }
-        }
-
-        @Override
-        public long nextFence() {
-            return nextNumber();
         }
 
         @Override
@@ -173,20 +165,9 @@ public final class CoordinationState implements StateMachine<Command, Result>, C
         }
     }
 
-    /** The instances of the application whose sessions live. */
-    public SortedSet<String> instances() {
-        SortedSet<String> found = new TreeSet<>();
-        sessions.values().stream()
-                .filter(session -> !session.client())
-                .forEach(session -> found.add(session.instance()));
-        return found;
-    }
-
-    /** The instance that has the leadership. */
-    public Optional<String> leader(String name) {
-        LockTable.Holding held = leaderships.get(name);
-        OwnerSession owner = held == null ? null : sessions.get(held.owner().session());
-        return Optional.ofNullable(owner).map(OwnerSession::instance);
+    /** How many names the session holds or waits for. */
+    public int requestsOf(long session) {
+        return locks.requestsOf(session) + leaderships.requestsOf(session);
     }
 
     /** The keys and values of all shared maps. Immutable, so it may leave the apply thread. */

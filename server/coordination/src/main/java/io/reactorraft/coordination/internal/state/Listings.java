@@ -109,8 +109,7 @@ public final class Listings {
                 .setSessionMillis(session.millis())
                 .setClient(session.client())
                 .setRevoked(session.isRevoked())
-                .setRequests(state.names(Kind.LOCK).requestsOf(session.id())
-                        + state.names(Kind.LEADERSHIP).requestsOf(session.id()))
+                .setRequests(state.requestsOf(session.id()))
                 .build();
     }
 

@@ -37,7 +37,7 @@ public final class LockTable {
         void requireRoom(int nameBytes);
 
         /** The number of a new grant, higher than all before. */
-        long nextFence();
+        long nextNumber();
 
         /** A request that had waited has its name now. */
         void granted(Request request, long fence);
@@ -144,7 +144,7 @@ public final class LockTable {
         Holding held = holdings.get(name);
         if (held == null) {
             host.requireRoom(bytes(name));
-            return hold(name, request, host.nextFence()).fence;
+            return hold(name, request, host.nextNumber()).fence;
         }
         if (held.owner.equals(request)) { // the same command once more
             return held.fence;
@@ -156,17 +156,17 @@ public final class LockTable {
         return 0;
     }
 
-    /** Whether the request had the name, or waited for it. */
-    boolean release(Request request, String name) {
+    /** The request gives the name back, or stops waiting for it. */
+    void release(Request request, String name) {
         Holding held = holdings.get(name);
         if (held == null) {
-            return false;
+            return;
         }
         if (held.owner.equals(request)) {
             pass(held);
-            return true;
+        } else {
+            dequeue(held, request);
         }
-        return dequeue(held, request);
     }
 
     /** The session waits for nothing any more. Comes before {@link #release(long)}, or it would be granted what it gives back. */
@@ -218,14 +218,11 @@ public final class LockTable {
         open.add(request, held.name);
     }
 
-    /** Whether the request waited. */
-    private boolean dequeue(Holding held, Request request) {
-        if (held.waiting.isEmpty() || !held.waiting.remove(request)) {
-            return false;
+    private void dequeue(Holding held, Request request) {
+        if (!held.waiting.isEmpty() && held.waiting.remove(request)) {
+            requests--;
+            open.remove(request, held.name);
         }
-        requests--;
-        open.remove(request, held.name);
-        return true;
     }
 
     private static int bytes(String name) {
@@ -252,7 +249,7 @@ public final class LockTable {
         }
         held.owner = next(held.waiting);
         held.waiting.remove(held.owner);
-        held.fence = host.nextFence();
+        held.fence = host.nextNumber();
         countHeld(held.owner);
         host.granted(held.owner, held.fence);
     }

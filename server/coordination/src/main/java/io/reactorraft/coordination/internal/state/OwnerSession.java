@@ -14,10 +14,6 @@ public final class OwnerSession {
     private int silentMillis;
     private boolean revoked;
 
-    OwnerSession(long id, String instance, int millis, boolean client, long beat) {
-        this(id, instance, millis, client, beat, 0);
-    }
-
     OwnerSession(long id, String instance, int millis, boolean client, long beat, long caller) {
         this.caller = caller;
         this.id = id;

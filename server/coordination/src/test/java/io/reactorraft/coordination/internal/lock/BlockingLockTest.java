@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.reactorraft.RaftException;
 import io.reactorraft.coordination.Coordination;
 import io.reactorraft.coordination.FencedLock;
+import io.reactorraft.coordination.StateFacts;
 import io.reactorraft.coordination.TestCoordination;
 import io.reactorraft.coordination.TestProcess;
-import io.reactorraft.coordination.internal.state.CoordinationState;
 import io.reactorraft.coordination.proto.Kind;
 import io.reactorraft.testkit.TestRaft;
 import java.time.Duration;
@@ -151,7 +151,7 @@ class BlockingLockTest {
         group.await(state -> state.names(Kind.LOCK).requests() == 2);
 
         CompletableFuture<Void> left = process.group().lastWork().toFuture();
-        assertThat(group.look(CoordinationState::instances)).contains("stops");
+        assertThat(group.look(StateFacts::instances)).contains("stops");
         assertThat(next).isNotDone();
         lock.unlock();
 

@@ -107,7 +107,7 @@ class SessionExpiryTest {
         for (int member = 0; member < MEMBERS; member++) {
             members.add(started(member));
         }
-        session = apply(Commands.openForClient("client", TIME.toMillis())).getNumber();
+        session = apply(Commands.openForClient("client", TIME.toMillis(), 0)).getNumber();
         int second = 0;
         while (second < NEVER && state.sessions().containsKey(session)) {
             time.advanceTimeBy(Duration.ofSeconds(1));

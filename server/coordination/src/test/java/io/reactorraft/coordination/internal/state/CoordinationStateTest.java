@@ -7,6 +7,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnknownFieldSet;
 import io.reactorraft.Committed;
 import io.reactorraft.RaftException;
+import io.reactorraft.coordination.StateFacts;
 import io.reactorraft.coordination.internal.rules.Limits;
 import io.reactorraft.coordination.internal.session.AcquireTimeout;
 import io.reactorraft.coordination.internal.session.LockRequest;
@@ -80,7 +81,7 @@ class CoordinationStateTest {
         long one = open("one");
         apply(Commands.beat(one));
         assertThat(apply(Commands.end(one, 0)).getOutcome()).isEqualTo(Outcome.REFUSED);
-        assertThat(state.instances()).containsExactly("one");
+        assertThat(StateFacts.instances(state)).containsExactly("one");
         assertThat(apply(Commands.end(one, 1)).getOutcome()).isEqualTo(Outcome.DONE);
         assertThat(apply(Commands.beat(one)).getOutcome()).isEqualTo(Outcome.NO_SESSION);
     }

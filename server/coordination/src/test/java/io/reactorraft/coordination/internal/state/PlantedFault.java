@@ -56,7 +56,7 @@ public enum PlantedFault implements ModelGroup.Program {
                     .computeIfPresent(
                             entry.command().getAcquire().getSession(),
                             (id, session) -> new OwnerSession(
-                                    id, session.instance(), session.millis(), session.client(), session.beat()));
+                                    id, session.instance(), session.millis(), session.client(), session.beat(), 0));
             return state.apply(entry);
         }
     }

@@ -240,7 +240,7 @@ class SecondRulesTest {
     }
 
     private long open() {
-        return apply(Commands.openForClient("client", 15_000)).getNumber();
+        return apply(Commands.openForClient("client", 15_000, 0)).getNumber();
     }
 
     private Result acquire(long session, long number, String name) {
