@@ -34,10 +34,6 @@ public record SecurityFiles(
         this(peers, clients, tokens, optional, false);
     }
 
-    public SecurityFiles withOwnSessions(boolean own) {
-        return new SecurityFiles(peers, clients, tokens, optional, own);
-    }
-
     /** Everything is open, as it may be on loopback. */
     public static final SecurityFiles NONE = new SecurityFiles(null, null, null, Set.of());
 

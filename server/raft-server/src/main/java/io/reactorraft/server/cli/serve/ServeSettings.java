@@ -102,7 +102,7 @@ public final class ServeSettings {
         refuse(
                 options.httpOwnSessions && files.tokens() == null,
                 "--http-own-sessions needs --http-tokens: without tokens, callers cannot be told apart");
-        return files.withOwnSessions(options.httpOwnSessions);
+        return files;
     }
 
     private ServerConfig.@Nullable Force force(Consumer<String> report) {
