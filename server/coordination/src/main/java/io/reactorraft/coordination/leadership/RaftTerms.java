@@ -45,13 +45,16 @@ public record RaftTerms(
      * Cancels the run of a job when this instance steps down. The run outlasts an expired lease, so that a short outage
      * of the database cancels no run. That is safe because no other run can start while the run's session lasts, and
      * the end of that session cancels the run. Work that continues after the run needs the lease again.
+     *
+     * <p>A run that starts while this instance does not lead is not cancelled, because its firing is claimed, and no
+     * other instance would run it. Its results are dropped, because its nested calls are skipped.
      */
     public <T> Flux<T> guardRun(Flux<T> work) {
         return Flux.defer(() -> {
             AtomicBoolean isOpen = new AtomicBoolean(true);
             Tenure tenure = present(isOpen::get);
             return tenure == null
-                    ? work // the firing is claimed, so no other instance would run it
+                    ? work.filter(result -> false)
                     : tenure.guard(work, threads)
                             // Nested calls are skipped as soon as the status shows the loss, which may be before its
                             // signal. A result after that moment may stand for half of the work.

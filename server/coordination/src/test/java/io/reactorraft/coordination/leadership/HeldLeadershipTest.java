@@ -61,6 +61,17 @@ class HeldLeadershipTest {
     }
 
     @Test
+    void aRunThatStartsAfterTheLossDoesItsWorkButHasNoResult() {
+        Leadership following = new Leadership("default", 2, Role.FOLLOWER, "n2");
+        RaftTerms terms = new RaftTerms(() -> false, () -> following, Flux.never(), threads);
+        PublisherProbe<String> work = PublisherProbe.of(Flux.just("done"));
+
+        StepVerifier.create(terms.guardRun(work.flux())).expectComplete().verify(Duration.ofMinutes(1));
+        work.assertWasSubscribed();
+        work.assertWasNotCancelled();
+    }
+
+    @Test
     void drainingCancelsAStreamOutsideTheMonitor() {
         CompletableFuture<Boolean> heldTheMonitor = stream().thenApply(ended -> Thread.holdsLock(calls));
 

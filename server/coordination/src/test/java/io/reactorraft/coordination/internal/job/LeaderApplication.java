@@ -91,8 +91,10 @@ final class LeaderApplication {
                 group.require(!leads || !isStatusSent || status.term() == term, "a run outlasts its term"));
         return terms.guardRun(group.recorded(Kind.RUN, work).thenMany(Flux.just(true)))
                 .hasElements()
-                .doOnNext(
-                        isDone -> group.require(isDone || status.term() != term, "a run is cancelled within its term"));
+                .doOnNext(isDone -> {
+                    group.require(isDone || !leads || status.term() != term, "a run is cancelled within its term");
+                    group.require(leads || !isDone, "a run succeeds although it began without the leadership");
+                });
     }
 
     private Mono<?> run(Campaign campaign, CallLedger ledger) {
