@@ -61,14 +61,14 @@ final class LoopThread implements Scheduler {
 
     @Override
     public Disposable schedule(Runnable work) {
-        Task task = newTask(work);
+        ScheduledTask<?> task = newTask(work);
         add(task);
         return task;
     }
 
     @Override
     public Disposable schedule(Runnable work, long delay, TimeUnit unit) {
-        Task task = newTask(work);
+        ScheduledTask<?> task = newTask(work);
         return Disposables.composite(own.schedule(() -> dueTasks.execute(task), delay, unit), task);
     }
 
@@ -87,11 +87,11 @@ final class LoopThread implements Scheduler {
         return own.isDisposed();
     }
 
-    private Task newTask(Runnable work) {
+    private ScheduledTask<?> newTask(Runnable work) {
         if (isDisposed()) {
             throw Exceptions.failWithRejected();
         }
-        return new Task(work);
+        return new ScheduledTask<>(this, work);
     }
 
     private void add(Runnable task) {
@@ -143,33 +143,6 @@ final class LoopThread implements Scheduler {
             Objects.requireNonNull(tasks.poll()).run();
         } catch (Throwable failed) { // the tasks after it run all the same
             NodeThread.report(failed);
-        }
-    }
-
-    /** The work is left out if the task or this scheduler is disposed before its turn comes. */
-    private final class Task implements Runnable, Disposable {
-        private final Runnable work;
-        private volatile boolean cancelled;
-
-        Task(Runnable work) {
-            this.work = work;
-        }
-
-        @Override
-        public void run() {
-            if (!cancelled && !LoopThread.this.isDisposed()) {
-                work.run();
-            }
-        }
-
-        @Override
-        public void dispose() {
-            cancelled = true;
-        }
-
-        @Override
-        public boolean isDisposed() {
-            return cancelled;
         }
     }
 }

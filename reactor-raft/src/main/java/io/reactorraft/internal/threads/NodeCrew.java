@@ -354,7 +354,7 @@ public final class NodeCrew {
 
         private void perform(Task task) {
             begunNanos = System.nanoTime();
-            duty = task.duty;
+            duty = task.scheduler;
             try {
                 task.run();
             } catch (Throwable failed) { // the tasks after it run all the same
@@ -392,31 +392,11 @@ public final class NodeCrew {
         }
     }
 
-    private static final class Task implements Disposable {
-        private final Duty duty;
-        private final Runnable work;
+    private static final class Task extends ScheduledTask<Duty> {
         private final long putNanos = System.nanoTime();
-        private volatile boolean cancelled;
 
         Task(Duty duty, Runnable work) {
-            this.duty = duty;
-            this.work = work;
-        }
-
-        void run() {
-            if (!cancelled && !duty.isDisposed()) {
-                work.run();
-            }
-        }
-
-        @Override
-        public void dispose() {
-            cancelled = true;
-        }
-
-        @Override
-        public boolean isDisposed() {
-            return cancelled;
+            super(duty, work);
         }
     }
 }

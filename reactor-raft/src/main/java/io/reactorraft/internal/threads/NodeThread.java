@@ -46,12 +46,12 @@ public final class NodeThread implements Scheduler {
 
     @Override
     public Disposable schedule(Runnable work) {
-        return put(new Task(work, 0));
+        return put(new Task(this, work, 0));
     }
 
     @Override
     public Disposable schedule(Runnable work, long delay, TimeUnit unit) {
-        return put(new Task(work, dueIn(delay, unit)));
+        return put(new Task(this, work, dueIn(delay, unit)));
     }
 
     @Override
@@ -171,34 +171,16 @@ public final class NodeThread implements Scheduler {
         }
     }
 
-    private static final class Task implements Disposable, Comparable<Task> {
-        private final Runnable work;
+    private static final class Task extends ScheduledTask<NodeThread> implements Comparable<Task> {
         private final long dueNanos;
-        private volatile boolean cancelled;
 
-        Task(Runnable work, long dueNanos) {
-            this.work = work;
+        Task(NodeThread thread, Runnable work, long dueNanos) {
+            super(thread, work);
             this.dueNanos = dueNanos;
         }
 
         long leftNanos() {
             return dueNanos - System.nanoTime();
-        }
-
-        void run() {
-            if (!cancelled) {
-                work.run();
-            }
-        }
-
-        @Override
-        public void dispose() {
-            cancelled = true;
-        }
-
-        @Override
-        public boolean isDisposed() {
-            return cancelled;
         }
 
         @Override
