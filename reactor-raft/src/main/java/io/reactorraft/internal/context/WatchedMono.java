@@ -1,10 +1,10 @@
 package io.reactorraft.internal.context;
 
-import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Subscription;
 import reactor.core.CoreSubscriber;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.MonoOperator;
+import reactor.core.publisher.Operators;
 import reactor.util.context.Context;
 
 /**
@@ -26,7 +26,7 @@ final class WatchedMono<T> extends MonoOperator<T, T> {
 
     private final class Signals implements CoreSubscriber<T>, Subscription {
         private final CoreSubscriber<? super T> actual;
-        private @Nullable Subscription subscription;
+        private Subscription toService = Operators.emptySubscription();
 
         Signals(CoreSubscriber<? super T> actual) {
             this.actual = actual;
@@ -38,8 +38,8 @@ final class WatchedMono<T> extends MonoOperator<T, T> {
         }
 
         @Override
-        public void onSubscribe(Subscription toService) {
-            subscription = toService;
+        public void onSubscribe(Subscription subscription) {
+            toService = subscription;
             errors.asNode(() -> actual.onSubscribe(this));
         }
 
@@ -61,18 +61,12 @@ final class WatchedMono<T> extends MonoOperator<T, T> {
 
         @Override
         public void request(long n) {
-            Subscription toService = subscription;
-            if (toService != null) {
-                errors.asService(() -> toService.request(n));
-            }
+            errors.asService(() -> toService.request(n));
         }
 
         @Override
         public void cancel() {
-            Subscription toService = subscription;
-            if (toService != null) {
-                errors.asService(toService::cancel);
-            }
+            errors.asService(toService::cancel);
         }
     }
 }

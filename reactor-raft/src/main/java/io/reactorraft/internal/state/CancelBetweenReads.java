@@ -1,12 +1,9 @@
 package io.reactorraft.internal.state;
 
 import java.nio.ByteBuffer;
-import org.reactivestreams.Subscription;
 import reactor.core.CoreSubscriber;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.FluxOperator;
-import reactor.core.publisher.Operators;
-import reactor.util.context.Context;
 
 /**
  * The Flux of a store's snapshot, whose cancel never runs beside a read. Operators such as {@code using} release their resource on the
@@ -25,48 +22,25 @@ final class CancelBetweenReads extends FluxOperator<ByteBuffer, ByteBuffer> {
         reading.call(() -> source.subscribe(reading));
     }
 
-    private static final class Reading implements CoreSubscriber<ByteBuffer>, Subscription {
-        private final CoreSubscriber<? super ByteBuffer> actual;
-        private volatile Subscription toStore = Operators.emptySubscription();
+    private static final class Reading extends BufferRelay {
         private volatile boolean isCancelled;
         private int calls; // that have not returned
 
         Reading(CoreSubscriber<? super ByteBuffer> actual) {
-            this.actual = actual;
-        }
-
-        @Override
-        public Context currentContext() {
-            return actual.currentContext();
-        }
-
-        @Override
-        public void onSubscribe(Subscription subscription) {
-            toStore = subscription;
-            actual.onSubscribe(this);
+            super(actual);
         }
 
         @Override
         public void onNext(ByteBuffer buffer) {
-            actual.onNext(buffer);
+            super.onNext(buffer);
             if (isCancelled) {
-                toStore.cancel();
+                toSource.cancel();
             }
         }
 
         @Override
-        public void onError(Throwable failure) {
-            actual.onError(failure);
-        }
-
-        @Override
-        public void onComplete() {
-            actual.onComplete();
-        }
-
-        @Override
         public void request(long n) {
-            call(() -> toStore.request(n));
+            call(() -> toSource.request(n));
         }
 
         /** The store may read within a subscription, as well as within a request. */
@@ -78,7 +52,7 @@ final class CancelBetweenReads extends FluxOperator<ByteBuffer, ByteBuffer> {
                 mayRead.run();
             } finally {
                 if (leaveWithCancel()) {
-                    toStore.cancel();
+                    toSource.cancel();
                 }
             }
         }
@@ -97,7 +71,7 @@ final class CancelBetweenReads extends FluxOperator<ByteBuffer, ByteBuffer> {
         @Override
         public void cancel() {
             if (cancelWhileIdle()) {
-                toStore.cancel();
+                toSource.cancel();
             }
         }
 

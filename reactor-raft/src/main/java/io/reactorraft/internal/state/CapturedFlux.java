@@ -1,13 +1,11 @@
 package io.reactorraft.internal.state;
 
 import java.nio.ByteBuffer;
-import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Subscription;
 import reactor.core.CoreSubscriber;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.FluxOperator;
 import reactor.core.publisher.Operators;
-import reactor.util.context.Context;
 
 /**
  * The Flux of a state machine's snapshot, whose subscription, requests and cancel pass {@link ApplicationCalls}. It is an operator of our
@@ -44,54 +42,21 @@ final class CapturedFlux extends FluxOperator<ByteBuffer, ByteBuffer> {
         captured.doOnSubscribe(Subscription::cancel).subscribe(buffer -> {}, failure -> {});
     }
 
-    private final class Reading implements CoreSubscriber<ByteBuffer>, Subscription {
-        private final CoreSubscriber<? super ByteBuffer> actual;
-        private volatile @Nullable Subscription subscription;
-
+    private final class Reading extends BufferRelay {
         Reading(CoreSubscriber<? super ByteBuffer> actual) {
-            this.actual = actual;
-        }
-
-        @Override
-        public Context currentContext() {
-            return actual.currentContext();
-        }
-
-        @Override
-        public void onSubscribe(Subscription toMachine) {
-            subscription = toMachine;
-            actual.onSubscribe(this);
-        }
-
-        @Override
-        public void onNext(ByteBuffer buffer) {
-            actual.onNext(buffer);
-        }
-
-        @Override
-        public void onError(Throwable failure) {
-            actual.onError(failure);
-        }
-
-        @Override
-        public void onComplete() {
-            actual.onComplete();
+            super(actual);
         }
 
         @Override
         public void request(long n) {
-            Subscription toMachine = subscription;
-            if (toMachine != null) {
-                calls.run(() -> toMachine.request(n));
-            }
+            calls.run(() -> toSource.request(n));
         }
 
         /** The closing cancels, too, and is counted as a call itself. */
         @Override
         public void cancel() {
-            Subscription toMachine = subscription;
-            if (toMachine != null && !calls.run(toMachine::cancel)) {
-                toMachine.cancel();
+            if (!calls.run(toSource::cancel)) {
+                toSource.cancel();
             }
         }
     }
