@@ -47,7 +47,7 @@ public final class CatchUps implements RunLoop.Turn {
         this.room = new GroupRoom(node, applier.machines().store() != null);
         this.held = new HeldLog(node, room, points);
         this.presence = new Presence(node.config().electionTimeout());
-        this.followers = new LaggingFollowers(node.settings(), node.services());
+        this.followers = new LaggingFollowers(node);
         this.copies = new Copies(node, applier, held, followers, presence, unreadable);
         this.received = new ReceivedSnapshots(node, room);
     }

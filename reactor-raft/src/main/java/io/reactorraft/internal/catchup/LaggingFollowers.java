@@ -3,8 +3,7 @@ package io.reactorraft.internal.catchup;
 import com.google.protobuf.ByteString;
 import io.reactorraft.Alarm;
 import io.reactorraft.core.Status;
-import io.reactorraft.internal.context.NodeServices;
-import io.reactorraft.internal.context.NodeSettings;
+import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.proto.Fitness;
 import io.reactorraft.proto.Standing;
 import io.reactorraft.spi.PeerStatus;
@@ -38,8 +37,7 @@ final class LaggingFollowers {
     /** One that takes entries, but never all that were there a moment before, is too slow after this time. */
     static final Duration TOO_SLOW = Duration.ofMinutes(10);
 
-    private final NodeSettings settings;
-    private final NodeServices services;
+    private final NodeContext node;
     private final Map<String, Follower> followers = new HashMap<>();
 
     private static final class Follower {
@@ -104,9 +102,8 @@ final class LaggingFollowers {
         }
     }
 
-    LaggingFollowers(NodeSettings settings, NodeServices services) {
-        this.settings = settings;
-        this.services = services;
+    LaggingFollowers(NodeContext node) {
+        this.node = node;
     }
 
     /** Whether a snapshot may be sent now. Else the latest ones were sent in vain, and it has to wait. */
@@ -117,7 +114,7 @@ final class LaggingFollowers {
         }
         long pause = known.failures < 2
                 ? 0
-                : settings.config().electionTimeout().toNanos() << Math.min(known.failures - 2, MAX_DOUBLINGS);
+                : node.config().electionTimeout().toNanos() << Math.min(known.failures - 2, MAX_DOUBLINGS);
         return nowNanos - known.failedNanos >= pause || !run(peer).equals(known.run); // it may have a larger disk now
     }
 
@@ -163,12 +160,8 @@ final class LaggingFollowers {
     }
 
     private Standing standing(String peer) {
-        for (PeerStatus each : services.transport().status(settings.groupId())) {
-            if (each.peerId().equals(peer) && each.standing() != null) {
-                return each.standing();
-            }
-        }
-        return Standing.getDefaultInstance();
+        PeerStatus status = node.peerStatus(peer);
+        return status == null || status.standing() == null ? Standing.getDefaultInstance() : status.standing();
     }
 
     /** This node does not lead any more. */
@@ -194,7 +187,7 @@ final class LaggingFollowers {
         followers.keySet().retainAll(progress.keySet());
         List<Alarm> alarms = new ArrayList<>();
         progress.forEach((id, seen) -> {
-            if (id.equals(settings.id())) {
+            if (id.equals(node.settings().id())) {
                 return;
             }
             Follower follower = followers.computeIfAbsent(id, first -> new Follower());

@@ -7,6 +7,10 @@ import io.reactorraft.internal.loop.Ticker;
 import io.reactorraft.internal.threads.NodeThreads;
 import io.reactorraft.internal.threads.SerialQueue;
 import io.reactorraft.spi.Metric;
+import io.reactorraft.spi.PeerStatus;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
@@ -73,6 +77,25 @@ public record NodeContext(
 
     public String groupId() {
         return settings.groupId();
+    }
+
+    /** What the transport knows of this group's peers. */
+    public List<PeerStatus> peerStatuses() {
+        return services.transport().status(groupId());
+    }
+
+    public Map<String, PeerStatus> peerStatusesById() {
+        Map<String, PeerStatus> byId = new HashMap<>();
+        peerStatuses().forEach(peer -> byId.put(peer.peerId(), peer));
+        return byId;
+    }
+
+    /** Null if the transport knows nothing of this peer. */
+    public @Nullable PeerStatus peerStatus(String id) {
+        return peerStatuses().stream()
+                .filter(peer -> peer.peerId().equals(id))
+                .findFirst()
+                .orElse(null);
     }
 
     /** Records a measurement that concerns no single peer. */

@@ -106,7 +106,7 @@ public final class LostLeader {
                 node.groupId(),
                 Map.of(node.settings().id(), node.settings().leaderPriority()),
                 voters.stream().filter(id -> !id.equals(peerId)).toList(),
-                node.services().transport().status(node.groupId()));
+                node.peerStatuses());
         int rank = candidates.indexOf(node.settings().id());
         Duration round = WAIT_A_RANK.multipliedBy(candidates.size());
         long mine = ++episode;

@@ -137,14 +137,7 @@ public final class Successors {
     /** Why this member could not take over from this leader now; null: nothing speaks against it. */
     @Nullable
     Obstacle obstacle(RawNode core, String id, PeerProgress progress) {
-        return obstacle(core, id, progress, contact(id));
-    }
-
-    private @Nullable PeerStatus contact(String id) {
-        return node.services().transport().status(node.groupId()).stream()
-                .filter(peer -> peer.peerId().equals(id))
-                .findFirst()
-                .orElse(null);
+        return obstacle(core, id, progress, node.peerStatus(id));
     }
 
     /** The same, for a caller that has asked the transport. */
@@ -245,7 +238,7 @@ public final class Successors {
     }
 
     private boolean mayBeOutdated(String id, SuccessorReport report) {
-        PeerStatus contact = contact(id);
+        PeerStatus contact = node.peerStatus(id);
         if (report.isGone()) {
             return contact != null && contact.reachable(); // it is back
         }

@@ -115,7 +115,7 @@ final class Attendance {
             return Set.of();
         }
         Set<String> ids = new HashSet<>(Set.of(selfId));
-        for (PeerStatus peer : node.services().transport().status(node.groupId())) {
+        for (PeerStatus peer : node.peerStatuses()) {
             Standing standing = peer.standing();
             if (standing != null && standing.getRuntimeVersion() >= KnownRules.BREAKS_TIES) {
                 ids.add(peer.peerId());

@@ -99,7 +99,7 @@ final class PeerSurvey implements RunLoop.Turn {
 
     void listen(RawNode core) {
         status.refresh(core);
-        List<PeerStatus> told = node.services().transport().status(node.groupId());
+        List<PeerStatus> told = node.peerStatuses();
         Roster roster = parts.directory().roster();
         parts.clock().update(status.peers(), roster.voters(), core.role() == RaftRole.LEADER);
         parts.proposals().entryLimit().update(roster.members().keySet(), told);

@@ -39,7 +39,7 @@ final class FirstCommands {
         if (now.hasCommands() || now.program().isElectionOnly()) {
             return;
         }
-        Map<String, PeerStatus> known = known();
+        Map<String, PeerStatus> known = node.peerStatusesById();
         lastSaid.keySet().retainAll(known.keySet());
         known.values().stream()
                 .filter(FirstCommands::hasAnswered)
@@ -60,7 +60,7 @@ final class FirstCommands {
         if (applied.get().hasCommands()) {
             return null;
         }
-        Map<String, PeerStatus> known = known();
+        Map<String, PeerStatus> known = node.peerStatusesById();
         if (!leaderId.equals(node.settings().id())
                 && says(known.get(leaderId)) == StateMachineKind.STATE_MACHINE_PRESENT) {
             return null; // it looks at the others itself
@@ -84,17 +84,11 @@ final class FirstCommands {
 
     /** Whether every member says that it has a state machine. */
     boolean isSaidByAll() {
-        Map<String, PeerStatus> known = known();
+        Map<String, PeerStatus> known = node.peerStatusesById();
         return !applied.get().program().isElectionOnly()
                 && members.roster().members().keySet().stream()
                         .filter(id -> !id.equals(node.settings().id()))
                         .allMatch(id -> says(known.get(id)) == StateMachineKind.STATE_MACHINE_PRESENT);
-    }
-
-    private Map<String, PeerStatus> known() {
-        Map<String, PeerStatus> known = new HashMap<>();
-        node.services().transport().status(node.groupId()).forEach(peer -> known.put(peer.peerId(), peer));
-        return known;
     }
 
     /** A transport that does not tell where its peers stand keeps nothing back. */

@@ -241,7 +241,7 @@ public final class KnownRules {
     /** What the members say that can be reached. */
     private Map<String, Integer> told(ToIntFunction<Standing> version) {
         Map<String, Integer> told = new HashMap<>();
-        for (PeerStatus peer : node.services().transport().status(node.groupId())) {
+        for (PeerStatus peer : node.peerStatuses()) {
             Standing standing = peer.standing();
             if (peer.reachable() && standing != null) {
                 told.put(peer.peerId(), version.applyAsInt(standing));

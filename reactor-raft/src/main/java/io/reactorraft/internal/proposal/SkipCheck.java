@@ -74,7 +74,7 @@ final class SkipCheck {
     /** Why the skip must not be handed to this leader; null if it may. Leaders up to release 0.3 ignore voters that are away. */
     @Nullable
     RaftException objectionToForwarding(Payload skip, String leaderId) {
-        Standing leader = standing(statuses().get(leaderId));
+        Standing leader = standing(node.peerStatusesById().get(leaderId));
         if (leader == null || leader.hasHaltedIndex()) {
             return null;
         }
@@ -87,7 +87,7 @@ final class SkipCheck {
         if (!own.obstacle().isEmpty()) {
             return cannotUndo(skip, "the leader " + node.settings().id(), own.obstacle(), "");
         }
-        Map<String, PeerStatus> statuses = statuses();
+        Map<String, PeerStatus> statuses = node.peerStatusesById();
         for (String id : unnamedVoters(skip, those(positions(skip.getSkippedIndex()), Position.HALTED))) {
             Standing standing = standing(statuses.get(id));
             if (standing != null && !standing.getCannotUndo().isEmpty()) {
@@ -145,7 +145,7 @@ final class SkipCheck {
     }
 
     private SortedMap<String, Position> positions(long index) {
-        Map<String, PeerStatus> statuses = statuses();
+        Map<String, PeerStatus> statuses = node.peerStatusesById();
         boolean tellsStandings = statuses.values().stream().anyMatch(peer -> peer.standing() != null);
         SortedMap<String, Position> positions = new TreeMap<>();
         for (String id : members.roster().members().keySet()) {
@@ -177,12 +177,6 @@ final class SkipCheck {
 
     private static @Nullable Standing standing(@Nullable PeerStatus peer) {
         return peer == null ? null : peer.standing();
-    }
-
-    private Map<String, PeerStatus> statuses() {
-        Map<String, PeerStatus> statuses = new TreeMap<>();
-        node.services().transport().status(node.groupId()).forEach(peer -> statuses.put(peer.peerId(), peer));
-        return statuses;
     }
 
     private RaftException notYet(String why) {

@@ -99,8 +99,7 @@ final class TrialReads {
     }
 
     private Stream<PeerStatus> statusOf(Contact contact) {
-        return node.services().transport().status(node.groupId()).stream()
-                .filter(peer -> peer.peerId().equals(contact.id));
+        return node.peerStatuses().stream().filter(peer -> peer.peerId().equals(contact.id));
     }
 
     /** How long one request may take. All rounds together leave a proposal some of its time. */

@@ -16,8 +16,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Function;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,8 +52,7 @@ final class PeerView {
     List<Peer> peers(RawNode core, long nowNanos, Peer.Standing own) {
         boolean leads = core.role() == RaftRole.LEADER;
         Map<String, Status.PeerProgress> progress = core.progress();
-        Map<String, PeerStatus> known = node.services().transport().status(node.groupId()).stream()
-                .collect(Collectors.toMap(PeerStatus::peerId, Function.identity(), (one, other) -> one));
+        Map<String, PeerStatus> known = node.peerStatusesById();
         heardNanos.keySet().retainAll(members.roster().members().keySet());
         return members.all().stream()
                 .map(member -> {
