@@ -34,8 +34,7 @@ final class FullVoters {
                 full.put(id, standing.getLogFull());
             }
         }
-        boolean isStuck =
-                full.containsKey(leaderId) || leaveNoMajority(lacking, voters) || leaveNoMajority(lacking, outgoing);
+        boolean isStuck = full.containsKey(leaderId) || MissingVoters.leaveNoMajority(lacking, configuration);
         if (full.isEmpty() || !isStuck) {
             return List.of();
         }
@@ -45,10 +44,5 @@ final class FullVoters {
         return List.of(new Alarm(
                 Alarm.Kind.DISK_FULL,
                 "is in a group that cannot commit: " + causes + ". The group goes on by itself once that is mended"));
-    }
-
-    private static boolean leaveNoMajority(Set<String> lacking, List<String> voters) {
-        return !voters.isEmpty()
-                && voters.stream().filter(id -> !lacking.contains(id)).count() <= voters.size() / 2;
     }
 }

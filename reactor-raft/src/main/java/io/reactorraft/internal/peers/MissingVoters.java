@@ -8,8 +8,8 @@ import io.reactorraft.internal.context.NodeSettings;
 import io.reactorraft.internal.directory.Advice;
 import io.reactorraft.proto.ConfState;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
-import java.util.stream.Stream;
 
 /**
  * Finds out why a self-managing group has no leader. If gone voters leave no majority, the group is lost. If the missing voters are
@@ -48,8 +48,11 @@ final class MissingVoters {
         isWithoutLeader = status.leadership().leaderId() == null;
         boolean isOverdue = isWithoutLeader && nowNanos - sinceNanos >= patienceNanos;
         List<Member> missing = isOverdue ? missingVoters(status.peers()) : List.of();
-        areGoneForGood = leaveNoMajority(missing.stream().filter(this::isGone).toList(), configuration);
-        alarms = !areGoneForGood && leaveNoMajority(missing, configuration)
+        List<String> gone =
+                missing.stream().filter(this::isGone).map(Member::id).toList();
+        List<String> all = missing.stream().map(Member::id).toList();
+        areGoneForGood = leaveNoMajority(gone, configuration);
+        alarms = !areGoneForGood && leaveNoMajority(all, configuration)
                 ? List.of(alarm(missing.stream().filter(each -> !isGone(each)).toList()))
                 : List.of();
     }
@@ -76,15 +79,14 @@ final class MissingVoters {
     }
 
     /** A joint configuration needs a majority of each half. */
-    private static boolean leaveNoMajority(List<Member> lacking, ConfState configuration) {
-        return Stream.<List<String>>of(configuration.getVotersList(), configuration.getVotersOutgoingList())
-                .filter(voters -> !voters.isEmpty())
-                .anyMatch(voters -> {
-                    long lacked = lacking.stream()
-                            .filter(member -> voters.contains(member.id()))
-                            .count();
-                    return voters.size() - lacked <= voters.size() / 2;
-                });
+    static boolean leaveNoMajority(Collection<String> lacking, ConfState configuration) {
+        return leaveNoMajority(lacking, configuration.getVotersList())
+                || leaveNoMajority(lacking, configuration.getVotersOutgoingList());
+    }
+
+    private static boolean leaveNoMajority(Collection<String> lacking, List<String> voters) {
+        return !voters.isEmpty()
+                && voters.stream().filter(id -> !lacking.contains(id)).count() <= voters.size() / 2;
     }
 
     private static Alarm alarm(List<Member> awaited) {
