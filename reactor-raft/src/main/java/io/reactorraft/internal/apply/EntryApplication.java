@@ -133,7 +133,8 @@ public final class EntryApplication<R> {
         return entry.getType() == EntryType.ENTRY_NORMAL && !entry.getData().isEmpty() && isCommand(payloadOf(entry));
     }
 
-    static boolean isCommand(Payload payload) {
+    /** Whether this is a command for a state machine, and no entry of the runtime's own. */
+    public static boolean isCommand(Payload payload) {
         return payload.getKind() == Payload.Kind.COMMAND || payload.getKind() == Payload.Kind.PART_COMMAND;
     }
 

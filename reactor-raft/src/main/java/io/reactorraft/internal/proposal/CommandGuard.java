@@ -4,6 +4,7 @@ import io.reactorraft.Alarm;
 import io.reactorraft.RaftException;
 import io.reactorraft.codec.EvolvingCodec;
 import io.reactorraft.internal.apply.Applier;
+import io.reactorraft.internal.apply.EntryApplication;
 import io.reactorraft.internal.apply.PendingProposal;
 import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.directory.MemberDirectory;
@@ -90,7 +91,7 @@ public final class CommandGuard<R> {
             return false;
         }
         Payload first = proposal.drafts().get(0);
-        if (!isReading && !(programs.isInDoubt(first.getPart()) && Proposer.isCommand(first))) {
+        if (!isReading && !(programs.isInDoubt(first.getPart()) && EntryApplication.isCommand(first))) {
             return false;
         }
         waiting.add(proposal);

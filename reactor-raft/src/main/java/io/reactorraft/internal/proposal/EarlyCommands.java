@@ -1,6 +1,7 @@
 package io.reactorraft.internal.proposal;
 
 import io.reactorraft.RaftException;
+import io.reactorraft.internal.apply.EntryApplication;
 import io.reactorraft.internal.apply.PendingProposal;
 import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.state.AppliedView;
@@ -46,7 +47,7 @@ final class EarlyCommands {
     private int awaitedVersion(List<Payload> drafts) {
         int needed = 0;
         for (Payload draft : drafts) {
-            if (Proposer.isCommand(draft)) {
+            if (EntryApplication.isCommand(draft)) {
                 needed = Math.max(needed, draft.getRulesVersion());
             }
         }

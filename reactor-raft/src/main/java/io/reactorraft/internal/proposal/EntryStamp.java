@@ -3,6 +3,7 @@ package io.reactorraft.internal.proposal;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.UnsafeByteOperations;
+import io.reactorraft.internal.apply.EntryApplication;
 import io.reactorraft.proto.Payload;
 import java.io.IOException;
 import java.util.Arrays;
@@ -28,7 +29,7 @@ final class EntryStamp {
     }
 
     ByteString on(Payload draft) {
-        if (!Proposer.isCommand(draft) || draft.getTimeMillis() != 0 || draft.getRulesVersion() != 0) {
+        if (!EntryApplication.isCommand(draft) || draft.getTimeMillis() != 0 || draft.getRulesVersion() != 0) {
             stamp = null; // this entry has a time of its own, and may set the time back
             return rebuilt(draft);
         }

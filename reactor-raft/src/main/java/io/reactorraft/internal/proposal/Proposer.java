@@ -96,11 +96,6 @@ public final class Proposer<C, R> {
         return version;
     }
 
-    /** Whether this is a command for a state machine, and no entry of the runtime's own. */
-    static boolean isCommand(Payload draft) {
-        return draft.getKind() == Payload.Kind.COMMAND || draft.getKind() == Payload.Kind.PART_COMMAND;
-    }
-
     /**
      * A node that stops calls no codec any more. Its proposal goes on without a command, and is refused like every other one. An error from
      * here would pass by a session, which knows that an earlier try may have been applied.

@@ -1,6 +1,7 @@
 package io.reactorraft.internal.proposal;
 
 import io.reactorraft.Member;
+import io.reactorraft.internal.apply.EntryApplication;
 import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.directory.MemberDirectory;
 import io.reactorraft.internal.proposal.PeerPrograms.Contact;
@@ -263,7 +264,7 @@ final class TrialReads {
 
         private Flux<Finding> read(Contact reader, Release release) {
             List<Integer> places = IntStream.range(0, drafts.size())
-                    .filter(i -> Proposer.isCommand(drafts.get(i))
+                    .filter(i -> EntryApplication.isCommand(drafts.get(i))
                             && programs.differs(release, drafts.get(i).getPart()))
                     .boxed()
                     .toList();
