@@ -19,8 +19,6 @@ import io.reactorraft.proto.MemberRequest;
 import io.reactorraft.replicated.Roster;
 import java.time.Duration;
 import java.util.Set;
-import java.util.function.BiFunction;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import reactor.core.Disposable;
 import reactor.core.Disposables;
@@ -92,16 +90,6 @@ public final class GroupMembers {
     /** Whether this self-managing group has had no leader for a while, and gone voters leave no majority. Any thread. */
     public boolean hasLostItsMajority() {
         return peers.hasLostItsMajority();
-    }
-
-    /** See {@code RaftNode.beforeHandover}. Any thread. */
-    public Disposable beforeHandover(Function<Mono<Void>, Mono<Void>> drain) {
-        return handover.drains().add(drain);
-    }
-
-    /** See {@code RaftNode.aroundPriorityHandover}. Any thread. */
-    public Disposable aroundPriorityHandover(BiFunction<String, Mono<Void>, Mono<Void>> guard) {
-        return handover.drains().addGuard(guard);
     }
 
     /** See {@code RaftNode.prepareToStop}. Never fails. Any thread. */

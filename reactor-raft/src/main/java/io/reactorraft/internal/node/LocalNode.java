@@ -116,12 +116,12 @@ public final class LocalNode<C, R> extends PartBackedNode<C, R> {
 
     @Override
     public Disposable beforeHandover(Function<Mono<Void>, Mono<Void>> drain) {
-        return parts.members().beforeHandover(drain);
+        return parts.handover().drains().add(drain);
     }
 
     @Override
     public Disposable aroundPriorityHandover(BiFunction<String, Mono<Void>, Mono<Void>> guard) {
-        return parts.members().aroundPriorityHandover(guard);
+        return parts.handover().drains().addGuard(guard);
     }
 
     @Override

@@ -221,9 +221,8 @@ final class Memberships<C, R> implements SelfManagedGroup, MembershipRun.Owner<C
     public void made(MembershipRun<C, R> membership, LocalNode<C, R> member) {
         member.beforeHandover(over ->
                 Flux.fromIterable(drains).flatMap(drain -> drain.apply(over)).then());
-        member.groupMembers()
-                .aroundPriorityHandover((successor, handover) ->
-                        HandoverDrains.inside(guards, successor, handover, instance.signals()));
+        member.aroundPriorityHandover(
+                (successor, handover) -> HandoverDrains.inside(guards, successor, handover, instance.signals()));
         instance.signals().post(() -> members.set(Optional.of(member)));
         member.leadership().subscribe(this::publish, instance.lifecycle()::fail);
         member.ready().subscribe(nothing -> {}, endedBefore -> {}, () -> onCaughtUp(membership));

@@ -137,7 +137,7 @@ class PlannedStopTest {
         Instance leader = group.leader();
         Instance heir = group.learners().get(0);
         Sinks.Empty<Void> ended = Sinks.empty();
-        leader.parts.members().beforeHandover(over -> ended.asMono());
+        leader.parts.handover().drains().add(over -> ended.asMono());
         List<Boolean> cancelledWhileLeading = new ArrayList<>();
         leader.parts
                 .leaderWork()
@@ -163,7 +163,7 @@ class PlannedStopTest {
         Instance heir = group.followers().get(0);
         Sinks.Empty<Void> ended = Sinks.empty();
         AtomicBoolean takesCalls = new AtomicBoolean(true);
-        leader.parts.members().beforeHandover(over -> {
+        leader.parts.handover().drains().add(over -> {
             takesCalls.set(false);
             Told.of(over.doOnSuccess(nothing -> takesCalls.set(true)));
             return ended.asMono();
