@@ -4,7 +4,6 @@ import io.reactorraft.rsocket.internal.network.Backoff;
 import io.reactorraft.rsocket.internal.standings.SweepPause;
 import java.util.HashSet;
 import java.util.Set;
-import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,8 +30,7 @@ final class Greetings {
         this.peerId = peerId;
         this.wiring = wiring;
         this.groups = groups;
-        backoff =
-                new Backoff(wiring.config().minRedialDelay(), wiring.config().maxRedialDelay(), new SplittableRandom());
+        backoff = wiring.newBackoff();
     }
 
     /** Switches to a new connection. Null means that the connection was lost. */

@@ -15,7 +15,6 @@ import io.reactorraft.spi.Transport.Refusal;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 import reactor.core.Disposable;
 import reactor.core.publisher.Mono;
@@ -68,8 +67,7 @@ final class PeerLink {
         sender = new PeerSender(peerId, wiring, groups);
         log = new PeerLinkLog(peerId, wiring, groups);
         prober = new Prober(peerId, wiring, health, groups.named());
-        backoff =
-                new Backoff(wiring.config().minRedialDelay(), wiring.config().maxRedialDelay(), new SplittableRandom());
+        backoff = wiring.newBackoff();
     }
 
     Set<String> groups() {

@@ -18,7 +18,6 @@ import io.rsocket.exceptions.ApplicationErrorException;
 import io.rsocket.exceptions.RejectedException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.SplittableRandom;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongFunction;
@@ -90,8 +89,7 @@ final class SnapshotSender {
         private final String peerId;
         private final SnapshotOpening opening;
         private volatile long lastMoveNanos = System.nanoTime();
-        private final Backoff backoff =
-                new Backoff(wiring.config().minRedialDelay(), wiring.config().maxRedialDelay(), new SplittableRandom());
+        private final Backoff backoff = wiring.newBackoff();
         private volatile boolean opened;
         private volatile boolean contentFailed;
         private volatile long takenUpTo = -1;

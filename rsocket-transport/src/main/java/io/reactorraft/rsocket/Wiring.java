@@ -1,6 +1,8 @@
 package io.reactorraft.rsocket;
 
+import io.reactorraft.rsocket.internal.network.Backoff;
 import io.reactorraft.rsocket.internal.network.Loops;
+import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /** The collaborators that all components of a started transport share. */
@@ -14,6 +16,11 @@ record Wiring(
         SnapshotIntakes intakes,
         QuietLog log,
         @Nullable Tls tls) {
+
+    /** The pauses between attempts to reach a peer. */
+    Backoff newBackoff() {
+        return new Backoff(config.minRedialDelay(), config.maxRedialDelay(), new SplittableRandom());
+    }
 
     /** Logs a warning that remote callers could trigger without limit. See {@link QuietLog#warn}. */
     void warn(String kind, String message) {
