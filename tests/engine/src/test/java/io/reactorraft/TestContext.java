@@ -1,5 +1,6 @@
 package io.reactorraft;
 
+import io.reactorraft.internal.context.GroupLease;
 import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.context.NodeServices;
 import io.reactorraft.internal.context.NodeSettings;
@@ -58,6 +59,8 @@ public final class TestContext {
                         Disposables.never(),
                         () -> Instant.ofEpochMilli(time.now(TimeUnit.MILLISECONDS)),
                         () -> time.now(TimeUnit.NANOSECONDS),
-                        1));
+                        1),
+                GroupLease.NONE,
+                null);
     }
 }

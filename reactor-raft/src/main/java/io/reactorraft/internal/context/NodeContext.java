@@ -33,10 +33,6 @@ public record NodeContext(
         GroupLease lease,
         @Nullable HostShare share) {
 
-    public static NodeContext of(NodeSettings settings, NodeServices services, NodeThreads threads) {
-        return of(settings, services, threads, GroupLease.NONE, null);
-    }
-
     public static NodeContext of(
             NodeSettings settings,
             NodeServices services,

@@ -29,13 +29,10 @@ public final class Ticker implements Disposable {
     private int awaited;
     private long takenNanos;
 
-    /** Time does not pass before {@link #begin}. */
-    public Ticker(Scheduler.Worker loop, Duration interval, LongSupplier nanoTime, Runnable due) {
-        this(loop, interval, nanoTime, due, false);
-    }
-
     /**
-     * With {@code isAligned}, ticks fall on multiples of the interval. Many nodes then tick in one wake of their thread, and their
+     * Time does not pass before {@link #begin}.
+     *
+     * <p>With {@code isAligned}, ticks fall on multiples of the interval. Many nodes then tick in one wake of their thread, and their
      * heartbeats leave in one packet.
      */
     public Ticker(Scheduler.Worker loop, Duration interval, LongSupplier nanoTime, Runnable due, boolean isAligned) {

@@ -21,7 +21,8 @@ class TickerTest {
     private final VirtualTimeScheduler time = VirtualTimeScheduler.create();
     private final Scheduler.Worker loop = time.createWorker();
     private final AtomicInteger due = new AtomicInteger();
-    private final Ticker ticker = new Ticker(loop, TICK, () -> time.now(TimeUnit.NANOSECONDS), due::incrementAndGet);
+    private final Ticker ticker =
+            new Ticker(loop, TICK, () -> time.now(TimeUnit.NANOSECONDS), due::incrementAndGet, false);
 
     @Test
     void alignedTickersThatBeganAtDifferentMomentsTickTogether() {
@@ -51,7 +52,8 @@ class TickerTest {
                     awaiting.tryEmitValue(Thread.currentThread().getName());
                     return 0;
                 },
-                () -> {});
+                () -> {},
+                false);
 
         begun.begin();
 
@@ -125,7 +127,7 @@ class TickerTest {
         assertThat(ticker.isDisposed()).isTrue();
 
         loop.dispose();
-        new Ticker(loop, TICK, () -> 0, due::incrementAndGet).await(1);
+        new Ticker(loop, TICK, () -> 0, due::incrementAndGet, false).await(1);
 
         time.advanceTimeBy(TICK.multipliedBy(5));
         assertThat(due).hasValue(0);

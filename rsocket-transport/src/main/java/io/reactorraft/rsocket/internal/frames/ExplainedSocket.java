@@ -24,11 +24,6 @@ public final class ExplainedSocket extends RSocketProxy {
     }
 
     @Override
-    public Flux<Payload> requestStream(Payload request) {
-        return source.requestStream(request).onErrorMap(ClosedChannelException.class, this::reason);
-    }
-
-    @Override
     public Flux<Payload> requestChannel(Publisher<Payload> requests) {
         return source.requestChannel(requests).onErrorMap(ClosedChannelException.class, this::reason);
     }

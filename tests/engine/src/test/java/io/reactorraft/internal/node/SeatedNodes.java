@@ -10,6 +10,7 @@ import io.reactorraft.MemorySnapshots;
 import io.reactorraft.RaftConfig;
 import io.reactorraft.Told;
 import io.reactorraft.VirtualCluster.Journal;
+import io.reactorraft.internal.context.GroupLease;
 import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.context.NodeServices;
 import io.reactorraft.internal.context.NodeSettings;
@@ -92,8 +93,9 @@ final class SeatedNodes {
                     () -> Instant.ofEpochMilli(time.now(TimeUnit.MILLISECONDS)),
                     () -> time.now(TimeUnit.NANOSECONDS),
                     self.id().hashCode());
-            this.parts =
-                    NodeComponents.of(NodeContext.of(settings, services, threads), new Machines<>(journal, Map.of()));
+            this.parts = NodeComponents.of(
+                    NodeContext.of(settings, services, threads, GroupLease.NONE, null),
+                    new Machines<>(journal, Map.of()));
             NodeStop.connect(parts);
         }
 
