@@ -10,12 +10,12 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The data ids that one handshake announced for groups that have rejoined as new members. A data id identifies a member's stored data.
- * Immutable.
+ * The data ids that one side of a handshake announced, by group. A data id identifies a member's stored data. A group is listed only if
+ * that side's node has rejoined the group as a new member, which gave the node a new data id. Immutable.
  *
- * <p>A connection can outlive a group's node, and a repeated handshake can overtake messages. So each message carries the sender's data id
- * and the data id that the sender has accepted for the recipient. The recipient drops the message unless both are still current. A group
- * that has never rejoined uses the empty id, which takes no space on the wire.
+ * <p>A connection stays open when a group's node is replaced, and a new handshake on it can overtake messages that were sent earlier. So
+ * each message carries the sender's data id and the data id that the sender has accepted for the recipient. The recipient drops the
+ * message unless both are still current. A node that has never rejoined uses the empty id, which takes no space on the wire.
  */
 record DataIds(Map<String, ByteString> byGroup) {
 

@@ -86,7 +86,10 @@ public final class RecentChunks {
             return answer;
         }
 
-        /** Buffers the next chunk, and returns the sink that is waiting for it. */
+        /**
+         * Buffers the snapshot's next chunk, and returns the sink for that chunk, even if nobody subscribes to the sink any more. The
+         * caller emits the chunk to the sink after the lock is released.
+         */
         private Sinks.One<byte[]> keep(byte[] chunk) {
             synchronized (RecentChunks.this) {
                 if (rings.contains(this)) {

@@ -84,7 +84,10 @@ public final class RequestQueue {
         return admit(null, Math.max(bytes, MIN_REQUEST_BYTES), request);
     }
 
-    /** Queues a request behind the others of its group. Its body is created only when it is sent, so the caller must limit the count. */
+    /**
+     * Queues a request behind the others of its group. Its body is created only when it is sent, so it counts as zero bytes towards
+     * {@code maxHeldBytes}. The caller must therefore limit how many such requests it queues.
+     */
     public <T> Mono<T> inTurn(String groupId, Mono<T> request) {
         return admit(groupId, 0, request);
     }
