@@ -7,6 +7,7 @@ import io.reactorraft.harness.Campaigns;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -32,6 +33,8 @@ class CyclesTest {
     private static final long SLACK_BYTES = 8L << 20;
 
     private static final long SLACK_DESCRIPTORS = 8;
+
+    private final Set<Thread> earlierThreads = Thread.getAllStackTraces().keySet();
 
     @TempDir
     Path directory;
@@ -71,13 +74,13 @@ class CyclesTest {
 
     /** What is left once garbage has gone, with the direct memory that hangs on it. */
     private Leftovers collected() {
-        Leftovers now = Leftovers.under(directory);
+        Leftovers now = Leftovers.under(directory, earlierThreads);
         long less;
         do {
             less = now.directBytes();
             System.gc();
             pause();
-            now = Leftovers.under(directory);
+            now = Leftovers.under(directory, earlierThreads);
         } while (now.directBytes() < less);
         return now;
     }
@@ -98,12 +101,12 @@ class CyclesTest {
     }
 
     /** Threads end, and segments are unmapped, shortly after the stop has said that it is done. */
-    private static void awaitNothing(Path folder, int number) {
+    private void awaitNothing(Path folder, int number) {
         long end = System.nanoTime() + SOON.toNanos();
-        Leftovers left = Leftovers.under(folder);
+        Leftovers left = Leftovers.under(folder, earlierThreads);
         while (!left.areNone() && System.nanoTime() < end) {
             pause();
-            left = Leftovers.under(folder);
+            left = Leftovers.under(folder, earlierThreads);
         }
         assertThat(left.threads()).as("threads after cycle %d", number).isEmpty();
         assertThat(left.files()).as("open files after cycle %d", number).isEmpty();

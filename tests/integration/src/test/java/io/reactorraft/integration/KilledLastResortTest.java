@@ -18,10 +18,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -131,9 +133,15 @@ class KilledLastResortTest {
             Path data = directory.resolve("founded-" + calls);
             ChronicleLogStore log = log();
             CutLog dying = new CutLog(log, calls, written);
-            founding(data, dying).found(state()).subscribe(never -> {}, never -> {});
+            Set<Thread> earlier = Thread.getAllStackTraces().keySet();
+            Disposable killed = founding(data, dying).found(state()).subscribe(never -> {}, never -> {});
             RealNodes.await("kill", dying::isCut);
             log.close().block(RealNodes.SOON);
+            // The cut log never answers, so only the cancellation closes the snapshot store and ends its thread.
+            killed.dispose();
+            RealNodes.await(
+                    "end of the stores' threads",
+                    () -> Leftovers.under(data, earlier).threads().isEmpty());
             foundAgain(data);
             startWithTheState(data, cut(calls, written));
         }

@@ -8,6 +8,7 @@ import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -16,7 +17,7 @@ import java.util.stream.Stream;
  * @param threads those of nodes, by name
  * @param files descriptors of files under the folder, by path
  * @param mapped parts of files under the folder that are mapped
- * @param allThreads all there are, whosever
+ * @param allThreads all threads, also those that belong to no node
  * @param descriptors all there are
  * @param directBytes direct memory, of the JDK and of Netty
  */
@@ -28,9 +29,11 @@ record Leftovers(
         long descriptors,
         long directBytes) {
 
-    static Leftovers under(Path folder) {
+    /** Leaves out the {@code earlier} threads, which other tests in the same JVM may have left running. */
+    static Leftovers under(Path folder, Set<Thread> earlier) {
         try {
             List<String> threads = Thread.getAllStackTraces().keySet().stream()
+                    .filter(thread -> !earlier.contains(thread))
                     .map(Thread::getName)
                     .sorted()
                     .toList();
