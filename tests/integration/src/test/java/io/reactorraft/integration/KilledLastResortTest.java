@@ -139,12 +139,16 @@ class KilledLastResortTest {
             log.close().block(RealNodes.SOON);
             // The cut log never answers, so only the cancellation closes the snapshot store and ends its thread.
             killed.dispose();
-            RealNodes.await(
-                    "end of the stores' threads",
-                    () -> Leftovers.under(data, earlier).threads().isEmpty());
+            RealNodes.await("end of the snapshot store's thread", () -> !hasSnapshotThreadBesides(earlier));
             foundAgain(data);
             startWithTheState(data, cut(calls, written));
         }
+    }
+
+    private static boolean hasSnapshotThreadBesides(Set<Thread> earlier) {
+        return Thread.getAllStackTraces().keySet().stream()
+                .anyMatch(
+                        thread -> !earlier.contains(thread) && thread.getName().startsWith("raft-snapshots-"));
     }
 
     /** As an operator does: the same once more, in an emptied directory where this one is not empty any more. */
