@@ -50,6 +50,22 @@ class StoreTest {
         assertThat(out.toString()).containsPattern("seeds " + seeds + ", events \\d+, violations 0");
     }
 
+    /** With lease reads, the first job after the death of all members fires one election timeout later. */
+    @Test
+    void aStartWithLeaseReadsIsClean() {
+        assertThat(run("deployment", "--store", "--seeds", "1201..1201"))
+                .as("%s", out)
+                .isZero();
+    }
+
+    /** The standby has the latest record, and a takeover loses writes. An alarm about the store would be false. */
+    @Test
+    void aFailoverThatLosesNoRecordIsClean() {
+        assertThat(run("deployment", "--failover", "--seeds", "292..292"))
+                .as("%s", out)
+                .isZero();
+    }
+
     @ParameterizedTest
     @ValueSource(longs = {2, 7, 12})
     void aSeedGivesTheSameRunWhetherItIsToldOrNot(long seed) {

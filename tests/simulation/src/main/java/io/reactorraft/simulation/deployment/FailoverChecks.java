@@ -45,6 +45,9 @@ final class FailoverChecks {
     /** Such a write gives the record a higher version even if its sender may not use it, and can so hide the loss. */
     private boolean standbyTookATie;
 
+    /** If the standby has the latest record, the failover is a mere outage. A takeover can then lose writes, but the store has lost none. */
+    private boolean standbyLacksAWrite;
+
     private GroupRecord latest = GroupRecord.getDefaultInstance();
 
     FailoverChecks(StoreScene scene) {
@@ -94,6 +97,7 @@ final class FailoverChecks {
         } else if (kept.getWhole().getIdsCount() > lost.getWhole().getIdsCount()) {
             stage.count(Reached.TIE_LOST_IN_A_FAILOVER);
         }
+        standbyLacksAWrite = !lost.equals(kept);
         latest = kept;
         beforeTheLoss = stage.running();
         overlapEndsNanos = scene.world.now() + Stage.nanos(OVERLAP_MILLIS);
@@ -172,7 +176,8 @@ final class FailoverChecks {
                 stage.expect(
                         "an alarm tells that the store has lost writes",
                         0,
-                        () -> (standbyTookATie && !hasForked)
+                        () -> !standbyLacksAWrite
+                                || (standbyTookATie && !hasForked)
                                 || all.stream().anyMatch(each -> each.hasAlarm(Alarm.Kind.STORE_TURNED_BACK)));
                 stage.expect(
                         "the lost writes are saved in a file",

@@ -73,6 +73,11 @@ record Setup(
         return config.stopGrace().plusSeconds(hasStore ? 10 : 0);
     }
 
+    /** With lease reads, a member that has just started commits nothing until the lease of any earlier leader has expired. */
+    long firstCommitDelayMillis() {
+        return config.leaseReads() ? config.electionTimeout().toMillis() : 0;
+    }
+
     /** Shorter than the default, since waiting costs events. */
     long patienceMillis() {
         return 2 * settleMillis + 20_000;

@@ -91,7 +91,8 @@ final class StoreTimes {
         scene.stage.running().forEach(portsRefuse ? scene.controller::kill : scene.controller::vanish);
         scene.stage.pass(60_000);
         scene.controller.start();
-        scene.expectFiring("a start long after the death of all", portsRefuse ? 2_000 : 4_000);
+        long millis = (portsRefuse ? 2_000 : 4_000) + scene.stage.setup().firstCommitDelayMillis();
+        scene.expectFiring("a start long after the death of all", millis);
         scene.recoverWith(saved);
         return true;
     }
