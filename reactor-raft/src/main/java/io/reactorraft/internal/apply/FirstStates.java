@@ -4,6 +4,7 @@ import io.reactorraft.Alarm;
 import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.state.BufferLimits;
 import io.reactorraft.internal.state.Machines;
+import io.reactorraft.internal.state.Note;
 import io.reactorraft.internal.state.PartState;
 import io.reactorraft.internal.threads.SerialQueue;
 import io.reactorraft.proto.Entry;
@@ -71,8 +72,24 @@ final class FirstStates {
         }
         return Flux.fromStream(machines::all)
                 .filter(part -> part.isPresent() && part.store() == null)
-                .filterWhen(part -> part.isReplacedBy(snapshot, content).map(replaced -> !replaced), 1)
-                .concatMap(part -> lastIndex() == 0 ? save(part) : restoreOrSave(part, snapshot.getIndex()))
+                .concatMap(part -> part.isReplacedBy(snapshot, content)
+                        .flatMap(isReplaced -> isReplaced ? keepForRewind(part, snapshot) : establish(part, snapshot)))
+                .then();
+    }
+
+    private Mono<Void> establish(PartState part, SnapshotMetadata snapshot) {
+        return lastIndex() == 0 ? save(part) : restoreOrSave(part, snapshot.getIndex());
+    }
+
+    /** A node that starts from the note of its store may have to go back to its snapshot, which can be older than the part. */
+    private Mono<Void> keepForRewind(PartState part, SnapshotMetadata start) {
+        SnapshotMetadata mark = log.snapshotMark(node.groupId());
+        if (!Note.isThin(start) || Note.isThin(mark) || start.getIndex() <= mark.getIndex()) {
+            return Mono.empty();
+        }
+        return store.firstState(node.groupId(), part.name())
+                .doOnNext(saved -> part.keepFirstState(saved, mark.getIndex()))
+                .onErrorComplete() // the start itself does not need the file
                 .then();
     }
 

@@ -11,7 +11,7 @@ import reactor.core.publisher.Mono;
  * that state anyway. A state machine that has applied commands needs the bytes to get back there, or it would apply the
  * same commands twice.
  *
- * <p><b>Threads.</b> Apply thread, but for {@link #failureFor} and {@link #awaitFor}.
+ * <p><b>Threads.</b> Apply thread, but for {@link #keepSaved}, {@link #failureFor} and {@link #awaitFor}.
  */
 public final class KeptState {
     private final PartState part;
@@ -42,6 +42,14 @@ public final class KeptState {
         }
         kept = captured;
         captured.subscribe(buffers -> {}, failed -> failure = failed);
+    }
+
+    /** Takes a state that an earlier process has saved. The file is read only by {@link #awaitFor}, because it is seldom needed. */
+    void keepSaved(Flux<ByteBuffer> saved, long index) {
+        neededUpTo = index;
+        kept = saved.map(ReplicatedState::copy)
+                .collectList()
+                .cacheInvalidateIf(buffers -> false); // errors are not cached
     }
 
     /** Why the state that the snapshot at this index lacks could not be kept; null if nothing is amiss so far. */

@@ -140,6 +140,11 @@ public final class PartState {
         }
     }
 
+    /** Takes that state from its file. Snapshots up to this index may lack the state machine. */
+    public void keepFirstState(Flux<ByteBuffer> saved, long index) {
+        first.keepSaved(saved, index);
+    }
+
     /** Brings the state machine back to that state. */
     Mono<Void> restoreFirstState() {
         hasCommands = false;
