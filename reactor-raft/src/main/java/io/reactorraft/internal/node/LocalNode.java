@@ -1,5 +1,6 @@
 package io.reactorraft.internal.node;
 
+import io.reactorraft.Alarm;
 import io.reactorraft.Consistency;
 import io.reactorraft.Ending;
 import io.reactorraft.Leadership;
@@ -28,6 +29,7 @@ import io.reactorraft.proto.ForwardRequest;
 import io.reactorraft.proto.LeaseQuestion;
 import io.reactorraft.proto.LeaseReport;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiFunction;
@@ -224,6 +226,11 @@ public final class LocalNode<C, R> extends PartBackedNode<C, R> {
 
     public Applier<C, R> applier() {
         return parts.applier();
+    }
+
+    /** The alarms about this node itself, which its status shows only at the end of the loop's turn. Loop only. */
+    public List<Alarm> raisedAlarms() {
+        return parts.health().alarms();
     }
 
     @Override

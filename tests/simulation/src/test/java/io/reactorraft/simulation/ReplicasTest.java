@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.reactorraft.harness.Campaigns;
 import io.reactorraft.harness.FullCampaign;
 import io.reactorraft.simulation.replicas.Mode;
+import io.reactorraft.simulation.replicas.Reached;
 import io.reactorraft.simulation.replicas.ReplicaRun;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -85,6 +86,37 @@ class ReplicasTest {
     @Test
     void aWriteThatIsUndoneEarlyInAReplayRaisesItsAlarm() {
         assertThat(ReplicaRun.run(Mode.ON_DISK, 132, null).violation()).isNull();
+    }
+
+    /** A member starts from the note of its store, and then has to undo a command. It has no snapshot with the part of that command. */
+    @Test
+    void aMemberThatHasStartedFromItsStoreGoesBackToBeforeAPart() {
+        assertThat(ReplicaRun.run(Mode.ON_DISK, 846, null).violation()).isNull();
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1017, 1582})
+    void aMemberThatCrashesAtTheMarkOfASnapshotHasReportedTheUndoneWrite(long seed) {
+        assertThat(ReplicaRun.run(Mode.ON_DISK, seed, null).violation()).isNull();
+    }
+
+    @Test
+    void aMemberThatReplaysAnEarlierHistoryMayTellOfASkipInIt() {
+        assertThat(ReplicaRun.run(Mode.ON_DISK, 995, null).violation()).isNull();
+    }
+
+    @Test
+    void aHandoverThatIsUnderWayEndsBeforeHashesAreExpected() {
+        run("replicas", "--wrong", "--seeds", "185");
+
+        assertThat(out.toString()).containsPattern("seeds 1, events \\d+, violations 0");
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {639, 996, 1116})
+    void aRunWithManySkipsComparesACheck(long seed) {
+        assertThat(ReplicaRun.run(Mode.IN_MEMORY, seed, null).reached().get(Reached.COMPARED_CHECK))
+                .isPositive();
     }
 
     @Test

@@ -12,6 +12,7 @@ import reactor.core.publisher.Mono;
 final class Ending {
     private static final long RECOVERY_MILLIS = 120_000;
     private static final long REQUEST_MILLIS = 30_000;
+    private static final long CHECK_MILLIS = 2_000;
 
     private final Group group;
     private final SimulatedWorld world;
@@ -38,6 +39,7 @@ final class Ending {
             group.count(Reached.SNAPSHOT);
         }
         skipOnceMore();
+        checkOnceMore();
         for (Replica replica : group.replicas()) {
             for (Machine machine : Machine.values()) {
                 succeed("a read of " + machine + " on " + replica.id(), () -> clients.read(replica, machine));
@@ -60,6 +62,12 @@ final class Ending {
             propose(world.oneOf(List.of(Machine.values())), all).subscribe(applied -> {}, failure -> {});
             group.await(10_000, () -> skips() > before);
         }
+    }
+
+    /** A skip makes the checks before it void, and a run may have had no others. So the leader gets time to check one more command. */
+    private void checkOnceMore() {
+        succeed("a command after the skip", () -> propose(Machine.APPLICATION, Set.of()));
+        group.pass(CHECK_MILLIS);
     }
 
     private long skips() {

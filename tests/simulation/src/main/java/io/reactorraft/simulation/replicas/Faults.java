@@ -17,6 +17,7 @@ final class Faults {
     private final Operator operator;
     private final Absences absences;
     private final int snapshotPercent;
+    private int handovers;
 
     Faults(Group group, Clients clients, Operator operator, Absences absences) {
         this.group = group;
@@ -204,8 +205,18 @@ final class Faults {
 
     private void handOver() {
         String next = world.oneOf(group.replicas()).id();
-        group.leader()
-                .ifPresent(leader -> leader.node().transferLeadership(next).subscribe(done -> {}, failure -> {}));
+        group.leader().ifPresent(leader -> {
+            handovers++;
+            leader.node()
+                    .transferLeadership(next)
+                    .doFinally(signal -> handovers--)
+                    .subscribe(done -> {}, failure -> {});
+        });
+    }
+
+    /** Waits for the handovers that are under way, so that the leader stays. A leader that has crashed never answers. */
+    void awaitHandovers() {
+        group.await(3_000, () -> handovers == 0);
     }
 
     /** The leader in half of the cases. */

@@ -137,10 +137,14 @@ final class Replica {
         return isUp() ? node().status().alarms() : List.of();
     }
 
-    /** Whether one of its processes has shown the alarm {@code WRITE_UNDONE}, which lasts as long as the process. */
+    /**
+     * Whether one of its processes has raised, and so logged, the alarm {@code WRITE_UNDONE}. The alarm lasts as long as the process, which
+     * may crash before its status shows the alarm.
+     */
     boolean hasToldOfUndoneWrite() {
         return hasToldOfUndoneWrite
-                || (node != null && node.status().alarms().stream().anyMatch(Replica::tellsOfUndoneWrite));
+                || (node != null
+                        && ((LocalNode<?, ?>) node).raisedAlarms().stream().anyMatch(Replica::tellsOfUndoneWrite));
     }
 
     /** Whether the operator has thrown its disk away since then, with all that it knew of its acknowledgements. */

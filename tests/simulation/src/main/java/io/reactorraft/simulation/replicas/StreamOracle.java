@@ -92,7 +92,11 @@ final class StreamOracle {
     void gap(Replica replica, Bookmark at, GapException gap, long heldAfter) {
         String what = replica.id() + " tells " + gap.kind() + " for " + at;
         world.tell("subscriber", () -> what);
-        if ((gap.kind() == GapException.Kind.OTHER_HISTORY) != (at.history() != replica.history())) {
+        boolean isOfOtherHistory = at.history() != replica.history();
+        // A member that replays its log judges a position by the history that it has reached. The client gets a gap
+        // either way.
+        boolean isJudgedByItsHistory = isOfOtherHistory && group.mayShowEarlierHistory(replica);
+        if ((gap.kind() == GapException.Kind.OTHER_HISTORY) != isOfOtherHistory && !isJudgedByItsHistory) {
             world.violation(what + ", which is of history " + at.history() + ", in history " + replica.history());
         }
         switch (gap.kind()) {

@@ -78,6 +78,7 @@ final class WrongRun {
         }
         faults.end();
         operator.skips(false);
+        faults.awaitHandovers();
         Optional<Replica> leader = awaitCalm(group);
         if (code == Code.OTHER_EFFECT) {
             leader.ifPresent(calm -> expectOtherHash(calm, canary));
