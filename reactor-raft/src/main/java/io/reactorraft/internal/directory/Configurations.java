@@ -10,10 +10,12 @@ import io.reactorraft.proto.ConfState;
 import io.reactorraft.proto.Entry;
 import io.reactorraft.proto.Member;
 import io.reactorraft.proto.MembershipChange;
+import io.reactorraft.proto.SnapshotMetadata;
 import io.reactorraft.replicated.Roster;
 import io.reactorraft.spi.Transport;
 import java.util.Collection;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,6 +26,12 @@ public final class Configurations {
     private final NodeSettings settings;
     private final Transport transport;
     private final MemberDirectory members;
+
+    /** The members by what the state has reached. */
+    private Roster applied = Roster.EMPTY;
+
+    /** A leader's snapshot that the core has taken, and that the state has yet to reach. */
+    private @Nullable SnapshotMetadata restoring;
 
     public Configurations(NodeContext node, MemberDirectory members) {
         this.settings = node.settings();
@@ -37,7 +45,7 @@ public final class Configurations {
 
     /** Applies these entries, in the order of the log; {@code next} is what all entries so far make of the members. */
     public void apply(RawNode core, List<Entry> changes, Roster next) {
-        Roster before = members.roster();
+        Roster before = applied;
         for (Entry entry : changes) {
             try {
                 ConfChangeV2 change = ConfChangeV2.parseFrom(entry.getData());
@@ -57,20 +65,46 @@ public final class Configurations {
         membersChanged(next);
     }
 
-    /** These are the members now. Whoever is new is dialled. */
-    public void membersChanged(Roster next) {
+    /**
+     * The core has taken a leader's snapshot, and counts its voters from now on. So peers are judged by the disks that it names, however
+     * long the restore takes. Otherwise the vote of a replaced disk would count as that of its successor.
+     */
+    public void restores(SnapshotMetadata snapshot) {
+        restoring = snapshot;
+        membersChanged(applied);
+    }
+
+    /** The state has come to this index. Call this before reporting the members that it has there. */
+    public void reached(long index) {
+        if (restoring != null && index >= restoring.getIndex()) {
+            restoring = null;
+        }
+    }
+
+    /** These are the members by the state now. Whoever is new is dialled. */
+    public void membersChanged(Roster ofState) {
+        applied = ofState;
+        // A node that is no member by its state neither campaigns nor refuses anybody, and so can wait for the restore.
+        Roster next = restoring != null && members.isItselfIn(ofState)
+                ? Roster.of(restoring.getConfState(), restoring.getGroup())
+                : ofState;
         Roster before = members.roster();
         if (before.equals(next)) {
             return;
         }
-        beginWith(next);
+        putInForce(next);
         if (next.generation() > before.generation() || !next.members().equals(before.members())) {
             dial();
         }
     }
 
     /** These are the members now. Nobody is dialled yet. */
-    public void beginWith(Roster next) {
+    public void beginWith(Roster ofState) {
+        applied = ofState;
+        putInForce(ofState);
+    }
+
+    private void putInForce(Roster next) {
         Roster before = members.roster();
         members.membersChanged(next);
         if (settings.isSelfManaged()) {

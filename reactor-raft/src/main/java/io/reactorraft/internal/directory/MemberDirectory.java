@@ -163,8 +163,12 @@ public final class MemberDirectory {
 
     /** Whether this node is a member by its own log, with the disk that it told its peers. Any thread. */
     public boolean knowsItself() {
+        return isItselfIn(roster);
+    }
+
+    boolean isItselfIn(Roster known) {
         return PeerVerdict.knows(
-                roster, Member.newBuilder().setId(selfId).setDataId(ownDataId()).build());
+                known, Member.newBuilder().setId(selfId).setDataId(ownDataId()).build());
     }
 
     /** Whether its own log has recorded this node with its present data id. Any thread. */

@@ -34,7 +34,7 @@ final class AppliedWork implements ApplyListener {
         long awaitedBefore = awaitedIndex;
         awaitedIndex = parts.applier().machines().awaitedIndex();
         boolean isAwaited = awaitedIndex != awaitedBefore;
-        Inbox.Event report = following(changes, roster, core -> {
+        Inbox.Event report = following(lastIndex, changes, roster, core -> {
             if (isAwaited) {
                 messages.releaseCommits(core);
             }
@@ -55,13 +55,14 @@ final class AppliedWork implements ApplyListener {
     /** The changes take effect, so that the node can be elected. */
     @Override
     public void halted(List<Entry> changes, Roster roster, long index) {
-        parts.node().loop().post(following(changes, roster, core -> core.configuredUpTo(index)));
+        parts.node().loop().post(following(index, changes, roster, core -> core.configuredUpTo(index)));
         parts.streams().wake();
     }
 
-    private Inbox.Event following(List<Entry> changes, Roster roster, Inbox.Event then) {
+    private Inbox.Event following(long index, List<Entry> changes, Roster roster, Inbox.Event then) {
         Configurations configurations = parts.configurations();
         return core -> {
+            configurations.reached(index);
             configurations.apply(core, changes, roster);
             then.runOn(core);
             boolean hadNoLeases = leases.update(core);
@@ -99,6 +100,7 @@ final class AppliedWork implements ApplyListener {
         parts.snapshots().beginsWith(snapshot);
         parts.streams().wake();
         parts.node().loop().post(core -> {
+            parts.configurations().reached(snapshot.getIndex());
             parts.configurations().membersChanged(roster);
             parts.configurations().recognise(core);
             followed = roster;

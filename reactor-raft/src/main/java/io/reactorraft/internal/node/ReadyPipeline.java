@@ -6,6 +6,7 @@ import io.reactorraft.core.Ready;
 import io.reactorraft.core.Write;
 import io.reactorraft.internal.apply.Applier;
 import io.reactorraft.internal.context.NodeContext;
+import io.reactorraft.internal.directory.Configurations;
 import io.reactorraft.internal.directory.MemberDirectory;
 import io.reactorraft.internal.leadership.NodeFitness;
 import io.reactorraft.internal.log.LogQueue;
@@ -45,6 +46,7 @@ final class ReadyPipeline extends BaseSubscriber<Ready> {
     private final CommitStreams streams;
     private final NodeFitness health;
     private final MemberDirectory directory;
+    private final Configurations configurations;
     private final GroupSleep sleep;
     private long handedOut;
 
@@ -57,6 +59,7 @@ final class ReadyPipeline extends BaseSubscriber<Ready> {
         this.streams = parts.streams();
         this.health = parts.health();
         this.directory = parts.directory();
+        this.configurations = parts.configurations();
         this.messages = messages;
         this.log = log;
     }
@@ -92,6 +95,7 @@ final class ReadyPipeline extends BaseSubscriber<Ready> {
         SnapshotMetadata snapshot = write.snapshot();
         if (snapshot != null) { // a leader's, which takes the place of the log and of the state
             reportUndoneBy(snapshot);
+            configurations.restores(snapshot);
             applier.overtake(snapshot.getIndex()); // before the log loses what the applier may be about to read
             snapshots.giveUp();
         }

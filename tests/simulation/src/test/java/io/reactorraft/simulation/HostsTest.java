@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Bringing a member of a host back never endangers the others, and a fault of each rule is noticed by that rule's check. */
 class HostsTest {
@@ -35,6 +36,15 @@ class HostsTest {
 
         assertThat(run("hosts", "--seeds", "1.." + seeds)).as("%s", out).isZero();
         assertThat(out.toString()).containsPattern("seeds " + seeds + ", events \\d+, violations 0");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            longs = {
+                363, // A member is elected while it restores a snapshot in which another member has a new disk.
+            })
+    void aSeedThatOnceFailedIsClean(long seed) {
+        assertThat(HostRun.run(seed, null).violation()).isNull();
     }
 
     /** Each bug has all classes loaded once more, so only the full campaign tries these. */
