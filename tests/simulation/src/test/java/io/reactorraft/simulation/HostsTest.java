@@ -42,6 +42,7 @@ class HostsTest {
     @ValueSource(
             longs = {
                 363, // A member is elected while it restores a snapshot in which another member has a new disk.
+                1339, // A sender cancels its stream before the receiver begins to save it.
             })
     void aSeedThatOnceFailedIsClean(long seed) {
         assertThat(HostRun.run(seed, null).violation()).isNull();

@@ -36,6 +36,9 @@ final class Rules {
     /** The snapshots that were offered, and have not ended. */
     final List<Transfer> transfers = new ArrayList<>();
 
+    /** The snapshots that their receivers have yet to answer. A receiver may begin to save one that its sender has just cancelled. */
+    private final List<Transfer> unanswered = new ArrayList<>();
+
     private final Scene scene;
 
     /** The shards that must not get a copy, and those that have got one, since the cluster was whole. */
@@ -123,9 +126,9 @@ final class Rules {
     void writesFile(Host host, SnapshotMetadata snapshot) {
         Group group = scene.group(snapshot.getGroupId());
         Shard shard = host.shard(group);
-        boolean isReceived = transfers.stream()
+        boolean isReceived = unanswered.stream()
                 .anyMatch(each ->
-                        each.to == host && each.group == group && each.metadata.getIndex() == snapshot.getIndex());
+                        each.isFor(host) && each.group == group && each.metadata.getIndex() == snapshot.getIndex());
         if (group.storeBytes > 0 && shard != null && !isReceived && !shard.mayFallBack) {
             shard.violation("writes a copy of its own store to a file");
         }
@@ -133,6 +136,7 @@ final class Rules {
 
     void offered(Transfer transfer) {
         transfers.add(transfer);
+        unanswered.add(transfer);
         int free = freePlaces(transfer, each -> each.from == transfer.from);
         if (free < 0) {
             scene.world.violation(transfer.from.id + " sends more copies than it has places: " + transfers);
@@ -165,6 +169,10 @@ final class Rules {
 
     private static boolean isLarge(Transfer transfer) {
         return transfer.group.storeBytes >= LARGE_BYTES;
+    }
+
+    void answered(Transfer transfer) {
+        unanswered.remove(transfer);
     }
 
     void ended(Transfer transfer, @Nullable Throwable failure) {

@@ -32,6 +32,7 @@ final class Transfer {
     private long buffers;
     private boolean isCancelled;
     private boolean isOver;
+    private @Nullable Throwable endedBy;
 
     Transfer(Host from, Host to, SnapshotMetadata metadata, boolean isStream, MonoSink<Void> end) {
         this.from = from;
@@ -52,14 +53,20 @@ final class Transfer {
             isCancelled = true;
             finish(new IOException("the sender has cancelled the snapshot"));
         });
-        node.snapshot(metadata, Flux.create(this::accepted)).subscribe(nothing -> {}, this::finish, () -> {
-            scene.mishaps.pass(Step.FILE_SAVED, to, group);
-            finish(isBroken() ? new IOException("the connection was lost before the answer") : null);
-        });
+        node.snapshot(metadata, Flux.create(this::accepted))
+                .doFinally(signal -> scene.rules.answered(this))
+                .subscribe(nothing -> {}, this::finish, () -> {
+                    scene.mishaps.pass(Step.FILE_SAVED, to, group);
+                    finish(isBroken() ? new IOException("the connection was lost before the answer") : null);
+                });
         scene.after(1, this::carry);
     }
 
     private void accepted(FluxSink<ByteBuffer> sink) {
+        if (endedBy != null) { // The receiver has measured its disk meanwhile, and finds the connection closed.
+            sink.error(endedBy);
+            return;
+        }
         arriving = sink;
         tell("is accepted");
         scene.rules.accepted(this);
@@ -72,6 +79,10 @@ final class Transfer {
 
     boolean isAccepted() {
         return arriving != null;
+    }
+
+    boolean isFor(Host host) {
+        return receiver == host.process();
     }
 
     boolean isBroken() {
@@ -104,6 +115,7 @@ final class Transfer {
             return;
         }
         isOver = true;
+        endedBy = failure;
         tell(failure == null ? "has arrived" : "ends: " + failure);
         scene.rules.ended(this, failure);
         FluxSink<ByteBuffer> open = arriving;
