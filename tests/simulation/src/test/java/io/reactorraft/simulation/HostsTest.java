@@ -43,6 +43,7 @@ class HostsTest {
             longs = {
                 363, // A member is elected while it restores a snapshot in which another member has a new disk.
                 1339, // A sender cancels its stream before the receiver begins to save it.
+                1606, // A short absence follows right after a disk was nearly full.
             })
     void aSeedThatOnceFailedIsClean(long seed) {
         assertThat(HostRun.run(seed, null).violation()).isNull();

@@ -49,6 +49,7 @@ final class Disk {
     private long writtenBytes;
     private long cut;
     private long belowFloorNanos = Long.MIN_VALUE;
+    private long crowdedNanos = Long.MIN_VALUE;
 
     Disk(Host host, InMemoryDisk content, Path path) {
         this.host = host;
@@ -81,6 +82,18 @@ final class Disk {
     /** Whether a node has reason to give a capture up. Another node may just have freed some room. */
     boolean seemsShort() {
         return isFull() || belowFloorNanos > host.scene.world.now() - TimeUnit.SECONDS.toNanos(1);
+    }
+
+    void removeForeignFiles() {
+        if (foreignBytes > 0) {
+            foreignBytes = 0;
+            crowdedNanos = host.scene.world.now();
+        }
+    }
+
+    /** Whether the nodes must know by now that other programs take no room. They trust a measurement for a second. */
+    boolean isKnownToHaveRoom() {
+        return foreignBytes == 0 && crowdedNanos < host.scene.world.now() - TimeUnit.SECONDS.toNanos(1);
     }
 
     boolean isFull() {

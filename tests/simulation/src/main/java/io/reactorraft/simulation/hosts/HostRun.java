@@ -82,6 +82,13 @@ public final class HostRun {
         recover();
     }
 
+    private void beginUndisturbed() {
+        scene.await(
+                RECOVERY_MILLIS,
+                () -> scene.hosts.stream().allMatch(host -> host.disk().isKnownToHaveRoom()));
+        rules.beginUndisturbed();
+    }
+
     private void leave(Host host, long millis) {
         if (world.percent(70)) {
             host.crash();
@@ -99,7 +106,7 @@ public final class HostRun {
     /** The busy group writes more than the log's budget meanwhile, and less than the stores of any host. */
     private void shortAbsence(Host host) {
         world.tell("next:", () -> "a short absence of " + host.id);
-        rules.beginUndisturbed();
+        beginUndisturbed();
         Map<Group, Long> written = new LinkedHashMap<>();
         scene.groupsOf(host).forEach(group -> written.put(group, group.writtenBytes()));
         List<Group> led = scene.groups.stream()
@@ -128,7 +135,7 @@ public final class HostRun {
             scene.mishaps.choose();
             scene.hosts.stream().filter(each -> isTight && world.percent(70)).forEach(scene.mishaps::tighten);
         } else {
-            rules.beginUndisturbed();
+            beginUndisturbed();
         }
         scene.mishaps.slowLinks(world.oneOf(isTight ? List.of(250, 1_500) : List.of(20, 100, 250)));
         fallBehind.run();

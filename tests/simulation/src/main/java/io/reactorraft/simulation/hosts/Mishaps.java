@@ -57,7 +57,7 @@ final class Mishaps {
     void end() {
         waiting.clear();
         millisPerBuffer = FAST_MILLIS;
-        scene.hosts.forEach(host -> host.disk().foreignBytes = 0);
+        scene.hosts.forEach(host -> host.disk().removeForeignFiles());
     }
 
     /** The group is at this step on this host, which is the sender of a capture, and else the receiver. */
@@ -116,7 +116,7 @@ final class Mishaps {
             disk.foreignBytes += disk.freeBytes();
             scene.after(scene.world.between(1_000, 8_000), () -> {
                 host.tell("has room again");
-                disk.foreignBytes = 0;
+                disk.removeForeignFiles();
                 disk.isFilled = false;
             });
         }
