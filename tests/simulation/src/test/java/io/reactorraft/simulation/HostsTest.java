@@ -44,6 +44,8 @@ class HostsTest {
                 363, // A member is elected while it restores a snapshot in which another member has a new disk.
                 1339, // A sender cancels its stream before the receiver begins to save it.
                 1606, // A short absence follows right after a disk was nearly full.
+                1157, // Two followers wait for snapshots, and their last entries keep the shared log.
+                1522, // One follower does so, and its snapshot is aborted for lack of room.
             })
     void aSeedThatOnceFailedIsClean(long seed) {
         assertThat(HostRun.run(seed, null).violation()).isNull();

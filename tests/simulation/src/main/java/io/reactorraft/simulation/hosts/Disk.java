@@ -6,9 +6,11 @@ import io.reactorraft.testkit.InMemoryDisk;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
@@ -58,6 +60,11 @@ final class Disk {
     }
 
     long freeBytes() {
+        return Math.max(0, balance());
+    }
+
+    /** Below 0 if stores and captures have grown on a full disk. */
+    private long balance() {
         long used = foreignBytes + unfinishedFileBytes + writtenBytes - oldestSegment() * SEGMENT_BYTES;
         for (SnapshotMetadata file : files) {
             used += file.getSizeBytes();
@@ -68,7 +75,7 @@ final class Disk {
         for (Shard shard : host.shards()) {
             used += shard.chain instanceof ChainStore store ? store.capturedBytes() : 0;
         }
-        return Math.max(0, TOTAL_BYTES - used);
+        return TOTAL_BYTES - used;
     }
 
     /** Tells a node the free bytes. */
@@ -100,16 +107,43 @@ final class Disk {
         return freeBytes() < SEGMENT_BYTES;
     }
 
+    /** Whether the disk is full of what its nodes could have let go of. */
+    boolean isFullWithoutNeed() {
+        return !isFilled && isFull() && balance() + undecidedBytes() < SEGMENT_BYTES;
+    }
+
     private long currentSegment() {
         return writtenBytes / SEGMENT_BYTES;
     }
 
     private long oldestSegment() {
+        return oldestSegment(needed.keySet());
+    }
+
+    private long oldestSegment(Set<String> groupIds) {
         long oldest = currentSegment();
-        for (NavigableMap<Long, Long> segments : needed.values()) {
+        for (String groupId : groupIds) {
+            NavigableMap<Long, Long> segments = segmentsOf(groupId);
             oldest = segments.isEmpty() ? oldest : Math.min(oldest, segments.firstKey());
         }
         return oldest;
+    }
+
+    /**
+     * The bytes of the log that stay only because a follower does not know whether an entry in its oldest segment is committed. It may
+     * neither apply nor drop that entry, until its leader's entries or snapshot arrive.
+     */
+    private long undecidedBytes() {
+        Set<String> others = new HashSet<>(needed.keySet());
+        for (Shard shard : host.shards()) {
+            Map.Entry<Long, Long> oldest = segmentsOf(shard.group.id).firstEntry();
+            if (oldest != null
+                    && oldest.getValue() > shard.status().commitIndex()
+                    && !shard.status().leadership().leading()) {
+                others.remove(shard.group.id);
+            }
+        }
+        return (oldestSegment(others) - oldestSegment()) * SEGMENT_BYTES;
     }
 
     private NavigableMap<Long, Long> segmentsOf(String groupId) {

@@ -89,7 +89,7 @@ final class Rules {
     /** Ten times a second. */
     void look() {
         for (Host host : scene.hosts) {
-            if (!host.disk().isFilled && host.disk().isFull()) {
+            if (host.disk().isFullWithoutNeed()) {
                 scene.world.violation("a catch-up has filled the disk of " + host.id);
             }
             for (Shard shard : isUndisturbed ? host.shards() : List.<Shard>of()) {
