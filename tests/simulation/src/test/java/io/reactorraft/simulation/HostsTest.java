@@ -46,6 +46,7 @@ class HostsTest {
                 1606, // A short absence follows right after a disk was nearly full.
                 1157, // Two followers wait for snapshots, and their last entries keep the shared log.
                 1522, // One follower does so, and its snapshot is aborted for lack of room.
+                87, // A node that has rejoined is cut off with a stale voter before it has got any entry.
             })
     void aSeedThatOnceFailedIsClean(long seed) {
         assertThat(HostRun.run(seed, null).violation()).isNull();

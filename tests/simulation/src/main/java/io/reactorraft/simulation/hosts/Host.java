@@ -133,8 +133,20 @@ final class Host {
     private void ended(Shard shard, Object why) {
         shard.tell("ends: " + why);
         shards.remove(shard.group, shard);
-        if (!shard.mayEnd) {
+        if (shard.mayEnd) {
+            return;
+        }
+        if (Rules.mayBelieveStaleMember(shard, why)) {
+            scene.after(1_000, () -> startAgain(shard));
+        } else {
             shard.violation("has ended without need: " + why);
+        }
+    }
+
+    /** A new process has started the group by itself. */
+    private void startAgain(Shard ended) {
+        if (ended.process.isRunning()) {
+            start(ended.group);
         }
     }
 

@@ -7,6 +7,7 @@ import io.reactorraft.proto.Message;
 import io.reactorraft.proto.MessageType;
 import io.reactorraft.proto.SnapshotMetadata;
 import io.reactorraft.spi.Metric;
+import io.reactorraft.spi.StartRefusedException;
 import io.reactorraft.spi.Transport;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -28,6 +29,7 @@ final class Rules {
     private static final int LARGE_PLACES = 2;
     private static final int SMALL_PLACES = 8;
     private static final long LARGE_BYTES = 4 * Scene.MIB;
+    private static final int REFUSED_ROUNDS = 5;
 
     private static final Set<Metric> FAILURES =
             EnumSet.of(Metric.SNAPSHOT_SEND_FAILURES, Metric.SNAPSHOT_RECEIVE_FAILURES, Metric.SNAPSHOT_SAVE_FAILURES);
@@ -91,6 +93,11 @@ final class Rules {
         for (Host host : scene.hosts) {
             if (host.disk().isFullWithoutNeed()) {
                 scene.world.violation("a catch-up has filled the disk of " + host.id);
+            }
+            for (Shard shard : host.shards()) {
+                if (shard.status().leadership().leaderId() != null) {
+                    shard.staleRefusals = 0;
+                }
             }
             for (Shard shard : isUndisturbed ? host.shards() : List.<Shard>of()) {
                 if (alarm(shard) != null) {
@@ -208,6 +215,27 @@ final class Rules {
                         <= shard.status().appliedIndex()) {
             shard.violation("welcomes " + peer.getId() + " as its former self");
         }
+    }
+
+    void refusesRequest(String address, Group group, Host asking) {
+        Shard shard = asking.shard(group);
+        Set<String> former = formerIds.getOrDefault(shard(group, asking), Set.of());
+        boolean isStale = group.running().stream()
+                .anyMatch(peer -> peer.host.member().address().equals(address)
+                        && former.contains(peer.node.membership().dataId(asking.id)));
+        if (shard != null && isStale) {
+            shard.staleRefusals++;
+        }
+    }
+
+    /**
+     * A newcomer without a leader cannot tell a stale member from a group that has not let it in. So it ends if that member is the only one
+     * that answers its request to join, round after round.
+     */
+    static boolean mayBelieveStaleMember(Shard shard, Object why) {
+        return why instanceof StartRefusedException refusal
+                && refusal.kind() == StartRefusedException.Kind.WIPED
+                && shard.staleRefusals >= REFUSED_ROUNDS;
     }
 
     void sends(Host host, Group group, Message message) {

@@ -20,6 +20,9 @@ final class Shard {
     /** Its disk has ended a capture, so it may write its store to a file. */
     boolean mayFallBack;
 
+    /** Its requests that were refused, since it last had a leader, by members that still know it by a former data id. */
+    int staleRefusals;
+
     Shard(Host host, Group group, SimulatedProcess process, Function<Chain, RaftNode<ByteBuffer, Long>> nodeWith) {
         this.host = host;
         this.group = group;

@@ -103,7 +103,11 @@ final class Wire implements Transport {
 
     @Override
     public Mono<ByteBuffer> request(String groupId, String address, ByteBuffer body) {
-        return transport.request(groupId, address, body);
+        return transport.request(groupId, address, body).doOnError(NotSentException.class, failure -> {
+            if (failure.refusal() != null) {
+                scene.rules.refusesRequest(address, scene.group(groupId), host);
+            }
+        });
     }
 
     @Override
