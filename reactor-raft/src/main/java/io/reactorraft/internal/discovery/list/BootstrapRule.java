@@ -7,6 +7,7 @@ import io.reactorraft.proto.SearchRank;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides whether this instance may bootstrap a group. If the list names every running instance, these rules ensure
@@ -17,7 +18,8 @@ import java.util.List;
  *       names it. Otherwise two instances with old lists could each take themselves for the only instance.
  *   <li>An instance bootstraps only if the list names it, all other instances answer "I search" soon after the look-up,
  *       and it has the best rank.
- *   <li>A question from a searching instance with a better rank cancels this instance's current round.
+ *   <li>A question from a searching instance with a better rank cancels this instance's current round. If that
+ *       instance is listed, this instance does not bootstrap for the settle time.
  * </ol>
  *
  * <p>Each membership has its own object, which {@link ListSearch} consults in each round. The class does no I/O and
@@ -38,8 +40,12 @@ final class BootstrapRule {
             .thenComparing(SearchRank::getId, Comparator.reverseOrder());
 
     private final long settledNanos;
+    private final long settleNanos;
     private final long maxRoundNanos;
     private long roundStartNanos;
+
+    /** The time of the latest question from a listed, searching instance with a better rank, or null if there was none. */
+    private @Nullable Long yieldedNanos;
 
     /** Whether this instance was searching when the round began, and no better instance has asked it since. */
     private boolean isRoundValid;
@@ -47,6 +53,7 @@ final class BootstrapRule {
     /** Makes the rule for a membership whose settle time ends at {@code settledNanos}. */
     BootstrapRule(long settledNanos, Duration settle) {
         this.settledNanos = settledNanos;
+        this.settleNanos = settle.toNanos();
         this.maxRoundNanos = Math.min(Listing.MAX_ROUND.toNanos(), settle.toNanos());
     }
 
@@ -61,12 +68,23 @@ final class BootstrapRule {
     }
 
     /** Records another instance's question, before this instance answers it. */
-    void asked(SearchNote own, SearchNote asker) {
+    void asked(SearchNote own, SearchNote asker, boolean isAskerListed, long nowNanos) {
         // The better instance may bootstrap because of this answer. If the round went on, this instance could bootstrap
         // too, because of answers that it received earlier.
         if (asker.getPhase() == SearchNote.Phase.SEARCHES && isBetter(asker, own)) {
             isRoundValid = false;
+            if (isAskerListed) { // An instance that the list has dropped never bootstraps, and may ask for ever.
+                yieldedNanos = nowNanos;
+            }
         }
+    }
+
+    /**
+     * Returns whether a better instance has asked lately. That instance may have bootstrapped a group and died before this instance
+     * could hear of it. Fencing tokens begin at the founder's time, so the next group must wait out the difference of the clocks.
+     */
+    boolean yields() {
+        return yieldedNanos != null && roundStartNanos - yieldedNanos < settleNanos;
     }
 
     /**
@@ -77,6 +95,7 @@ final class BootstrapRule {
      */
     boolean allows(SearchNote own, boolean isListed, List<Answer> answers, long nowNanos) {
         if (!isRoundValid
+                || yields()
                 || !isListed
                 || own.getPhase() != SearchNote.Phase.SEARCHES
                 || own.getRank().getBarred()) {

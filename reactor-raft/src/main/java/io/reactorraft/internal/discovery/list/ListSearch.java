@@ -174,6 +174,10 @@ public final class ListSearch {
             return "The list named it only after it became ready, so it bootstraps no group. On Kubernetes, the service needs"
                     + " publishNotReadyAddresses: true. Once it has that, restart one instance.";
         }
+        if (allAgree && rule.yields()) {
+            return "Another instance was about to bootstrap a group, so this instance waits for its settle time of "
+                    + instance.settings().settle().toSeconds() + " s again. No action is needed for that.";
+        }
         return allAgree && rule.isLate(instance.nanoTime())
                 ? "The look-up and the questions take too long for a bootstrap. Check how fast the discovery answers."
                 : "";
