@@ -39,8 +39,10 @@ public final class Waivers {
     private final Listing listing;
     private final long lifeNanos;
 
-    /** The time at which each waiver expires, by address. Only listed addresses are kept, which bounds the map. */
-    private final SortedMap<String, Long> endNanos = new TreeMap<>();
+    /** The waivers by address. Only addresses that were listed within the settle time are kept, which bounds the map. */
+    private final SortedMap<String, Waiver> waivers = new TreeMap<>();
+
+    private record Waiver(long startNanos, long endNanos) {}
 
     public Waivers(Instance instance, Listing listing) {
         this.instance = instance;
@@ -74,7 +76,7 @@ public final class Waivers {
     /** Adopts the waivers in another instance's note. A waiver that is already known is not extended. */
     public void hear(SearchNote note) {
         for (WaivedAddress each : note.getWaivedList()) {
-            if (!endNanos.containsKey(each.getAddress())
+            if (!waivers.containsKey(each.getAddress())
                     && listing.others(listing.latest()).contains(each.getAddress())) {
                 put(each.getAddress(), Math.min(lifeNanos, TimeUnit.MILLISECONDS.toNanos(each.getMillisLeft())));
             }
@@ -82,7 +84,8 @@ public final class Waivers {
     }
 
     private void put(String address, long nanos) {
-        if (endNanos.put(address, instance.nanoTime() + nanos) == null) {
+        long now = instance.nanoTime();
+        if (waivers.put(address, new Waiver(now, now + nanos)) == null) {
             LOG.warn(
                     "{} does not wait for {} any more, as an operator has said. If a member runs there, two groups may run",
                     instance.settings().groupId(),
@@ -97,18 +100,19 @@ public final class Waivers {
     public List<WaivedAddress> toPassOn() {
         forgetOld();
         long soon = instance.nanoTime() + 2 * Questions.TIMEOUT.toNanos();
-        return endNanos.entrySet().stream()
-                .filter(each -> each.getValue() - soon > 0)
+        return waivers.entrySet().stream()
+                .filter(each -> each.getValue().endNanos() - soon > 0)
                 .map(each -> WaivedAddress.newBuilder()
                         .setAddress(each.getKey())
-                        .setMillisLeft(TimeUnit.NANOSECONDS.toMillis(each.getValue() - soon))
+                        .setMillisLeft(
+                                TimeUnit.NANOSECONDS.toMillis(each.getValue().endNanos() - soon))
                         .build())
                 .toList();
     }
 
     public boolean covers(String address) {
         forgetOld();
-        return endNanos.containsKey(address);
+        return waivers.containsKey(address);
     }
 
     /**
@@ -123,13 +127,19 @@ public final class Waivers {
 
     /** Ends all waivers. Called when the group has a leader. */
     public void clear() {
-        endNanos.clear();
+        waivers.clear();
     }
 
     private void forgetOld() {
         long now = instance.nanoTime();
-        endNanos.entrySet()
+        waivers.entrySet()
                 .removeIf(
-                        each -> each.getValue() - now <= 0 || !listing.latest().contains(each.getKey()));
+                        each -> each.getValue().endNanos() - now <= 0 || hasLeft(each.getKey(), each.getValue(), now));
+    }
+
+    /** A later list may be the older one. Until the settle time is over, a list may lack the address because it does not name it yet. */
+    private boolean hasLeft(String address, Waiver waiver, long now) {
+        return !listing.latest().contains(address)
+                && now - waiver.startNanos() >= instance.settings().settle().toNanos();
     }
 }
