@@ -38,10 +38,11 @@ class DeploymentTest {
 
     /**
      * In the first two, a newcomer has the address of a former member, and a list that is older than all present members. In the third, a
-     * membership ends during a read.
+     * membership ends during a read. An old list lacks an address that was just waived. A founder dies before another instance has heard
+     * of its group. A member restores a snapshot at the end of a run.
      */
     @ParameterizedTest
-    @ValueSource(longs = {693, 903, 940_000_121})
+    @ValueSource(longs = {693, 903, 940_000_121, 1004, 1174, 2549})
     void aSeedThatOnceFailedIsClean(long seed) {
         assertThat(DeploymentRun.run(seed, null).violation()).isNull();
     }

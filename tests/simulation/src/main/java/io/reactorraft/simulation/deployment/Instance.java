@@ -205,6 +205,12 @@ final class Instance {
         });
     }
 
+    /** The state of its ledger. A member of a whole group may still be restoring its leader's snapshot. */
+    Line awaitState() {
+        stage.await(2 * stage.setup().longestRestoreMillis(), () -> ledger.state() != null);
+        return ledger.whole("the end");
+    }
+
     /** An operator says that no member runs at this address. */
     void bootstrapWithout(String address) {
         world.tell(name, () -> "is told to bootstrap without " + address);

@@ -48,7 +48,7 @@ final class Subscribers {
     /** The group is whole. Some instances have to come as far as their state is now. */
     void expectEverything() {
         for (Instance instance : stage.some(stage.staying(), 3)) {
-            Line state = instance.ledger().whole("the end");
+            Line state = instance.awaitState();
             stage.expect("the stream of " + instance.name() + " has " + state, CATCH_UP_MILLIS, () -> {
                 Bookmark at = open(instance, null).at;
                 return at != null && at.group.equals(instance.servedGroup()) && at.state.includes(state);

@@ -40,7 +40,7 @@ final class Watchers {
     /** The group is whole. Each watch has to come as far as the state of its instance is now. */
     void expectEverything() {
         for (Instance instance : stage.staying()) {
-            Line state = instance.ledger().whole("the end");
+            Line state = instance.awaitState();
             stage.expect("the watch of " + instance.name() + " has " + state, CATCH_UP_MILLIS, () -> {
                 Seen seen = latest.get(instance);
                 return seen != null && seen.group.equals(instance.servedGroup()) && seen.state.includes(state);
