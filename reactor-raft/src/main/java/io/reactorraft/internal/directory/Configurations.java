@@ -27,10 +27,10 @@ public final class Configurations {
     private final Transport transport;
     private final MemberDirectory members;
 
-    /** The members by what the state has reached. */
+    /** The members according to the entries and snapshots that the applier has applied. */
     private Roster applied = Roster.EMPTY;
 
-    /** A leader's snapshot that the core has taken, and that the state has yet to reach. */
+    /** A leader's snapshot that the core has accepted and the applier has not restored yet, or null. */
     private @Nullable SnapshotMetadata restoring;
 
     public Configurations(NodeContext node, MemberDirectory members) {
@@ -66,25 +66,26 @@ public final class Configurations {
     }
 
     /**
-     * The core has taken a leader's snapshot, and counts its voters from now on. So peers are judged by the disks that it names, however
-     * long the restore takes. Otherwise the vote of a replaced disk would count as that of its successor.
+     * Records that the core has accepted a leader's snapshot. The core counts the snapshot's voters at once, so peers are checked against
+     * the snapshot's data directories at once too. Otherwise a peer with a replaced directory could vote in place of its successor.
+     * A node that has not applied its own admission checks no peers, so it does not campaign until the snapshot is restored.
      */
-    public void restores(SnapshotMetadata snapshot) {
+    public void restores(RawNode core, SnapshotMetadata snapshot) {
         restoring = snapshot;
         membersChanged(applied);
+        recognise(core);
     }
 
-    /** The state has come to this index. Call this before reporting the members that it has there. */
+    /** Records that the applier has reached this index. Must be called before {@link #membersChanged} for that index. */
     public void reached(long index) {
         if (restoring != null && index >= restoring.getIndex()) {
             restoring = null;
         }
     }
 
-    /** These are the members by the state now. Whoever is new is dialled. */
+    /** Records the members that the applier has reached, and dials new members. A snapshot that is being restored takes precedence. */
     public void membersChanged(Roster ofState) {
         applied = ofState;
-        // A node that is no member by its state neither campaigns nor refuses anybody, and so can wait for the restore.
         Roster next = restoring != null && members.isItselfIn(ofState)
                 ? Roster.of(restoring.getConfState(), restoring.getGroup())
                 : ofState;

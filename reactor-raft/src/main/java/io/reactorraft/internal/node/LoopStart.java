@@ -68,7 +68,7 @@ final class LoopStart {
                         new Eviction(node),
                         memory,
                         ticks);
-        ReadyPipeline pipeline = new ReadyPipeline(parts, messages, log, sleep);
+        ReadyPipeline pipeline = new ReadyPipeline(parts, core, messages, log, sleep);
         node.loop().readies().subscribe(pipeline);
         leases.begin(core);
         running.add(pipeline);

@@ -2,6 +2,7 @@ package io.reactorraft.internal.node;
 
 import io.reactorraft.core.ApplyBatch;
 import io.reactorraft.core.LogRead;
+import io.reactorraft.core.RawNode;
 import io.reactorraft.core.Ready;
 import io.reactorraft.core.Write;
 import io.reactorraft.internal.apply.Applier;
@@ -38,6 +39,7 @@ import reactor.core.publisher.BaseSubscriber;
  */
 final class ReadyPipeline extends BaseSubscriber<Ready> {
     private final NodeContext node;
+    private final RawNode core;
     private final HeldMessages messages;
     private final LogQueue log;
     private final Applier<?, ?> applier;
@@ -50,7 +52,8 @@ final class ReadyPipeline extends BaseSubscriber<Ready> {
     private final GroupSleep sleep;
     private long handedOut;
 
-    ReadyPipeline(NodeComponents<?, ?> parts, HeldMessages messages, LogQueue log, GroupSleep sleep) {
+    ReadyPipeline(NodeComponents<?, ?> parts, RawNode core, HeldMessages messages, LogQueue log, GroupSleep sleep) {
+        this.core = core;
         this.sleep = sleep;
         this.node = parts.node();
         this.applier = parts.applier();
@@ -95,7 +98,7 @@ final class ReadyPipeline extends BaseSubscriber<Ready> {
         SnapshotMetadata snapshot = write.snapshot();
         if (snapshot != null) { // a leader's, which takes the place of the log and of the state
             reportUndoneBy(snapshot);
-            configurations.restores(snapshot);
+            configurations.restores(core, snapshot);
             applier.overtake(snapshot.getIndex()); // before the log loses what the applier may be about to read
             snapshots.giveUp();
         }

@@ -11,6 +11,7 @@ import io.reactorraft.RaftConfig;
 import io.reactorraft.RaftException;
 import io.reactorraft.RaftNode;
 import io.reactorraft.RaftStatus.CatchUp;
+import io.reactorraft.Role;
 import io.reactorraft.Session;
 import io.reactorraft.SnapshotMeta;
 import io.reactorraft.Told;
@@ -333,6 +334,31 @@ class SnapshotsOfNodesTest {
                 .isNotNull()
                 .extracting(Refusal::verdict)
                 .isEqualTo(Verdict.WIPED);
+    }
+
+    /** Such a node does not check its peers yet, so it must not count their votes. */
+    @Test
+    void aNewVoterDoesNotCampaignUntilItHasRestoredItsFirstSnapshot() {
+        VirtualCluster cluster = new VirtualCluster(53, 3).config(OFTEN).started();
+        String leader = cluster.leader();
+        write(cluster, leader, 0, 100);
+        cluster.slowness().restoresIn("n4", Duration.ofMinutes(1));
+        Told.of(cluster.node(leader).membership().add(cluster.member("n4")));
+        RaftNode<String, Long> added = cluster.join("n4", cluster.member(leader).address());
+        cluster.pass(SECOND.multipliedBy(10));
+        cluster.network.isolate("n4");
+        write(cluster, leader, 100, 200);
+        cluster.network.heal();
+        cluster.pass(SECOND.multipliedBy(10));
+        assertThat(cluster.node(leader).membership().members()).hasSize(4).noneMatch(member -> member.learner());
+
+        cluster.network.isolate("n4");
+        for (int i = 0; i < 100; i++) {
+            cluster.pass(Duration.ofMillis(100));
+            assertThat(added.status().leadership().role()).isIn(Role.FOLLOWER, Role.LEARNER);
+        }
+
+        assertThat(added.status().catchUps()).extracting(CatchUp::phase).contains(CatchUp.Phase.RESTORING);
     }
 
     @Test
