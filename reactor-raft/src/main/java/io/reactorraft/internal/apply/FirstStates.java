@@ -81,14 +81,24 @@ final class FirstStates {
         return lastIndex() == 0 ? save(part) : restoreOrSave(part, snapshot.getIndex());
     }
 
-    /** A node that starts from the note of its store may have to go back to its snapshot, which can be older than the part. */
+    /**
+     * Keeps the first state of a part that the latest snapshot lacks. A node that starts from the note of its store returns to that
+     * snapshot if it must undo a command that the store has committed.
+     */
     private Mono<Void> keepForRewind(PartState part, SnapshotMetadata start) {
         SnapshotMetadata mark = log.snapshotMark(node.groupId());
         if (!Note.isThin(start) || Note.isThin(mark) || start.getIndex() <= mark.getIndex()) {
             return Mono.empty();
         }
-        return store.firstState(node.groupId(), part.name())
+        return part.isReplacedBy(mark, Flux.defer(() -> store.load(mark)))
+                .filter(isReplaced -> !isReplaced)
+                .flatMap(lacking -> store.firstState(node.groupId(), part.name()))
                 .doOnNext(saved -> part.keepFirstState(saved, mark.getIndex()))
+                .doOnError(error -> LOG.warn(
+                        "{} cannot read the first state of {}, and may need a restart to undo a command: {}",
+                        node.settings().logPrefix(),
+                        part.description(),
+                        error.toString()))
                 .onErrorComplete() // the start itself does not need the file
                 .then();
     }

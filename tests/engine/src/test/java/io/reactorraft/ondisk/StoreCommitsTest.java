@@ -11,12 +11,14 @@ import io.reactorraft.RaftConfig;
 import io.reactorraft.RaftException;
 import io.reactorraft.Told;
 import io.reactorraft.VirtualCluster;
+import io.reactorraft.proto.Part;
 import io.reactorraft.stream.Positioned;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -233,6 +235,47 @@ class StoreCommitsTest {
 
         assertThat(nodes.ids)
                 .allSatisfy(id -> assertThat(nodes.store(id).commands).containsExactly("before", "after"));
+    }
+
+    @Test
+    void aPartReturnsToItsSavedFirstStateIfAMemberWithoutASnapshotUndoesAnEntryAfterARestart() {
+        assertThatAPartFollowsAnUndoAfterARestart(nodes -> {});
+    }
+
+    @Test
+    void anUnreadableFirstStateDoesNotPreventAnUndoIfTheSnapshotHasThePart() {
+        assertThatAPartFollowsAnUndoAfterARestart(nodes -> {
+            Told.of(nodes.cluster.node("n3").snapshot()).after(nodes.cluster).value();
+            nodes.cluster.snapshots("n3").endsFirstStateWith(Mono.error(new IOException("damaged")));
+        });
+    }
+
+    private void assertThatAPartFollowsAnUndoAfterARestart(Consumer<NodesOnDisk> beforeTheEntry) {
+        NodesOnDisk nodes = new NodesOnDisk(root, 3, RaftConfig.defaults());
+        nodes.ids.forEach(id -> nodes.cluster.network.says(
+                id,
+                NodesOnDisk.STANDING.toBuilder()
+                        .addParts(Part.newBuilder().setName("part").setVersion(1))
+                        .build()));
+        nodes.ids.forEach(id -> nodes.start(id, Map.of("part", new SlowPart())));
+        nodes.pass(10);
+        Told.of(nodes.cluster.node(nodes.cluster.leader()).part(SlowPart.class).propose("of the part"))
+                .after(nodes.cluster)
+                .value();
+        beforeTheEntry.accept(nodes);
+        propose(nodes, VirtualCluster.Journal.HALF + " for n1 n2", 1);
+        nodes.stop("n3");
+        nodes.pass(5);
+        ClusterSteps.skipWhereHalted(nodes.cluster, "n3");
+        nodes.pass(5);
+
+        SlowPart restarted = new SlowPart();
+        nodes.start("n3", Map.of("part", restarted));
+        nodes.pass(5);
+        propose(nodes, "after", 1);
+
+        assertThat(nodes.store("n3").commands).containsExactly("after");
+        assertThat(restarted.commands).containsExactly("of the part");
     }
 
     @Test
