@@ -30,10 +30,16 @@ import reactor.core.publisher.Mono;
 public final class Listing {
 
     /**
-     * The longest time from the start of a look-up to a bootstrap, and also the timeout of a look-up. It fits into the
-     * 5 s by which the settle time must exceed the age of the oldest list.
+     * The longest time from the start of a look-up to a bootstrap, and also the timeout of a look-up. It fits into
+     * {@link #FRESH_LOOK_UP}.
      */
     public static final Duration MAX_ROUND = Duration.ofSeconds(4);
+
+    /**
+     * The time by which the settle time must exceed the age of the oldest list. So a look-up that began within this time
+     * names every running instance that has settled.
+     */
+    static final Duration FRESH_LOOK_UP = Duration.ofSeconds(5);
 
     /** A longer list fails the look-up. The limit is several times the number of members that a group can have. */
     static final int MAX_ADDRESSES = 1_024;
@@ -56,6 +62,9 @@ public final class Listing {
 
     /** Whether the first list that named this instance may have done so only because the instance became ready. */
     private boolean followsReadiness;
+
+    /** The start of the latest successful look-up, or null if there was none. */
+    private @Nullable Long lookedUpNanos;
 
     private volatile long firstListedNanos;
     private volatile List<String> latest = List.of();
@@ -92,8 +101,7 @@ public final class Listing {
      */
     public Mono<List<String>> lookUp() {
         return Mono.defer(() -> {
-            boolean isDue =
-                    instance.nanoTime() - startedNanos >= settings.settle().toNanos();
+            long beganNanos = instance.nanoTime();
             // The discovery may be the application's code, so it is kept off the threads of the timers.
             return Mono.defer(settings.discovery()::addresses)
                     .subscribeOn(RaftSchedulers.offTimers())
@@ -105,7 +113,7 @@ public final class Listing {
                     .doOnError(error -> failure = reason(error))
                     .onErrorComplete()
                     .delayUntil(this::findOwnAddress)
-                    .doOnNext(list -> take(list, isDue));
+                    .doOnNext(list -> take(list, beganNanos));
         });
     }
 
@@ -141,9 +149,11 @@ public final class Listing {
                         .doOnNext(found -> address = found);
     }
 
-    /** Records a list. {@code isDue} says whether the settle time was over when the look-up began. */
-    private void take(List<String> list, boolean isDue) {
+    /** Records the list of a look-up that began at this time. */
+    private void take(List<String> list, long beganNanos) {
+        boolean isDue = beganNanos - startedNanos >= settings.settle().toNanos();
         latest = list;
+        lookedUpNanos = beganNanos;
         failure = null;
         boolean isNamed = namesThisInstance(list);
         if (isNamed && !wasListed) {
@@ -167,6 +177,16 @@ public final class Listing {
     public boolean namesThisInstance(List<String> list) {
         String own = address;
         return own != null && list.contains(own);
+    }
+
+    /**
+     * Returns whether the list has dropped an instance that has settled. Only a fresh look-up can show that, because an
+     * older look-up may be from before that instance started.
+     */
+    public boolean hasDropped(String settled) {
+        return lookedUpNanos != null
+                && instance.nanoTime() - lookedUpNanos <= FRESH_LOOK_UP.toNanos()
+                && !latest.contains(settled);
     }
 
     /** Sets the address that an instance with a store has chosen. Null makes the next membership choose again. */

@@ -20,8 +20,9 @@ import org.slf4j.LoggerFactory;
  * address, and {@code ListWatch} treats the address as unlisted.
  *
  * <p>Instances without a leader pass the waivers on with every question and every answer, because the operator cannot
- * know which instance will bootstrap the group. A waiver ends when there is a leader, when the address leaves the list,
- * or when its time is over.
+ * know which instance will bootstrap the group. A waiver ends when there is a leader, when its time is over, or when the
+ * list lacks the address and the waiver is as old as the settle time. A waiver belongs to the address, so it also covers a
+ * new instance that gets the address before then.
  *
  * <p><b>Threads.</b> The control queue.
  */
@@ -137,7 +138,7 @@ public final class Waivers {
                         each -> each.getValue().endNanos() - now <= 0 || hasLeft(each.getKey(), each.getValue(), now));
     }
 
-    /** A later list may be the older one. Until the settle time is over, a list may lack the address because it does not name it yet. */
+    /** Look-ups may return lists of different ages. Within the settle time, a list may be too old to name the address. */
     private boolean hasLeft(String address, Waiver waiver, long now) {
         return !listing.latest().contains(address)
                 && now - waiver.startNanos() >= instance.settings().settle().toNanos();

@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  *       names it. Otherwise two instances with old lists could each take themselves for the only instance.
  *   <li>An instance bootstraps only if the list names it, all other instances answer "I search" soon after the look-up,
  *       and it has the best rank.
- *   <li>A question from a searching instance with a better rank cancels this instance's current round. If that
- *       instance is listed, this instance does not bootstrap for the settle time.
+ *   <li>A question from a searching instance with a better rank cancels this instance's current round. Unless the
+ *       list has dropped that instance, this instance does not bootstrap for the settle time.
  * </ol>
  *
  * <p>Each membership has its own object, which {@link ListSearch} consults in each round. The class does no I/O and
@@ -40,11 +40,11 @@ final class BootstrapRule {
             .thenComparing(SearchRank::getId, Comparator.reverseOrder());
 
     private final long settledNanos;
-    private final long settleNanos;
+    private final Duration settle;
     private final long maxRoundNanos;
     private long roundStartNanos;
 
-    /** The time of the latest question from a listed, searching instance with a better rank, or null if there was none. */
+    /** The time of the latest question from a better instance that could bootstrap a group, or null if there was none. */
     private @Nullable Long yieldedNanos;
 
     /** Whether this instance was searching when the round began, and no better instance has asked it since. */
@@ -53,7 +53,7 @@ final class BootstrapRule {
     /** Makes the rule for a membership whose settle time ends at {@code settledNanos}. */
     BootstrapRule(long settledNanos, Duration settle) {
         this.settledNanos = settledNanos;
-        this.settleNanos = settle.toNanos();
+        this.settle = settle;
         this.maxRoundNanos = Math.min(Listing.MAX_ROUND.toNanos(), settle.toNanos());
     }
 
@@ -68,12 +68,12 @@ final class BootstrapRule {
     }
 
     /** Records another instance's question, before this instance answers it. */
-    void asked(SearchNote own, SearchNote asker, boolean isAskerListed, long nowNanos) {
+    void asked(SearchNote own, SearchNote asker, boolean isAskerDropped, long nowNanos) {
         // The better instance may bootstrap because of this answer. If the round went on, this instance could bootstrap
         // too, because of answers that it received earlier.
         if (asker.getPhase() == SearchNote.Phase.SEARCHES && isBetter(asker, own)) {
             isRoundValid = false;
-            if (isAskerListed) { // An instance that the list has dropped never bootstraps, and may ask for ever.
+            if (!isAskerDropped) { // An instance that the list has dropped never bootstraps, and may ask for ever.
                 yieldedNanos = nowNanos;
             }
         }
@@ -84,7 +84,7 @@ final class BootstrapRule {
      * could hear of it. Fencing tokens begin at the founder's time, so the next group must wait out the difference of the clocks.
      */
     boolean yields() {
-        return yieldedNanos != null && roundStartNanos - yieldedNanos < settleNanos;
+        return yieldedNanos != null && roundStartNanos - yieldedNanos < settle.toNanos();
     }
 
     /**

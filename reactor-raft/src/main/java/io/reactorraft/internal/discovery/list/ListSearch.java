@@ -175,8 +175,9 @@ public final class ListSearch {
                     + " publishNotReadyAddresses: true. Once it has that, restart one instance.";
         }
         if (allAgree && rule.yields()) {
-            return "Another instance was about to bootstrap a group, so this instance waits for its settle time of "
-                    + instance.settings().settle().toSeconds() + " s again. No action is needed for that.";
+            return "It has answered an instance with a better rank, and waits for its settle time of "
+                    + instance.settings().settle().toSeconds()
+                    + " s again, in case that instance has bootstrapped a group. No action is needed for that.";
         }
         return allAgree && rule.isLate(instance.nanoTime())
                 ? "The look-up and the questions take too long for a bootstrap. Check how fast the discovery answers."

@@ -79,7 +79,7 @@ public final class ListSource implements GroupSource {
 
     @Override
     public void asked(SearchNote self, SearchNote asker) {
-        rule.asked(self, asker, instanceState.listing().latest().contains(asker.getAddress()), instance.nanoTime());
+        rule.asked(self, asker, instanceState.listing().hasDropped(asker.getAddress()), instance.nanoTime());
         search.askedBy(asker);
         if (!self.getHasLeader()) {
             instanceState.waivers().hear(asker);

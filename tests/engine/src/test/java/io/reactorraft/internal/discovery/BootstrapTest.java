@@ -10,6 +10,7 @@ import io.reactorraft.GroupBegan;
 import io.reactorraft.Member;
 import io.reactorraft.RaftException;
 import io.reactorraft.internal.discovery.Deployment.Pod;
+import io.reactorraft.internal.discovery.list.ListSearch;
 import io.reactorraft.spi.Metric;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -151,6 +153,86 @@ class BootstrapTest {
         pods.pass(Deployment.SETTLE);
 
         assertThat(all).noneMatch(Pod::leads);
+    }
+
+    @Test
+    void aWaiverOutlastsAnOlderListThatLacksItsAddress() {
+        Pod pod = startWithWaiverOfOneOfTwoSilentAddresses();
+
+        pods.listed.remove("10.9.9.9:7001");
+        pods.pass(Deployment.SETTLE.dividedBy(2));
+        pods.listed.add("10.9.9.9:7001");
+        pods.listed.remove("10.9.9.8:7001");
+
+        pods.until(pod::leads);
+    }
+
+    @Test
+    void aWaiverEndsIfTheListLacksItsAddressAfterTheSettleTime() {
+        Pod pod = startWithWaiverOfOneOfTwoSilentAddresses();
+
+        pods.listed.remove("10.9.9.9:7001");
+        pods.pass(Deployment.SETTLE.multipliedBy(2));
+        pods.listed.add("10.9.9.9:7001");
+        pods.listed.remove("10.9.9.8:7001");
+        pods.pass(Deployment.SETTLE);
+
+        assertThat(pod.leads()).isFalse();
+        assertThat(pod.alarm(Alarm.Kind.NOT_FOUNDED)).contains("10.9.9.9:7001 is listed and does not answer");
+    }
+
+    private Pod startWithWaiverOfOneOfTwoSilentAddresses() {
+        pods.listed.addAll(List.of("10.9.9.8:7001", "10.9.9.9:7001"));
+        Pod pod = pods.start();
+        pods.pass(Deployment.SETTLE);
+        pods.await(pod.group().bootstrapWithout("10.9.9.9"));
+        return pod;
+    }
+
+    /** The founder's clock may have been ahead, and the next group must issue higher fencing tokens. */
+    @Test
+    void anInstanceWaitsAfterAFounderHasDiedThatItsFailingLookUpsNeverNamed() {
+        List<Pod> byRank = addTwoByRank();
+        Pod founder = byRank.get(0);
+        Pod survivor = byRank.get(1);
+        Discovery sound = survivor.list;
+        pods.listed.remove(founder.address);
+        pods.start(survivor);
+        pods.pass(ListSearch.PAUSE);
+        survivor.list = () -> Mono.error(new IllegalStateException("server failure"));
+        pods.listed.add(founder.address);
+        pods.start(founder);
+        pods.until(founder::leads);
+
+        founder.delete();
+        survivor.list = sound;
+
+        pods.pass(Deployment.SETTLE.minus(ListSearch.PAUSE));
+        assertThat(survivor.groups).isEmpty();
+        assertThat(survivor.alarm(Alarm.Kind.NOT_FOUNDED))
+                .contains("answered an instance with a better rank, and waits for its settle time of 10 s again");
+        pods.until(survivor::leads);
+    }
+
+    @Test
+    void aBetterInstanceThatTheListHasDroppedDoesNotHoldUpTheBootstrap() {
+        List<Pod> byRank = addTwoByRank();
+        byRank.forEach(pods::start);
+        pods.pass(ListSearch.PAUSE);
+        pods.listed.add("10.9.9.9:7001");
+        pods.listed.remove(byRank.get(0).address);
+        pods.pass(Deployment.SETTLE.multipliedBy(2));
+
+        pods.listed.remove("10.9.9.9:7001");
+        pods.pass(Deployment.SETTLE.dividedBy(2));
+
+        assertThat(byRank.get(1).groups).extracting(GroupBegan::byThisInstance).containsExactly(true);
+    }
+
+    private List<Pod> addTwoByRank() {
+        return Stream.of(pods.add(1), pods.add(1))
+                .sorted(Comparator.comparing(pod -> pod.node.id()))
+                .toList();
     }
 
     @Test

@@ -71,20 +71,22 @@ class BootstrapRuleTest {
 
     @Test
     void aBootstrapIsRefusedIfABetterInstanceHasAskedDuringTheRound() {
-        rule.asked(OWN, searches(WORSE), true, 0);
+        rule.asked(OWN, searches(WORSE), false, 0);
         assertThat(allows()).isTrue();
 
-        rule.asked(OWN, searches(OWN.getRank().toBuilder().setId("a")), false, 0);
+        rule.asked(OWN, searches(OWN.getRank().toBuilder().setId("a")), true, 0);
         assertThat(allows()).isFalse();
 
         rule.beginRound(OWN, 0);
-        assertThat(allows()).as("the next round, since the asker is not listed").isTrue();
+        assertThat(allows())
+                .as("the next round, since the list has dropped the asker")
+                .isTrue();
     }
 
     @Test
     void aBootstrapIsRefusedForTheSettleTimeAfterABetterListedInstanceHasAsked() {
         long settle = Duration.ofSeconds(40).toNanos();
-        rule.asked(OWN, searches(OWN.getRank().toBuilder().setId("a")), true, 0);
+        rule.asked(OWN, searches(OWN.getRank().toBuilder().setId("a")), false, 0);
 
         rule.beginRound(OWN, settle - 1);
         assertThat(rule.allows(OWN, true, List.of(), settle)).isFalse();
