@@ -59,7 +59,7 @@ public final class PeerVerdict {
                 + (isMember
                         ? "the group still counts on its earlier data: have the member replaced (" + Advice.replace(id)
                         : "it was removed from the group: add it first (" + Advice.add(peer))
-                + "), and start its node again";
+                + "), and start its node again. If that change was made already, only start the node again";
     }
 
     private static @Nullable Refusal judgeDisk(Roster roster, Member peer) {
