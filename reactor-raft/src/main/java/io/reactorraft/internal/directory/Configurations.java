@@ -86,14 +86,17 @@ public final class Configurations {
     /** Records the members that the applier has reached, and dials new members. A snapshot that is being restored takes precedence. */
     public void membersChanged(Roster ofState) {
         applied = ofState;
-        Roster next = restoring != null && members.isItselfIn(ofState)
-                ? Roster.of(restoring.getConfState(), restoring.getGroup())
-                : ofState;
+        SnapshotMetadata snapshot = restoring != null && members.isItselfIn(ofState) ? restoring : null;
+        Roster next = snapshot == null ? ofState : Roster.of(snapshot.getConfState(), snapshot.getGroup());
         Roster before = members.roster();
         if (before.equals(next)) {
             return;
         }
         putInForce(next);
+        if (snapshot
+                != null) { // Before the dial, which is the only time that the transport checks connected peers again.
+            members.takenFromSnapshot(snapshot.getIndex());
+        }
         if (next.generation() > before.generation() || !next.members().equals(before.members())) {
             dial();
         }

@@ -30,6 +30,7 @@ public final class MemberDirectory {
     private final Map<String, List<Part>> partsAtBootstrap = new ConcurrentHashMap<>();
     private volatile Roster roster = Roster.EMPTY;
     private volatile Roster first = Roster.EMPTY;
+    private volatile long snapshotIndex;
     private final String selfId;
     private volatile long generation = Transport.Identity.NO_GENERATION;
     private volatile ByteString rejoinedAs = ByteString.EMPTY;
@@ -51,6 +52,19 @@ public final class MemberDirectory {
         }
         roster = now;
         first = Roster.EMPTY;
+    }
+
+    /** Records that the members now come from a leader's snapshot at this index. Must follow {@link #membersChanged}. Loop only. */
+    void takenFromSnapshot(long index) {
+        snapshotIndex = index;
+    }
+
+    /**
+     * Returns the index up to which the members are known. That index exceeds the applied index while a leader's snapshot is being
+     * installed. Any thread.
+     */
+    public long knownUpTo(long appliedIndex) {
+        return Math.max(appliedIndex, snapshotIndex);
     }
 
     /** Forgets what others than the members have told. For a self-managing group, whose log has each member's tags and disk. Loop only. */

@@ -178,6 +178,7 @@ public final class PeerWatch {
                             "'" + settings.id() + "' is still starting, and has yet to read who its members are");
         }
         RaftStatus now = status.latest(); // before the members: they may know more, not less
+        long knownIndex = members.knownUpTo(now.appliedIndex());
         Standing shown = shownBy(peer);
         Refusal another = otherGroups.objectionTo(peer, shown, members.roster());
         if (another != null) {
@@ -185,15 +186,15 @@ public final class PeerWatch {
         }
         if (settings.isSelfManaged()
                 && members.knowsItself()
-                && PeerVerdict.wasRemoved(members.roster(), now.appliedIndex(), peer, shown)) {
+                && PeerVerdict.wasRemoved(members.roster(), knownIndex, peer, shown)) {
             return new Refusal(
                     Verdict.REMOVED,
                     "the group has removed '" + peer.getId() + "', which had left or was silent",
-                    now.appliedIndex());
+                    knownIndex);
         }
         boolean knowsEnough = now.leadership().leading() || knowsOfAdmission(shown);
-        Refusal refusal = members.judge(peer, now.appliedIndex(), knowsEnough);
-        if (refusal != null && !hasReadFurther(shown, now)) {
+        Refusal refusal = members.judge(peer, knownIndex, knowsEnough);
+        if (refusal != null && !hasReadFurther(shown, knownIndex)) {
             return refusal;
         }
         if (refusal != null && mayPassForItsPredecessor(refusal, shown)) {
@@ -217,11 +218,11 @@ public final class PeerWatch {
      * Whether the peer has read more of this group's log. Then this node lags, and may not know that the peer was let in. An emptied
      * disk has read nothing, and only the group's leader gives it the log.
      */
-    private boolean hasReadFurther(Standing shown, RaftStatus now) {
+    private boolean hasReadFurther(Standing shown, long knownIndex) {
         Roster own = members.roster();
         return !own.founding().isEmpty()
                 && own.founding().equals(shown.getFounding())
-                && shown.getHeldIndex() > now.appliedIndex();
+                && shown.getHeldIndex() > knownIndex;
     }
 
     /**

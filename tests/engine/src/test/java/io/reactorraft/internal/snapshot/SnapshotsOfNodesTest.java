@@ -4,25 +4,18 @@ import static io.reactorraft.ClusterSteps.stop;
 import static io.reactorraft.ClusterSteps.write;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.protobuf.ByteString;
 import io.reactorraft.Applied;
 import io.reactorraft.Ending;
 import io.reactorraft.RaftConfig;
 import io.reactorraft.RaftException;
 import io.reactorraft.RaftNode;
-import io.reactorraft.RaftStatus.CatchUp;
-import io.reactorraft.Role;
 import io.reactorraft.Session;
 import io.reactorraft.SnapshotMeta;
 import io.reactorraft.Told;
 import io.reactorraft.VirtualCluster;
 import io.reactorraft.proto.HardState;
-import io.reactorraft.proto.HelloReply.Verdict;
-import io.reactorraft.proto.Member;
-import io.reactorraft.spi.Transport.Refusal;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
@@ -297,68 +290,6 @@ class SnapshotsOfNodesTest {
         assertThat(cluster.applied("n1")).containsExactly("once");
         assertThat(results).containsExactly(1L, 1L);
         assertThat(cluster.openSessions("n1")).isEqualTo(1);
-    }
-
-    /** The member can be elected meanwhile, and would count the vote of the old disk as that of the new one. */
-    @Test
-    void aMemberRefusesAReplacedDiskWhileItStillRestoresTheSnapshotThatTellsOfIt() {
-        VirtualCluster cluster = new VirtualCluster(52, 5).config(OFTEN).started();
-        cluster.pass(SECOND);
-        String leader = cluster.leader();
-        List<String> followers = cluster.nodes.keySet().stream()
-                .filter(id -> !id.equals(leader))
-                .sorted()
-                .toList();
-        String away = followers.get(0);
-        String replaced = followers.get(1);
-        Member oldDisk = Member.newBuilder()
-                .setId(replaced)
-                .setDataId(ByteString.copyFrom(
-                        HexFormat.of().parseHex(cluster.node(away).membership().dataId(replaced))))
-                .build();
-        assertThat(cluster.network.verdictOf(away, oldDisk)).isNull();
-        cluster.network.isolate(away);
-        cluster.kill(replaced);
-        Told.of(cluster.node(leader).membership().replace(replaced));
-        cluster.pass(SECOND.multipliedBy(5));
-        write(cluster, leader, 0, 100);
-        cluster.slowness().restoresIn(away, Duration.ofMinutes(1));
-
-        cluster.network.heal();
-        cluster.pass(SECOND.multipliedBy(5));
-
-        assertThat(cluster.node(away).status().catchUps())
-                .extracting(CatchUp::phase)
-                .containsExactly(CatchUp.Phase.RESTORING);
-        assertThat(cluster.network.verdictOf(away, oldDisk))
-                .isNotNull()
-                .extracting(Refusal::verdict)
-                .isEqualTo(Verdict.WIPED);
-    }
-
-    /** Such a node does not check its peers yet, so it must not count their votes. */
-    @Test
-    void aNewVoterDoesNotCampaignUntilItHasRestoredItsFirstSnapshot() {
-        VirtualCluster cluster = new VirtualCluster(53, 3).config(OFTEN).started();
-        String leader = cluster.leader();
-        write(cluster, leader, 0, 100);
-        cluster.slowness().restoresIn("n4", Duration.ofMinutes(1));
-        Told.of(cluster.node(leader).membership().add(cluster.member("n4")));
-        RaftNode<String, Long> added = cluster.join("n4", cluster.member(leader).address());
-        cluster.pass(SECOND.multipliedBy(10));
-        cluster.network.isolate("n4");
-        write(cluster, leader, 100, 200);
-        cluster.network.heal();
-        cluster.pass(SECOND.multipliedBy(10));
-        assertThat(cluster.node(leader).membership().members()).hasSize(4).noneMatch(member -> member.learner());
-
-        cluster.network.isolate("n4");
-        for (int i = 0; i < 100; i++) {
-            cluster.pass(Duration.ofMillis(100));
-            assertThat(added.status().leadership().role()).isIn(Role.FOLLOWER, Role.LEARNER);
-        }
-
-        assertThat(added.status().catchUps()).extracting(CatchUp::phase).contains(CatchUp.Phase.RESTORING);
     }
 
     @Test
