@@ -73,7 +73,7 @@ final class BootstrapRule {
         // too, because of answers that it received earlier.
         if (asker.getPhase() == SearchNote.Phase.SEARCHES && isBetter(asker, own)) {
             isRoundValid = false;
-            if (!isAskerDropped) { // An instance that the list has dropped never bootstraps, and may ask for ever.
+            if (!isAskerDropped) { // An unlisted instance of an earlier release never bootstraps, and asks for ever.
                 yieldedNanos = nowNanos;
             }
         }

@@ -76,7 +76,7 @@ public final class ListSearch {
         rule.beginRound(own.get(), instance.nanoTime());
         return listing.lookUp()
                 .doOnTerminate(() -> instanceState.reports().lookedUp(id))
-                .flatMap(list -> ask(questions, listing.others(list))
+                .flatMap(list -> ask(questions, listing.others(list), listing.namesThisInstance(list))
                         .mapNotNull(answers -> decide(listing.namesThisInstance(list), answers)));
     }
 
@@ -84,15 +84,23 @@ public final class ListSearch {
      * Asks the listed addresses, and also the members that have called, because an old list may lack every member. The
      * answer of an unlisted address counts only if it names a group.
      */
-    private Mono<List<Answer>> ask(Questions questions, List<String> listed) {
+    private Mono<List<Answer>> ask(Questions questions, List<String> listed, boolean isListed) {
         List<String> all =
                 Stream.concat(listed.stream(), callers.stream()).distinct().toList();
         callers.clear();
         return questions
-                .ask(all, own.get())
+                .ask(all, question(isListed))
                 .map(answers -> answers.stream()
                         .filter(each -> each.group() != null || listed.contains(each.address()))
                         .toList());
+    }
+
+    /** An unlisted instance cannot bootstrap in this round. So it does not claim to search, which would make worse instances wait. */
+    private SearchNote question(boolean isListed) {
+        SearchNote self = own.get();
+        return isListed || self.getPhase() != SearchNote.Phase.SEARCHES
+                ? self
+                : self.toBuilder().setPhase(SearchNote.Phase.NOT_YET).build();
     }
 
     /** Records another instance's question, which may reveal a group that the list does not show. */

@@ -214,9 +214,12 @@ class BootstrapTest {
         pods.until(survivor::leads);
     }
 
-    @Test
-    void aBetterInstanceThatTheListHasDroppedDoesNotHoldUpTheBootstrap() {
+    @ParameterizedTest
+    @ValueSource(ints = {0, 3_500})
+    void aBetterInstanceThatTheListHasDroppedDoesNotHoldUpTheBootstrap(int lookUpMillis) {
         List<Pod> byRank = addTwoByRank();
+        Discovery sound = byRank.get(1).list;
+        byRank.get(1).list = () -> sound.addresses().delayElement(Duration.ofMillis(lookUpMillis), pods.time);
         byRank.forEach(pods::start);
         pods.pass(ListSearch.PAUSE);
         pods.listed.add("10.9.9.9:7001");
@@ -224,9 +227,24 @@ class BootstrapTest {
         pods.pass(Deployment.SETTLE.multipliedBy(2));
 
         pods.listed.remove("10.9.9.9:7001");
-        pods.pass(Deployment.SETTLE.dividedBy(2));
+        pods.pass(Deployment.SETTLE.minus(ListSearch.PAUSE));
 
         assertThat(byRank.get(1).groups).extracting(GroupBegan::byThisInstance).containsExactly(true);
+    }
+
+    @Test
+    void aBetterInstanceThatOnlyItsOwnListNamesDoesNotHoldUpTheBootstrap() {
+        List<Pod> byRank = addTwoByRank();
+        Pod better = byRank.get(0);
+        Pod worse = byRank.get(1);
+        better.list = () -> Mono.just(Set.of(better.address, worse.address, "10.9.9.9:7001"));
+        pods.listed.remove(better.address);
+        pods.start(better);
+        pods.pass(Deployment.SETTLE);
+
+        pods.start(worse);
+
+        pods.until(worse::leads);
     }
 
     private List<Pod> addTwoByRank() {
