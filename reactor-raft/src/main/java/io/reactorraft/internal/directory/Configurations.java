@@ -93,8 +93,8 @@ public final class Configurations {
             return;
         }
         putInForce(next);
-        if (snapshot
-                != null) { // Before the dial, which is the only time that the transport checks connected peers again.
+        if (snapshot != null) {
+            // This must precede the dial, because the dial makes the transport check its connected peers again.
             members.takenFromSnapshot(snapshot.getIndex());
         }
         if (next.generation() > before.generation() || !next.members().equals(before.members())) {
