@@ -95,7 +95,7 @@ final class FirstStates {
                 .flatMap(lacking -> store.firstState(node.groupId(), part.name()))
                 .doOnNext(saved -> part.keepFirstState(saved, mark.getIndex()))
                 .doOnError(error -> LOG.warn(
-                        "{} cannot read the first state of {}, and may need a restart to undo a command: {}",
+                        "{} could not prepare {} for undoing a command, and may need a restart to undo one: {}",
                         node.settings().logPrefix(),
                         part.description(),
                         error.toString()))

@@ -18,6 +18,7 @@ public final class KeptState {
     private volatile @Nullable Mono<List<ByteBuffer>> kept;
     private volatile @Nullable Throwable failure;
     private volatile long neededUpTo = -1;
+    private volatile boolean isSaved;
     private volatile @Nullable Runnable dueKeep;
 
     KeptState(PartState part) {
@@ -47,9 +48,15 @@ public final class KeptState {
     /** Takes a state that an earlier process has saved. The file is read only by {@link #awaitFor}, because it is seldom needed. */
     void keepSaved(Flux<ByteBuffer> saved, long index) {
         neededUpTo = index;
+        isSaved = true;
         kept = saved.map(ReplicatedState::copy)
                 .collectList()
                 .cacheInvalidateIf(buffers -> false); // errors are not cached
+    }
+
+    /** Whether an earlier process has saved the state that the snapshot at this index lacks. */
+    boolean isSavedFor(long snapshotIndex) {
+        return isSaved && snapshotIndex <= neededUpTo;
     }
 
     /** Why the state that the snapshot at this index lacks could not be kept; null if nothing is amiss so far. */

@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Scheduler;
 
 /**
  * One part of the replicated state: its state machine, and what that has been given. The application's own state machine is the part
@@ -219,11 +220,18 @@ public final class PartState {
     }
 
     /** Replaces the state by what the snapshot has for this part. */
-    Mono<Void> restore(SnapshotMetadata snapshot, SnapshotContent content) {
+    Mono<Void> restore(SnapshotMetadata snapshot, SnapshotContent content, Scheduler applyThread) {
         GroupState group = snapshot.getGroup();
-        return SnapshotShare.dependsOnContent(group, this)
-                ? content.hasState().flatMap(has -> restore(SnapshotShare.of(group, this, has), snapshot, content))
-                : restore(SnapshotShare.of(group, this, false), snapshot, content);
+        if (SnapshotShare.dependsOnContent(group, this)) {
+            return content.hasState().flatMap(has -> restore(SnapshotShare.of(group, this, has), snapshot, content));
+        }
+        SnapshotShare share = SnapshotShare.of(group, this, false);
+        if (share.kind() == SnapshotShare.Kind.BYTES && first.isSavedFor(snapshot.getIndex())) {
+            // A founding snapshot names the part without content, and restore() may ignore an empty snapshot.
+            return first.restore(description())
+                    .then(Mono.defer(() -> load(share, snapshot, content)).subscribeOn(applyThread));
+        }
+        return restore(share, snapshot, content);
     }
 
     private Mono<Void> restore(SnapshotShare share, SnapshotMetadata snapshot, SnapshotContent content) {

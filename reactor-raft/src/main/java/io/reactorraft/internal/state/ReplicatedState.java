@@ -325,7 +325,7 @@ public final class ReplicatedState {
                     requireKnown(snapshot);
                     SnapshotContent own = SnapshotContent.ofApplication(content, group);
                     return application
-                            .restore(snapshot, own)
+                            .restore(snapshot, own, applyThread)
                             .then(own.wasRead())
                             .flatMap(end -> restoreParts(snapshot, content, applyThread)
                                     .then(Mono.<Void>fromCallable(() -> {
@@ -353,7 +353,9 @@ public final class ReplicatedState {
     private Mono<Void> restoreParts(SnapshotMetadata snapshot, Flux<ByteBuffer> content, Scheduler applyThread) {
         return Flux.fromIterable(machines.parts())
                 .concatMap(part -> Mono.defer(() -> part.restore(
-                                snapshot, SnapshotContent.ofPart(content, snapshot.getGroup(), part.name())))
+                                snapshot,
+                                SnapshotContent.ofPart(content, snapshot.getGroup(), part.name()),
+                                applyThread))
                         .subscribeOn(applyThread))
                 .then();
     }

@@ -4,6 +4,7 @@ import io.reactorraft.ClusterSteps;
 import io.reactorraft.Codec;
 import io.reactorraft.RaftConfig;
 import io.reactorraft.RaftNode;
+import io.reactorraft.RaftNodeBuilder;
 import io.reactorraft.RaftStatus.CatchUp;
 import io.reactorraft.Role;
 import io.reactorraft.StateMachine;
@@ -14,6 +15,7 @@ import io.reactorraft.internal.state.Machines;
 import io.reactorraft.proto.SnapshotMetadata;
 import io.reactorraft.proto.Standing;
 import io.reactorraft.proto.StateMachineKind;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -82,12 +84,18 @@ final class NodesOnDisk {
 
     /** Gives the node the directory of a group that begins with this command in its journal. */
     void found(String id, String command) {
-        Mono<Void> written = RaftNode.builder(id, new JournalOnDisk(id))
-                .members(ids.stream().map(cluster::member).toList())
+        found(id, Flux.just(Codec.utf8().encode(command)), Map.of());
+    }
+
+    /** Gives the node the directory of a group that begins with these snapshots of its journal and of its parts. */
+    void found(String id, Flux<ByteBuffer> journal, Map<String, Flux<ByteBuffer>> parts) {
+        RaftNodeBuilder<String, Long> builder = RaftNode.builder(id, new JournalOnDisk(id));
+        parts.keySet().forEach(name -> builder.part(name, new VirtualCluster.Journal(id)));
+        Mono<Void> written = builder.members(ids.stream().map(cluster::member).toList())
                 .dataDir(root.resolve(id))
                 .logStore(cluster.log(id))
                 .snapshotStore(cluster.snapshots(id))
-                .found(Flux.just(Codec.utf8().encode(command)));
+                .found(journal, parts);
         Told.of(written.thenReturn(true)).after(cluster).value();
     }
 

@@ -239,27 +239,62 @@ class StoreCommitsTest {
 
     @Test
     void aPartReturnsToItsSavedFirstStateIfAMemberWithoutASnapshotUndoesAnEntryAfterARestart() {
-        assertThatAPartFollowsAnUndoAfterARestart(nodes -> {});
+        assertThatAPartFollowsAnUndoAfterARestart(nodes -> {}, nodes -> {});
     }
 
     @Test
     void anUnreadableFirstStateDoesNotPreventAnUndoIfTheSnapshotHasThePart() {
-        assertThatAPartFollowsAnUndoAfterARestart(nodes -> {
+        assertThatAPartFollowsAnUndoAfterARestart(nodes -> {}, nodes -> {
             Told.of(nodes.cluster.node("n3").snapshot()).after(nodes.cluster).value();
             nodes.cluster.snapshots("n3").endsFirstStateWith(Mono.error(new IOException("damaged")));
         });
     }
 
-    private void assertThatAPartFollowsAnUndoAfterARestart(Consumer<NodesOnDisk> beforeTheEntry) {
+    @Test
+    void aPartThatWasFoundedWithoutContentAppliesItsCommandsOnceInAnUndoAfterARestart() {
+        assertThatAPartFollowsAnUndoAfterARestart(
+                nodes -> {
+                    nodes.ids.forEach(id -> nodes.found(id, Flux.empty(), Map.of("part", Flux.empty())));
+                    // A thin snapshot would replace the founding snapshot, to which the undo returns.
+                    nodes.cluster.snapshots("n3").savesAfter(Mono.error(new IOException("full")));
+                },
+                nodes -> {});
+    }
+
+    /** The part has a snapshot with content in every state, so it leaves its state alone if a snapshot is empty. */
+    private static final class PartWithHeader extends VirtualCluster.Journal {
+        PartWithHeader() {
+            super("n1");
+        }
+
+        @Override
+        public Flux<ByteBuffer> snapshot() {
+            return super.snapshot().startWith(ByteBuffer.allocate(1));
+        }
+
+        @Override
+        public Mono<Void> restore(Flux<ByteBuffer> snapshot) {
+            return snapshot.collectList()
+                    .filter(buffers -> !buffers.isEmpty())
+                    .flatMap(buffers -> super.restore(Flux.fromIterable(buffers).skip(1)));
+        }
+    }
+
+    private void assertThatAPartFollowsAnUndoAfterARestart(
+            Consumer<NodesOnDisk> beforeTheStart, Consumer<NodesOnDisk> beforeTheEntry) {
         NodesOnDisk nodes = new NodesOnDisk(root, 3, RaftConfig.defaults());
         nodes.ids.forEach(id -> nodes.cluster.network.says(
                 id,
                 NodesOnDisk.STANDING.toBuilder()
                         .addParts(Part.newBuilder().setName("part").setVersion(1))
                         .build()));
-        nodes.ids.forEach(id -> nodes.start(id, Map.of("part", new SlowPart())));
+        beforeTheStart.accept(nodes);
+        nodes.ids.forEach(id -> nodes.start(id, Map.of("part", new PartWithHeader())));
         nodes.pass(10);
-        Told.of(nodes.cluster.node(nodes.cluster.leader()).part(SlowPart.class).propose("of the part"))
+        Told.of(nodes.cluster
+                        .node(nodes.cluster.leader())
+                        .part(PartWithHeader.class)
+                        .propose("of the part"))
                 .after(nodes.cluster)
                 .value();
         beforeTheEntry.accept(nodes);
@@ -269,7 +304,7 @@ class StoreCommitsTest {
         ClusterSteps.skipWhereHalted(nodes.cluster, "n3");
         nodes.pass(5);
 
-        SlowPart restarted = new SlowPart();
+        PartWithHeader restarted = new PartWithHeader();
         nodes.start("n3", Map.of("part", restarted));
         nodes.pass(5);
         propose(nodes, "after", 1);
