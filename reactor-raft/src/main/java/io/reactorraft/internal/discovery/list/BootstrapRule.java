@@ -73,7 +73,7 @@ final class BootstrapRule {
         // too, because of answers that it received earlier.
         if (asker.getPhase() == SearchNote.Phase.SEARCHES && isBetter(asker, own)) {
             isRoundValid = false;
-            if (!isAskerDropped) { // An unlisted instance of an earlier release never bootstraps, and asks for ever.
+            if (!isAskerDropped) { // An asker that the list lacks may ask for ever without bootstrapping.
                 yieldedNanos = nowNanos;
             }
         }
