@@ -63,10 +63,7 @@ class ReadmeProgramTest {
             }
             RealNodes.await(
                     "that each process leads ten groups",
-                    () -> hosts.stream()
-                            .map(ServerProcess::outLines)
-                            .allMatch(lines -> !lines.isEmpty()
-                                    && lines.get(lines.size() - 1).endsWith(" leads 10 of 30 groups")));
+                    () -> hosts.stream().allMatch(host -> host.lastOutLine().endsWith(" leads 10 of 30 groups")));
         } finally {
             hosts.forEach(ServerProcess::close);
         }
@@ -84,9 +81,7 @@ class ReadmeProgramTest {
     private static boolean oneLeadsAndAllName(List<ServerProcess> nodes) {
         long end = System.nanoTime() + SOON.toNanos();
         while (System.nanoTime() < end) {
-            List<String> last = nodes.stream()
-                    .map(node -> node.outLines().get(node.outLines().size() - 1))
-                    .toList();
+            List<String> last = nodes.stream().map(ServerProcess::lastOutLine).toList();
             long leaders =
                     last.stream().filter(line -> line.contains("role=LEADER")).count();
             long named = last.stream()

@@ -153,6 +153,12 @@ final class ServerProcess implements AutoCloseable {
         return lines(out);
     }
 
+    /** The latest line of standard output, or the empty string. It reads the file once, because the file can grow between two reads. */
+    String lastOutLine() {
+        List<String> lines = outLines();
+        return lines.isEmpty() ? "" : lines.get(lines.size() - 1);
+    }
+
     List<String> errLines() {
         return lines(err);
     }
