@@ -87,13 +87,15 @@ final class FirstStates {
      */
     private Mono<Void> keepForRewind(PartState part, SnapshotMetadata start) {
         SnapshotMetadata mark = log.snapshotMark(node.groupId());
-        if (!Note.isThin(start) || Note.isThin(mark) || start.getIndex() <= mark.getIndex()) {
+        if (!Note.isThin(start) || Note.isThin(mark)) {
             return Mono.empty();
         }
         return part.isReplacedBy(mark, Flux.defer(() -> store.load(mark)))
+                .onErrorReturn(false) // the first state does no harm before a snapshot that has the part
                 .filter(isReplaced -> !isReplaced)
+                .doOnNext(lacking -> part.expectSavedFirstState(mark.getIndex()))
                 .flatMap(lacking -> store.firstState(node.groupId(), part.name()))
-                .doOnNext(saved -> part.keepFirstState(saved, mark.getIndex()))
+                .doOnNext(part::keepFirstState)
                 .doOnError(error -> LOG.warn(
                         "{} could not prepare {} for undoing a command, and may need a restart to undo one: {}",
                         node.settings().logPrefix(),

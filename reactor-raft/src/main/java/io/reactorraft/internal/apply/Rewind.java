@@ -137,7 +137,7 @@ final class Rewind {
         String none = hasStore ? "its store has committed that entry" : "it has no snapshot from before that entry";
         return (hasStore ? startOfStore(index) : latestSnapshot())
                 .filter(found -> found.getIndex() < index)
-                .delayUntil(found -> Flux.fromIterable(kept).concatMap(each -> each.awaitFor(found.getIndex())))
+                .delayUntil(found -> Flux.fromIterable(kept).concatMap(each -> each.awaitFor(found)))
                 .map(found -> new Start(found, ""))
                 .defaultIfEmpty(new Start(null, none))
                 .onErrorResume(failed ->

@@ -1,5 +1,6 @@
 package io.reactorraft.internal.state;
 
+import io.reactorraft.proto.SnapshotMetadata;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -11,14 +12,14 @@ import reactor.core.publisher.Mono;
  * that state anyway. A state machine that has applied commands needs the bytes to get back there, or it would apply the
  * same commands twice.
  *
- * <p><b>Threads.</b> Apply thread, but for {@link #keepSaved}, {@link #failureFor} and {@link #awaitFor}.
+ * <p><b>Threads.</b> Apply thread, but for {@link #expectSaved}, {@link #keepSaved}, {@link #failureFor} and {@link #awaitFor}.
  */
 public final class KeptState {
     private final PartState part;
     private volatile @Nullable Mono<List<ByteBuffer>> kept;
     private volatile @Nullable Throwable failure;
     private volatile long neededUpTo = -1;
-    private volatile boolean isSaved;
+    private volatile boolean isSavedExpected;
     private volatile @Nullable Runnable dueKeep;
 
     KeptState(PartState part) {
@@ -45,18 +46,30 @@ public final class KeptState {
         captured.subscribe(buffers -> {}, failed -> failure = failed);
     }
 
-    /** Takes a state that an earlier process has saved. The file is read only by {@link #awaitFor}, because it is seldom needed. */
-    void keepSaved(Flux<ByteBuffer> saved, long index) {
+    /**
+     * Notes that full snapshots up to this index lack a state that only an earlier process can have saved. Without {@link #keepSaved}, a
+     * return to such a snapshot fails.
+     */
+    void expectSaved(long index) {
         neededUpTo = index;
-        isSaved = true;
+        isSavedExpected = true;
+    }
+
+    /** Takes a state that an earlier process has saved. The file is read only by {@link #awaitFor}, because it is seldom needed. */
+    void keepSaved(Flux<ByteBuffer> saved) {
         kept = saved.map(ReplicatedState::copy)
                 .collectList()
                 .cacheInvalidateIf(buffers -> false); // errors are not cached
     }
 
-    /** Whether an earlier process has saved the state that the snapshot at this index lacks. */
-    boolean isSavedFor(long snapshotIndex) {
-        return isSaved && snapshotIndex <= neededUpTo;
+    /** Whether this snapshot lacks a state that only an earlier process can have saved. */
+    boolean needsSavedFor(SnapshotMetadata snapshot) {
+        return isSavedExpected && isNeededFor(snapshot);
+    }
+
+    /** The note of a store can have the same index as a founding snapshot, but the state machine has written its own content there. */
+    private boolean isNeededFor(SnapshotMetadata snapshot) {
+        return snapshot.getIndex() <= neededUpTo && !(isSavedExpected && Note.isThin(snapshot));
     }
 
     /** Why the state that the snapshot at this index lacks could not be kept; null if nothing is amiss so far. */
@@ -64,9 +77,9 @@ public final class KeptState {
         return snapshotIndex <= neededUpTo ? failure : null;
     }
 
-    /** Completes once the state that the snapshot at this index lacks is kept. */
-    public Mono<Void> awaitFor(long snapshotIndex) {
-        return snapshotIndex <= neededUpTo ? buffers().then() : Mono.empty();
+    /** Completes once the state that this snapshot lacks is kept. */
+    public Mono<Void> awaitFor(SnapshotMetadata snapshot) {
+        return isNeededFor(snapshot) ? buffers().then() : Mono.empty();
     }
 
     private Flux<ByteBuffer> buffers() {
@@ -79,8 +92,8 @@ public final class KeptState {
     /** Brings the state machine back to the kept state. {@code whose} names the state machine in the error if no state is kept. */
     Mono<Void> restore(String whose) {
         return kept == null
-                ? Mono.error(new IllegalStateException(
-                        "the snapshot is from before the group had " + whose + ": restart this member"))
+                ? Mono.error(new IllegalStateException("the snapshot lacks the state of " + whose
+                        + ", and no first state is available: restart this member"))
                 : buffers().then(Mono.defer(() -> part.state().restore(buffers())));
     }
 

@@ -141,9 +141,14 @@ public final class PartState {
         }
     }
 
-    /** Takes that state from its file. Snapshots up to this index may lack the state machine. */
-    public void keepFirstState(Flux<ByteBuffer> saved, long index) {
-        first.keepSaved(saved, index);
+    /** Notes that full snapshots up to this index lack the state machine, so that a return to them needs that state from its file. */
+    public void expectSavedFirstState(long index) {
+        first.expectSaved(index);
+    }
+
+    /** Takes that state from its file. */
+    public void keepFirstState(Flux<ByteBuffer> saved) {
+        first.keepSaved(saved);
     }
 
     /** Brings the state machine back to that state. */
@@ -226,7 +231,7 @@ public final class PartState {
             return content.hasState().flatMap(has -> restore(SnapshotShare.of(group, this, has), snapshot, content));
         }
         SnapshotShare share = SnapshotShare.of(group, this, false);
-        if (share.kind() == SnapshotShare.Kind.BYTES && first.isSavedFor(snapshot.getIndex())) {
+        if (share.kind() == SnapshotShare.Kind.BYTES && first.needsSavedFor(snapshot)) {
             // A founding snapshot names the part without content, and restore() may ignore an empty snapshot.
             return first.restore(description())
                     .then(Mono.defer(() -> load(share, snapshot, content)).subscribeOn(applyThread));

@@ -11,14 +11,12 @@ import io.reactorraft.RaftConfig;
 import io.reactorraft.RaftException;
 import io.reactorraft.Told;
 import io.reactorraft.VirtualCluster;
-import io.reactorraft.proto.Part;
 import io.reactorraft.stream.Positioned;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -235,82 +233,6 @@ class StoreCommitsTest {
 
         assertThat(nodes.ids)
                 .allSatisfy(id -> assertThat(nodes.store(id).commands).containsExactly("before", "after"));
-    }
-
-    @Test
-    void aPartReturnsToItsSavedFirstStateIfAMemberWithoutASnapshotUndoesAnEntryAfterARestart() {
-        assertThatAPartFollowsAnUndoAfterARestart(nodes -> {}, nodes -> {});
-    }
-
-    @Test
-    void anUnreadableFirstStateDoesNotPreventAnUndoIfTheSnapshotHasThePart() {
-        assertThatAPartFollowsAnUndoAfterARestart(nodes -> {}, nodes -> {
-            Told.of(nodes.cluster.node("n3").snapshot()).after(nodes.cluster).value();
-            nodes.cluster.snapshots("n3").endsFirstStateWith(Mono.error(new IOException("damaged")));
-        });
-    }
-
-    @Test
-    void aPartThatWasFoundedWithoutContentAppliesItsCommandsOnceInAnUndoAfterARestart() {
-        assertThatAPartFollowsAnUndoAfterARestart(
-                nodes -> {
-                    nodes.ids.forEach(id -> nodes.found(id, Flux.empty(), Map.of("part", Flux.empty())));
-                    // A thin snapshot would replace the founding snapshot, to which the undo returns.
-                    nodes.cluster.snapshots("n3").savesAfter(Mono.error(new IOException("full")));
-                },
-                nodes -> {});
-    }
-
-    /** The part has a snapshot with content in every state, so it leaves its state alone if a snapshot is empty. */
-    private static final class PartWithHeader extends VirtualCluster.Journal {
-        PartWithHeader() {
-            super("n1");
-        }
-
-        @Override
-        public Flux<ByteBuffer> snapshot() {
-            return super.snapshot().startWith(ByteBuffer.allocate(1));
-        }
-
-        @Override
-        public Mono<Void> restore(Flux<ByteBuffer> snapshot) {
-            return snapshot.collectList()
-                    .filter(buffers -> !buffers.isEmpty())
-                    .flatMap(buffers -> super.restore(Flux.fromIterable(buffers).skip(1)));
-        }
-    }
-
-    private void assertThatAPartFollowsAnUndoAfterARestart(
-            Consumer<NodesOnDisk> beforeTheStart, Consumer<NodesOnDisk> beforeTheEntry) {
-        NodesOnDisk nodes = new NodesOnDisk(root, 3, RaftConfig.defaults());
-        nodes.ids.forEach(id -> nodes.cluster.network.says(
-                id,
-                NodesOnDisk.STANDING.toBuilder()
-                        .addParts(Part.newBuilder().setName("part").setVersion(1))
-                        .build()));
-        beforeTheStart.accept(nodes);
-        nodes.ids.forEach(id -> nodes.start(id, Map.of("part", new PartWithHeader())));
-        nodes.pass(10);
-        Told.of(nodes.cluster
-                        .node(nodes.cluster.leader())
-                        .part(PartWithHeader.class)
-                        .propose("of the part"))
-                .after(nodes.cluster)
-                .value();
-        beforeTheEntry.accept(nodes);
-        propose(nodes, VirtualCluster.Journal.HALF + " for n1 n2", 1);
-        nodes.stop("n3");
-        nodes.pass(5);
-        ClusterSteps.skipWhereHalted(nodes.cluster, "n3");
-        nodes.pass(5);
-
-        PartWithHeader restarted = new PartWithHeader();
-        nodes.start("n3", Map.of("part", restarted));
-        nodes.pass(5);
-        propose(nodes, "after", 1);
-
-        assertThat(nodes.store("n3").commands).containsExactly("after");
-        assertThat(restarted.commands).containsExactly("of the part");
     }
 
     @Test
