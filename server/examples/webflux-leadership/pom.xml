@@ -15,7 +15,7 @@
 
   <properties>
     <java.version>17</java.version>
-    <reactor-raft.version>0.7.0-SNAPSHOT</reactor-raft.version>
+    <reactor-raft.version>0.8.0-SNAPSHOT</reactor-raft.version>
   </properties>
 
   <dependencies>
