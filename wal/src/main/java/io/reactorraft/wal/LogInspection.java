@@ -40,16 +40,6 @@ public record LogInspection(
         @Nullable String repair,
         @Nullable String damage) {
 
-    /** Creates a report on a log that needs no repair. */
-    public LogInspection(
-            LogStore.@Nullable Owner owner,
-            List<SegmentReport> segments,
-            List<GroupReport> groups,
-            @Nullable String tornTail,
-            @Nullable String damage) {
-        this(owner, segments, groups, tornTail, null, damage);
-    }
-
     /**
      * A report on one segment file.
      *
@@ -116,7 +106,7 @@ public record LogInspection(
                     : repair.segment() + ":" + repair.mended().offset();
             return new LogInspection(owner, segments, reports(groups), found.tear(), mended, null);
         } catch (StartRefusedException refused) {
-            return new LogInspection(owner, segments, reports(groups), null, refused.getMessage());
+            return new LogInspection(owner, segments, reports(groups), null, null, refused.getMessage());
         }
     }
 

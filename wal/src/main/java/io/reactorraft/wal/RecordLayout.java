@@ -15,17 +15,11 @@ final class RecordLayout {
     /** The maximum payload size, which is a quarter of the largest segment. */
     static final int MAX_PAYLOAD = 1 << 28;
 
-    /** The base version of the log format, as stored in SegmentStart. */
-    static final int FORMAT_VERSION = 1;
+    /** The version of the log format that is written, as stored in SegmentStart. All earlier versions are read. */
+    static final int FORMAT_VERSION = 3;
 
-    /** The version of a log from which a group was deleted. Releases that cannot delete groups refuse to open it. */
+    /** The first version in which groups can be deleted. */
     static final int FORMAT_WITH_DELETIONS = 2;
-
-    /**
-     * The version of a log in which a group has rejoined as a new member. Earlier releases must not open it, because they would identify
-     * that group by the data directory's id instead of its new id.
-     */
-    static final int FORMAT_WITH_REJOINS = 3;
 
     /** Flags the last record of a batch, so that a scan that started inside the batch can find Chronicle's header of the next one. */
     static final byte LAST_OF_DOCUMENT = 1;

@@ -52,7 +52,6 @@ final class Recovery {
 
     private @Nullable String tear;
     private @Nullable Repair repair;
-    private int format = RecordLayout.FORMAT_VERSION;
     private long lastRecord;
     private long lastValidRecord;
     private long nextWord = System.nanoTime() + NANOS_BETWEEN_WORDS;
@@ -73,7 +72,6 @@ final class Recovery {
      * @param lastRecord the number of the last valid record that is kept
      * @param live the segments that hold records, oldest first
      * @param obsolete the segments to delete once the next segment is durable
-     * @param format the log's format version, which never decreases
      */
     record Result(
             @Nullable SegmentHead owner,
@@ -81,8 +79,7 @@ final class Recovery {
             @Nullable Repair repair,
             long lastRecord,
             List<Segment> live,
-            List<Segment> obsolete,
-            int format) {
+            List<Segment> obsolete) {
 
         List<Segment> segments() {
             return Stream.concat(live.stream(), obsolete.stream()).toList();
@@ -111,7 +108,7 @@ final class Recovery {
             checkNothingIsMissingBefore(group);
             group.recovered();
         }
-        return new Result(owner, tear, repair, lastRecord, live, obsolete, format);
+        return new Result(owner, tear, repair, lastRecord, live, obsolete);
     }
 
     /** Logs progress periodically, so that the recovery of a large log does not look like a hang. */
@@ -151,11 +148,11 @@ final class Recovery {
     private void checkOwner(SegmentHead head) {
         SegmentStart start = head.start();
         Segment segment = head.segment();
-        if (start.getFormatVersion() > RecordLayout.FORMAT_WITH_REJOINS) {
+        if (start.getFormatVersion() > RecordLayout.FORMAT_VERSION) {
             throw new StartRefusedException(
                     Kind.NEWER,
                     segment.path() + ":0 has format " + start.getFormatVersion() + ", and this version knows "
-                            + RecordLayout.FORMAT_WITH_REJOINS
+                            + RecordLayout.FORMAT_VERSION
                             + " at most; run the version that wrote it, or a later one");
         }
         if (!start.getKeyId().isEmpty()) {
@@ -326,7 +323,6 @@ final class Recovery {
             switch (reader.type()) {
                 case SEGMENT_START -> {
                     connects(segment, lastRecord == head.previous(), "the start of a segment in its midst");
-                    format = Math.max(format, head.start().getFormatVersion());
                     groups.deleted().clear(); // the header lists the deleted ids that are still remembered
                 }
                 case GROUP_START -> groupStart(head, GroupStart.parseFrom(reader.payload()));
@@ -338,10 +334,7 @@ final class Recovery {
                 case HARD_STATE -> group(segment).hardState(HardState.parseFrom(reader.payload()));
                 case SNAPSHOT_MARK ->
                     group(segment).replay(SnapshotMetadata.parseFrom(reader.payload()), reader.logBegins());
-                case GROUP_DELETED -> {
-                    groups.delete(group(segment));
-                    format = Math.max(format, RecordLayout.FORMAT_WITH_DELETIONS);
-                }
+                case GROUP_DELETED -> groups.delete(group(segment));
                 case GROUP_REJOINED -> {
                     GroupStart start = GroupStart.parseFrom(reader.payload());
                     connects(segment, groups.recover(start, false), "the rejoin of group " + start.getGroupId());

@@ -55,12 +55,6 @@ final class WalWriter implements AutoCloseable {
     /** The disk position of the document (a batch of records) that is being encoded. It is set when the document is written. */
     private AtomicLong position = new AtomicLong();
 
-    /**
-     * The format version for segment headers. It increases only when a feature is first used, so that a rollback to an older release works
-     * until then.
-     */
-    private int format;
-
     private int headBytes;
     private long sealedBytes;
     private long writingNanos;
@@ -79,7 +73,6 @@ final class WalWriter implements AutoCloseable {
         this.segments = new ArrayList<>(found.live());
         this.retention = new Retention(groups, wiring.sizes().budget().diskBytes());
         this.caches = new CacheBudget(groups, wiring.sizes().budget().cacheBytes(), this::measureCache);
-        this.format = found.format();
         this.last = found.lastRecord();
         this.durable = found.lastRecord();
     }
@@ -217,27 +210,18 @@ final class WalWriter implements AutoCloseable {
 
     /** Durably deletes a group, and then deletes the segments that only this group needed. */
     void delete(GroupLog group) throws IOException {
-        if (format < RecordLayout.FORMAT_WITH_DELETIONS) {
-            format = RecordLayout.FORMAT_WITH_DELETIONS;
-            if (writer.mayRoll()) {
-                roll(); // so that an older release reports a newer format, and not a damaged log
-            }
-        }
+
         add(RecordType.GROUP_DELETED, group.number(), DeletedGroups.record(group.groupId()));
         commitDurably();
-        mark.sync(); // otherwise an older release might discard the record as an incomplete write
         groups.delete(group);
         measureCache(group);
         removeUnneeded();
     }
 
-    /** Rejects a rejoin if there is no space. The first rejoin needs a new segment, because it raises the format version. */
+    /** Rejects a rejoin if there is no space. */
     void checkRejoin(GroupStart start) {
         checkHead(start);
         checkRoom(sizeOf(start), start.getSerializedSize(), false);
-        if (format < RecordLayout.FORMAT_WITH_REJOINS && !writer.mayRoll()) {
-            throw diskFull();
-        }
     }
 
     /**
@@ -245,10 +229,7 @@ final class WalWriter implements AutoCloseable {
      * visible until that record is durable.
      */
     void rejoin(GroupStart start) throws IOException {
-        if (format < RecordLayout.FORMAT_WITH_REJOINS) {
-            format = RecordLayout.FORMAT_WITH_REJOINS;
-            roll(); // the header with the new format version must be durable before the record
-        }
+
         GroupStart numbered = start.toBuilder().setNumber(groups.freeNumber()).build();
         add(RecordType.GROUP_REJOINED, numbered.getNumber(), numbered);
         commitDurably();
@@ -444,7 +425,7 @@ final class WalWriter implements AutoCloseable {
         }
         starts.addAll(groups.deleted().records(config.maxDeletedBytes(), WalWriter::sizeOf));
         SegmentStart start = owner.toBuilder()
-                .setFormatVersion(format)
+                .setFormatVersion(RecordLayout.FORMAT_VERSION)
                 .setPreviousRecord(last)
                 .setGroups(starts.size())
                 .setSegment(writer.cycle())

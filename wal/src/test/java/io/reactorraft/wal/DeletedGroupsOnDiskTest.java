@@ -73,19 +73,6 @@ class DeletedGroupsOnDiskTest {
     }
 
     @Test
-    void onlyADeletionRaisesTheFormatAndDoesSoAtOnce() throws IOException {
-        store = Logs.open(directory);
-        Logs.append(store, RETIRED, Logs.entries(1, 1, 10));
-        writeAndCompact(1, 20);
-        store.delete("never-written").then(store.reuse(RETIRED)).block(Logs.SOON);
-        assertThat(formats()).containsOnly(1);
-
-        store.delete(RETIRED).block(Logs.SOON);
-
-        assertThat(formats()).contains(2);
-    }
-
-    @Test
     void aCrashAtAnyStepLeavesTheGroupWholeOrDeleted(@TempDir Path copies) throws IOException {
         List<Path> crashes = new ArrayList<>();
         AtomicBoolean isDeleting = new AtomicBoolean();
@@ -100,6 +87,7 @@ class DeletedGroupsOnDiskTest {
         });
         Logs.append(store, RETIRED, Logs.entries(1, 3, 10));
         writeAndCompact(1, 14);
+        crashes.add(Logs.copy(directory, copies.resolve("before")));
         isDeleting.set(true);
         store.delete(RETIRED).block(Logs.SOON);
         isDeleting.set(false);
@@ -132,7 +120,6 @@ class DeletedGroupsOnDiskTest {
         assertThat(Logs.segments(directory)).hasSizeLessThan(before);
         reopen();
         assertThat(store.groups()).containsExactly(Logs.GROUP);
-        assertThat(formats()).contains(2);
     }
 
     @Test
@@ -152,20 +139,11 @@ class DeletedGroupsOnDiskTest {
     }
 
     @Test
-    void onlyARejoinThatIsCarriedOutRaisesTheFormatAgain() throws IOException {
+    void aGroupWithDataCannotRejoin() throws IOException {
         store = Logs.open(directory);
         writeAndCompact(1, 2);
-        Logs.append(store, RETIRED, Logs.entries(1, 1, 10));
-        store.delete(RETIRED).block(Logs.SOON);
+
         assertThatThrownBy(() -> store.rejoin(Logs.GROUP).block(Logs.SOON)).isInstanceOf(IllegalStateException.class);
-        assertThat(formats()).endsWith(2);
-
-        store.rejoin(RETIRED).block(Logs.SOON);
-        assertThat(formats()).endsWith(3);
-
-        store.delete(RETIRED).block(Logs.SOON);
-        reopen();
-        assertThat(formats()).endsWith(3);
     }
 
     @Test
@@ -201,6 +179,7 @@ class DeletedGroupsOnDiskTest {
         Logs.append(store, RETIRED, Logs.entries(1, 3, 10));
         store.delete(RETIRED).block(Logs.SOON);
         writeAndCompact(1, 3);
+        crashes.add(Logs.copy(directory, copies.resolve("before")));
         isRejoining.set(true);
         store.rejoin(RETIRED).block(Logs.SOON);
         isRejoining.set(false);
@@ -225,16 +204,23 @@ class DeletedGroupsOnDiskTest {
     }
 
     @Test
-    void aFullDiskRefusesARejoinAndKeepsTheFormat() throws IOException {
+    void aFullDiskRefusesARejoin() throws IOException {
         FickleDisk disk = new FickleDisk();
         store = Logs.open(directory, Logs.SMALL, disk);
         disk.fill();
         assertThatThrownBy(() -> writeAndCompact(1, 100)).isInstanceOf(DiskFullException.class);
 
-        assertThatThrownBy(() -> store.rejoin(RETIRED).block(Logs.SOON)).isInstanceOf(DiskFullException.class);
+        List<String> rejoined = new ArrayList<>(List.of(Logs.GROUP));
+        assertThatThrownBy(() -> {
+                    for (int shard = 0; shard < 1_000; shard++) {
+                        store.rejoin("shard-" + shard).block(Logs.SOON);
+                        rejoined.add("shard-" + shard);
+                    }
+                })
+                .isInstanceOf(DiskFullException.class);
 
-        assertThat(store.groups()).containsExactly(Logs.GROUP);
-        assertThat(formats()).containsOnly(1);
+        assertThat(store.groups()).containsExactlyInAnyOrderElementsOf(rejoined);
+        assertThat(formats()).containsOnly(RecordLayout.FORMAT_VERSION);
     }
 
     @Test

@@ -3,10 +3,6 @@ package io.reactorraft.wal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import com.google.protobuf.ByteString;
 import io.reactorraft.proto.GroupState;
 import io.reactorraft.proto.SnapshotMetadata;
@@ -14,14 +10,12 @@ import io.reactorraft.spi.SnapshotStore;
 import io.reactorraft.testkit.SnapshotStoreContract;
 import io.reactorraft.wal.internal.snapshots.SnapshotName;
 import io.reactorraft.wal.internal.snapshots.SnapshotShelf;
-import io.reactorraft.wal.internal.snapshots.SnapshotWriter;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.slf4j.LoggerFactory;
 
 class FileSnapshotStoreTest extends SnapshotStoreContract {
 
@@ -45,18 +39,11 @@ class FileSnapshotStoreTest extends SnapshotStoreContract {
     void theLargestBufferIsReadAfterARestart() {
         List<ByteString> content = List.of(ByteString.copyFrom(new byte[SnapshotStore.MAX_BUFFER_BYTES]));
         SnapshotStore store = open();
-        ListAppender<ILoggingEvent> said = new ListAppender<>();
-        Logger logger = (Logger) LoggerFactory.getLogger(SnapshotWriter.class);
-        logger.setLevel(Level.WARN);
-        said.start();
-        logger.addAppender(said);
+
         SnapshotMetadata saved = save(store, snapshot(5), content);
-        logger.detachAppender(said);
         log().mark(GROUP, saved).block(SOON);
 
         assertThat(load(reopen(), saved).equals(content)).isTrue();
-        assertThat(said.list)
-                .anyMatch(line -> line.getFormattedMessage().contains("Releases up to 0.6 can neither read"));
     }
 
     @Test

@@ -26,9 +26,6 @@ final class SnapshotLayout {
      */
     static final int MAX_BUFFER_BYTES = SnapshotStore.MAX_BUFFER_BYTES;
 
-    /** The largest buffer in a snapshot file that releases up to 0.6 can read. They treat a larger one as damage. */
-    static final int PORTABLE_BUFFER_BYTES = 16 << 20;
-
     private SnapshotLayout() {}
 
     /** Returns the CRC-32C of a buffer and its length. The length is included so that a run of zeros in the file is not a valid frame. */

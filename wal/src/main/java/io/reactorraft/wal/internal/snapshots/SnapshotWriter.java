@@ -16,13 +16,9 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.zip.CRC32C;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Writes one snapshot atomically: temporary file, fsync, rename, fsync of the directory. Used only on the snapshot store's thread. */
 public final class SnapshotWriter implements AutoCloseable {
-
-    private static final Logger LOG = LoggerFactory.getLogger(SnapshotWriter.class);
 
     /** The file is fsynced after this many bytes, because an fsync of the log on the same disk may have to wait for all dirty data. */
     private static final long SYNC_EVERY_BYTES = 4 << 20;
@@ -44,7 +40,6 @@ public final class SnapshotWriter implements AutoCloseable {
     private long contentBytes;
     private long unsynced;
     private long owedNanos;
-    private int largestBufferBytes;
 
     /** Creates the temporary file. {@code metadata} must already contain the snapshot id, which is part of the file name. */
     SnapshotWriter(SnapshotRoom room, Owner owner, SnapshotMetadata metadata, int chunkBytes) throws IOException {
@@ -76,7 +71,6 @@ public final class SnapshotWriter implements AutoCloseable {
             throw new IllegalArgumentException("a snapshot's buffer has " + length + " bytes, and "
                     + SnapshotLayout.MAX_BUFFER_BYTES + " are the limit; emit smaller ones");
         }
-        largestBufferBytes = Math.max(largestBufferBytes, length);
         integer(length);
         integer(SnapshotLayout.frameChecksum(buffer));
         bytes(buffer.duplicate());
@@ -114,14 +108,7 @@ public final class SnapshotWriter implements AutoCloseable {
         room.disk().sync(() -> channel.force(false));
         channel.close();
         Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
-        if (largestBufferBytes > SnapshotLayout.PORTABLE_BUFFER_BYTES) {
-            LOG.warn(
-                    "{} has a buffer of {} bytes. Releases up to 0.6 can neither read nor receive a buffer above {} MiB,"
-                            + " so have snapshot() emit smaller buffers before a rollback",
-                    file,
-                    largestBufferBytes,
-                    SnapshotLayout.PORTABLE_BUFFER_BYTES >> 20);
-        }
+
         return whole;
     }
 
