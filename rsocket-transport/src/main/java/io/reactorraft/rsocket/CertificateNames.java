@@ -77,7 +77,7 @@ public record CertificateNames(List<String> hosts, List<String> addresses, List<
         return hosts.stream().anyMatch(each -> each.equalsIgnoreCase(name) || isWildcardFor(each, name));
     }
 
-    /** Like {@link #coverHost}, but also accepts a match of the common name, as release 0.1 did. */
+    /** Like {@link #coverHost}, but also accepts a match of the common name. */
     boolean coverHostByAnyName(String host) {
         return coverHost(host) || all().anyMatch(name -> name.equalsIgnoreCase(host) || isWildcardFor(name, host));
     }

@@ -164,8 +164,7 @@ final class Dialler {
     }
 
     /**
-     * Repeats the handshake on an open connection, after groups have started, stopped or changed whether they accept the peer. The peer
-     * must support {@linkplain Hello#getByGroup a separate decision for each group}.
+     * Repeats the handshake on an open connection, after groups have started, stopped or changed whether they accept the peer.
      *
      * @param isEstablished whether the connection is already in use. If so, it stays open while a group cannot decide yet
      */

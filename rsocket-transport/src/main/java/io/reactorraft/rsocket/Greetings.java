@@ -72,9 +72,8 @@ final class Greetings {
 
     private void greet() {
         PeerConnection current = active;
-        if (current == null
-                || !current.session().remote().getByGroup()
-                || !wiring.groups().hasJoined()) {
+        if (current == null || !wiring.groups().hasJoined()) {
+
             return;
         }
         if (underWay) {

@@ -5,7 +5,6 @@ import io.reactorraft.proto.GroupRefusal;
 import io.reactorraft.proto.HelloReply;
 import io.reactorraft.proto.Message;
 import io.reactorraft.proto.MessageType;
-import io.reactorraft.rsocket.internal.frames.Purpose;
 import io.reactorraft.rsocket.internal.standings.Introduction;
 import io.reactorraft.spi.Transport.Refusal;
 import java.util.HashMap;
@@ -27,7 +26,6 @@ final class GroupAccess {
     private static final Access OPEN = new Access(null, 0);
 
     private final Wiring wiring;
-    private final Purpose purpose;
     private final Map<String, Access> verdicts = new ConcurrentHashMap<>();
     private volatile Introduction caller;
     private volatile DataIds dataIds;
@@ -39,9 +37,8 @@ final class GroupAccess {
     /** Whether a group accepts the connecting peer. After {@code closesNanos}, all messages from a rejected peer are dropped. */
     private record Access(@Nullable Refusal refusal, long closesNanos) {}
 
-    GroupAccess(Wiring wiring, Purpose purpose, Introduction caller) {
+    GroupAccess(Wiring wiring, Introduction caller) {
         this.wiring = wiring;
-        this.purpose = purpose;
         this.caller = caller;
         this.dataIds = DataIds.of(caller.hello());
     }
@@ -70,29 +67,14 @@ final class GroupAccess {
     /** Returns why the group rejects the connecting peer's requests, or null if the group accepts them. */
     @Nullable
     Refusal refusalOf(String groupId) {
-        Refusal older = wiring.handshake().refusalOfOlderRelease(groupId, caller.hello());
-        if (older != null) {
-            return older; // applies immediately, even if the group's previous node accepted the caller
-        }
+
         Access access = accessOf(groupId);
         return access.closesNanos() - System.nanoTime() > 0 ? null : access.refusal();
     }
 
     private Access accessOf(String groupId) {
         Access known = verdicts.get(groupId);
-        return known == null || isDueAgain(known) ? judge(groupId) : known;
-    }
-
-    /**
-     * Whether a group that could not yet decide to accept the peer should try again. This is needed only for members up to release 0.2,
-     * which do not repeat the handshake for a single group.
-     */
-    private boolean isDueAgain(Access known) {
-        return known.refusal() != null
-                && known.refusal().isNotYet()
-                && !caller.hello().getByGroup()
-                && System.nanoTime() - known.closesNanos()
-                        > wiring.config().minRedialDelay().toNanos();
+        return known == null ? judge(groupId) : known;
     }
 
     private synchronized Access judge(String groupId) {
@@ -124,9 +106,7 @@ final class GroupAccess {
             long closes = System.nanoTime() + wiring.config().closeGrace().toNanos();
             verdicts.put(groupId, new Access(refusal, closes));
         }
-        return caller.hello().getByGroup()
-                && caller.groups().contains(groupId)
-                && isClosedTo(groupId) != toldRefused.contains(groupId);
+        return caller.groups().contains(groupId) && isClosedTo(groupId) != toldRefused.contains(groupId);
     }
 
     private boolean isClosedTo(String groupId) {
@@ -136,7 +116,7 @@ final class GroupAccess {
 
     /** Whether the connection is useless, because none of the connecting peer's groups accepts that peer here or has yet to decide. */
     boolean isOfNoUse() {
-        Set<String> concerned = wiring.handshake().concerned(caller, purpose);
+        Set<String> concerned = wiring.handshake().concerned(caller);
         String last = usefulFor;
         if (concerned.isEmpty() || (concerned.contains(last) && isUsefulFor(last))) {
             return false;
@@ -156,15 +136,11 @@ final class GroupAccess {
         return wiring.groups().find(groupId) != null && (refusal == null || refusal.isNotYet());
     }
 
-    /**
-     * Returns the connecting peer's run id, which changes at each restart, for each group that both sides accept. A caller up to release
-     * 0.2 counts as running every local group.
-     */
+    /** Returns the connecting peer's run id, which changes at each restart, for each group that both sides accept. */
     Map<String, ByteString> open() {
         Map<String, ByteString> open = new HashMap<>();
         Introduction now = caller;
-        for (String groupId :
-                now.hello().getByGroup() ? now.groups() : wiring.groups().joined()) {
+        for (String groupId : now.groups()) {
             if (wiring.groups().find(groupId) != null
                     && accessOf(groupId).refusal() == null
                     && !now.refusing().contains(groupId)) {

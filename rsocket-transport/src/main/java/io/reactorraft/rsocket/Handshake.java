@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  * and requests a verdict: accepted, rejected, or not decided yet. The accepting side checks the caller and identifies itself, and the
  * caller checks that response in turn.
  *
- * <p>The protocol version, cluster id and member id are checked for the whole connection. Everything else is checked for each of the
- * caller's groups, and the connection stays open while at least one group is accepted. See {@link OlderPeers} for older releases.
+ * <p>The protocol version, release, cluster id and member id are checked for the whole connection. Everything else is checked for each of
+ * the caller's groups, and the connection stays open while at least one group is accepted.
  *
  * <p>The verdict needs its own request, because RSocket reports a connection as established before the other side has seen its SETUP frame.
  */
@@ -66,6 +66,7 @@ final class Handshake {
                 .setBootId(identity.bootId())
                 .setAddressee(addressee)
                 .setTimeMillis(System.currentTimeMillis())
+                // Release 0.7 takes a peer without these three fields for an older one.
                 .setByGroup(true)
                 .setKnowsRejoin(true)
                 .setTellsChanges(true);
@@ -82,11 +83,10 @@ final class Handshake {
                 .collect(Collectors.toSet());
     }
 
-    /** Whether another handshake must tell the peer which local groups now reject it. Always false for members up to release 0.2. */
+    /** Whether another handshake must tell the peer which local groups now reject it. */
     boolean isToBeGreetedAgain(Result last) {
-        return last.answerer().hello().getByGroup()
-                && !refusing(last.sent().groups(), last.answerer())
-                        .equals(last.sent().refusing());
+        return !refusing(last.sent().groups(), last.answerer())
+                .equals(last.sent().refusing());
     }
 
     /** Whether a local group has started or rejoined since this handshake was sent. */
@@ -125,7 +125,7 @@ final class Handshake {
             refusal = new Refusal(Verdict.NOT_ADDRESSEE, "'" + self + "' is the id of the member that answers, too");
         }
         if (refusal == null) {
-            Set<String> concerned = concerned(introduction, purpose);
+            Set<String> concerned = concerned(introduction);
             Map<String, Refusal> refusals = new TreeMap<>();
             for (String groupId : concerned) {
                 Refusal one = refusalOf(groupId, introduction);
@@ -133,13 +133,11 @@ final class Handshake {
                     refusals.put(groupId, one);
                 }
             }
-            if (caller.getByGroup()) {
-                refusals.forEach((groupId, one) -> reply.addRefusals(GroupRefusal.newBuilder()
-                        .setGroupId(groupId)
-                        .setVerdict(one.verdict())
-                        .setReason(one.reason())
-                        .setKnownIndex(one.knownIndex())));
-            }
+            refusals.forEach((groupId, one) -> reply.addRefusals(GroupRefusal.newBuilder()
+                    .setGroupId(groupId)
+                    .setVerdict(one.verdict())
+                    .setReason(one.reason())
+                    .setKnownIndex(one.knownIndex())));
             refusal = concerned.isEmpty()
                     ? new Refusal(Verdict.NOT_YET, "whoever answers is still starting")
                     : refusals.size() < concerned.size() ? null : mildest(refusals.values());
@@ -159,23 +157,19 @@ final class Handshake {
     private Set<String> answering(Introduction caller, Purpose purpose) {
         Set<String> named = caller.groups();
         boolean needsNoOthers = purpose != Purpose.MESSAGES
-                && caller.hello().getByGroup()
                 && !named.isEmpty()
                 && groups.joined().containsAll(named);
         return needsNoOthers ? named : groups.joined();
     }
 
     /** Returns the groups of which at least one must accept the connecting peer, or be undecided, for its connection to stay open. */
-    Set<String> concerned(Introduction caller, Purpose purpose) {
-        Set<String> named = caller.groups();
-        return caller.hello().getByGroup() && !named.isEmpty()
-                ? named
-                : OlderPeers.concerned(named, groups.joined(), purpose == Purpose.MESSAGES);
+    Set<String> concerned(Introduction caller) {
+        return caller.groups().isEmpty() ? groups.joined() : caller.groups();
     }
 
     /**
-     * Combines the rejections of several groups into the least harmful one, because a member up to release 0.2 applies a single handshake
-     * result to all its groups. The known log index is capped at 1, because the caller cannot tell which group's log it refers to.
+     * Combines the rejections of several groups into the least harmful one, which is the verdict for the whole connection. The known log
+     * index is capped at 1, because the caller cannot tell which group's log it refers to.
      */
     private static Refusal mildest(Collection<Refusal> refusals) {
         Refusal first = refusals.iterator().next();
@@ -205,23 +199,6 @@ final class Handshake {
     }
 
     /**
-     * Rejects a peer whose release ignores the new identity of a group that has rejoined, because that peer could otherwise count this node
-     * as the voter that it was before. Returns null if the group has not rejoined, or if the peer supports rejoining.
-     */
-    @Nullable
-    Refusal refusalOfOlderRelease(String groupId, Hello other) {
-        if (other.getKnowsRejoin() || groups.dataId(groupId).isEmpty()) {
-            return null;
-        }
-        String peer = "'" + other.getSelf().getId() + "'";
-        return new Refusal(
-                Verdict.VERSION,
-                "'" + identity.self().getId() + "' has rejoined group '" + groupId + "', and " + peer
-                        + " runs release 0.6 or earlier, which could take it for the voter that it was before: upgrade "
-                        + peer);
-    }
-
-    /**
      * Like {@link #refusalOf}, for the peer of an outbound connection. A peer on which the group is not running has not sent the id of the
      * group's stored data. The id of its directory may differ from that id, so the peer must not be rejected for having lost its data.
      */
@@ -240,14 +217,11 @@ final class Handshake {
     }
 
     /**
-     * Rejects a peer that runs too old a release, or belongs to an earlier generation of the cluster. The generation increases when an
-     * operator forces a new cluster from a member's data. This rejection takes precedence over a rejection by the peer.
+     * Rejects a peer that belongs to an earlier generation of the cluster. The generation increases when an operator forces a new cluster
+     * from a member's data. This rejection takes precedence over a rejection by the peer.
      */
     private @Nullable Refusal refusalOfEarlier(String groupId, Introduction other) {
-        Refusal older = refusalOfOlderRelease(groupId, other.hello());
-        if (older != null) {
-            return older;
-        }
+
         long ours = standing(groupId).getGeneration();
         if (ours <= 0) {
             return null; // this node knows of no forced new cluster, and so of no earlier generation
@@ -349,9 +323,7 @@ final class Handshake {
         if (reply.getRefusalsCount() == 0 && reply.getVerdict() != Verdict.WELCOME) {
             Refusal common = new Refusal(reply.getVerdict(), reply.getReason(), reply.getKnownIndex());
             speaking.forEach(groupId -> theirs.put(groupId, common));
-            return reply.getHello().getByGroup() || !speaksForAGroup(reply.getVerdict())
-                    ? theirs
-                    : OlderPeers.refusals(reply.getHello(), common, speaking);
+            return theirs;
         }
         reply.getRefusalsList().stream()
                 .filter(each -> each.getVerdict() != Verdict.WELCOME)
@@ -369,7 +341,8 @@ final class Handshake {
     }
 
     /**
-     * Rejects a peer with a different protocol version or cluster id, or a call that reached the wrong member. Otherwise returns null.
+     * Rejects a peer with a different protocol version or cluster id or too old a release, or a call that reached the wrong member.
+     * Otherwise returns null.
      *
      * @param called the id of the expected member, or empty to accept any member
      */
@@ -388,9 +361,17 @@ final class Handshake {
                     self + " belongs to cluster '" + identity.clusterId() + "', " + stranger + " to '"
                             + other.getClusterId() + "'");
         }
-        return called.isEmpty() || called.equals(answers)
+        if (!called.isEmpty() && !called.equals(answers)) {
+            return new Refusal(Verdict.NOT_ADDRESSEE, "'" + called + "' was called, '" + answers + "' answers");
+        }
+        return other.getKnowsRejoin() // no earlier release than 0.7 sets this field
                 ? null
-                : new Refusal(Verdict.NOT_ADDRESSEE, "'" + called + "' was called, '" + answers + "' answers");
+                : new Refusal(
+                        Verdict.VERSION,
+                        stranger + " runs release 0.6 or earlier, which cannot share a group with the release of "
+                                + self
+                                + ". Upgrade all members to 0.7 first, one at a time. Or, if the members have disks or a database,"
+                                + " stop all of them before you start the new release");
     }
 
     /**

@@ -123,7 +123,7 @@ final class Inbound implements SocketAcceptor, RSocket {
             return reject(uncertified(id));
         }
         Introduction introduction = new Introduction(hello);
-        caller = new Caller(id, purpose, introduction, new GroupAccess(wiring, purpose, introduction));
+        caller = new Caller(id, purpose, introduction, new GroupAccess(wiring, introduction));
         connection.schedule(this::closeUnlessWelcome, wiring.config().handshakeTimeout());
         return Mono.just(this);
     }

@@ -152,7 +152,7 @@ final class InboundTraffic {
         connection.execute(() -> prompts.tryEmitNext(true));
     }
 
-    /** Emits an empty payload to request a new handshake. Callers up to release 0.2 do not support that, and are sent none. */
+    /** Emits an empty payload to request a new handshake. */
     private Flux<Payload> promptsUntil(Mono<Void> delivered) {
         Sinks.Empty<Void> ended = Sinks.empty();
         return Flux.merge(

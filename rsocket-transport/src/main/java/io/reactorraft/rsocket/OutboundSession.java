@@ -37,7 +37,7 @@ record OutboundSession(
 
     /** Whether the handshake told the peer this id of the group's stored data. If not, the peer accepted or rejected different data. */
     boolean peerKnowsDataId(String groupId, ByteString dataId) {
-        return handshake.ownDataIds().get(groupId).equals(dataId) && (dataId.isEmpty() || remote().getKnowsRejoin());
+        return handshake.ownDataIds().get(groupId).equals(dataId);
     }
 
     /** Returns the rejections that block traffic, keyed by group. */

@@ -8,7 +8,6 @@ import io.reactorraft.rsocket.internal.frames.LaneQueue;
 import io.reactorraft.rsocket.internal.frames.LateErrors;
 import io.rsocket.Payload;
 import java.time.Duration;
-import java.util.Map;
 import java.util.concurrent.CancellationException;
 import reactor.core.publisher.Flux;
 
@@ -56,10 +55,6 @@ final class PeerConnection {
 
     void updateHandshake(Handshake.Result handshake) {
         session = session.withHandshake(handshake);
-    }
-
-    void updateObjections(Map<String, Objection> objections) {
-        session = session.withObjections(objections);
     }
 
     LaneQueue lane(Lane lane) {

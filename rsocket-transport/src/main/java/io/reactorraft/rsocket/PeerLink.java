@@ -94,9 +94,8 @@ final class PeerLink {
      */
     @Nullable
     Refusal awaitedStart(String groupId) {
-        OutboundSession current = session();
-        boolean learnsOfIt = current == null ? refused : current.remote().getByGroup();
-        return learnsOfIt ? groups.awaitedStart(groupId, current != null) : null;
+        boolean isConnected = session() != null;
+        return isConnected || refused ? groups.awaitedStart(groupId, isConnected) : null;
     }
 
     boolean isAt(String address) {
@@ -168,12 +167,7 @@ final class PeerLink {
             return true;
         }
         if (isRefused ? before == null : before != null) {
-            if (session.remote().getByGroup()) {
-                greetings.greetAgain();
-            } else { // members up to release 0.2 support neither repeated handshakes nor a decision for each group
-                current.updateObjections(wiring.handshake().judgeAgain(session));
-                groups.connected(current.session(), false);
-            }
+            greetings.greetAgain();
         }
         return false;
     }

@@ -99,7 +99,7 @@ final class Prober {
     }
 
     private ByteBuffer question(OutboundSession session) {
-        long known = session.remote().getTellsChanges() ? health.knownVersion(session.connection()) : 0;
+        long known = health.knownVersion(session.connection());
         return ByteBuffer.wrap(Probe.newBuilder().setKnownVersion(known).build().toByteArray());
     }
 

@@ -33,7 +33,7 @@ import reactor.core.publisher.Sinks;
  */
 final class SnapshotIntake {
 
-    /** The message prefix with which a busy receiver rejects a transfer. Senders up to release 0.6 log it as a failure. */
+    /** The message prefix with which a busy receiver rejects a transfer. */
     static final String BUSY = "the receiver is busy: ";
 
     private final SnapshotOpening opening;

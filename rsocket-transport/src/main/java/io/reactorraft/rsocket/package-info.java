@@ -49,13 +49,10 @@
  * <li><b>Snapshots</b> have their own connection. If it breaks, the next connection resumes after the last chunk that arrived.
  *     {@code Credits} limits the chunks that a receiver prefetches, and {@code RecentChunks} limits those that a sender buffers.
  * <li><b>Probes.</b> Every 4 s, a member asks its peers for their time and status. A peer that has not responded by the next probe gets a
- *     new connection. A peer whose handshake announced support for it sends only the statuses that changed since its last response.
+ *     new connection. A peer sends only the statuses that changed since its last response.
  * <li><b>Validation.</b> Every frame is checked before RSocket sees it, and an invalid frame closes its connection. Off-heap memory stays
  *     below 256 MiB regardless of the input.
  * </ul>
- *
- * <p>Members up to release 0.2 accept or reject a peer only for all their groups together. They are told of a rejection only if every
- * shared group rejects them, so such a member may not learn that it was removed.
  *
  * <h2>The packages of this module</h2>
  *

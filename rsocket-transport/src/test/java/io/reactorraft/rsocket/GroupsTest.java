@@ -92,72 +92,28 @@ class GroupsTest {
 
     /** Such a member takes the one verdict that it gets for that of all its groups. */
     @Test
-    void theHandshakeTellsAnEarlierVersionWhatHoldsForAllOfItsGroupsAlone() {
+    void theVerdictForTheConnectionIsTheMildestOfItsGroups() {
         caller.join("orders").join("billing");
         answerer.join("orders", WIPED).join("billing");
-        assertThat(answerer.judge(earlier(caller.hello())).getVerdict()).isEqualTo(Verdict.WELCOME);
+        assertThat(answerer.judge(caller.hello()).getVerdict()).isEqualTo(Verdict.WELCOME);
 
         answerer.join("billing", NOT_YET);
-        assertThat(answerer.judge(earlier(caller.hello())).getVerdict()).isEqualTo(Verdict.NOT_YET);
+        assertThat(answerer.judge(caller.hello()).getVerdict()).isEqualTo(Verdict.NOT_YET);
 
         answerer.join("billing", REMOVED);
-        HelloReply reply = answerer.judge(earlier(caller.hello()));
+        HelloReply reply = answerer.judge(caller.hello());
         assertThat(reply.getVerdict()).isNotEqualTo(Verdict.WELCOME);
         assertThat(reply.getKnownIndex()).as("known, and not how far").isEqualTo(1);
-        assertThat(reply.getRefusalsCount()).isZero();
     }
 
     @Test
-    void theHandshakeTellsAnEarlierVersionWithOneGroupWhatThatGroupSays() {
+    void aCallerIsJudgedByTheGroupsThatItNamesOrElseByAll() {
         caller.join("orders");
         answerer.join("orders", REMOVED).join("billing");
-        assertThat(answerer.judge(earlier(caller.hello())))
+        assertThat(answerer.judge(caller.hello()))
                 .extracting(HelloReply::getVerdict, HelloReply::getKnownIndex)
                 .containsExactly(Verdict.REMOVED, 50L);
-        assertThat(answerer.judge(nameless(caller.hello())).getVerdict())
-                .as("commit 20b1e42 does not name its groups")
-                .isEqualTo(Verdict.WELCOME);
-    }
-
-    /** It has no way to hear of one group alone, and would end the other one, too. */
-    @Test
-    void theHandshakeTellsAnEarlierVersionNothingOfARemovalFromOneOfItsGroups() {
-        caller.join("orders").join("billing");
-        answerer.join("orders", REMOVED).join("billing");
-        HelloReply reply = answerer.judge(earlier(caller.hello()));
-        assertThat(reply.getVerdict()).isEqualTo(Verdict.WELCOME);
-        assertThat(reply.getReason()).isEmpty();
-        assertThat(reply.getRefusalsCount()).isZero();
-    }
-
-    @Test
-    void theHandshakeEndsNoHealthyGroupForWhatAnEarlierVersionSaysOfAnother() {
-        caller.join("orders").join("billing");
-        answerer.join("orders").join("billing");
-        HelloReply wiped = HelloReply.newBuilder()
-                .setVerdict(Verdict.WIPED)
-                .setReason("another disk")
-                .setKnownIndex(1)
-                .setHello(earlier(answerer.hello()))
-                .build();
-        assertThatThrownBy(() -> caller.accept(wiped))
-                .isInstanceOfSatisfying(
-                        Handshake.RefusedException.class,
-                        refused -> assertThat(refused.objections().values())
-                                .hasSize(2)
-                                .allMatch(each -> each.refusal().isNotYet()));
-
-        answerer.leave("billing");
-        HelloReply ofOne = wiped.toBuilder().setHello(earlier(answerer.hello())).build();
-        assertThatThrownBy(() -> caller.accept(ofOne))
-                .isInstanceOfSatisfying(Handshake.RefusedException.class, refused -> {
-                    assertThat(refused.objections().get("orders"))
-                            .satisfies(
-                                    each -> assertThat(each.refusal().verdict()).isEqualTo(Verdict.WIPED));
-                    assertThat(refused.objections().get("billing"))
-                            .satisfies(each ->
-                                    assertThat(each.refusal().isNotYet()).isTrue());
-                });
+        assertThat(answerer.judge(nameless(caller.hello())).getVerdict()).isEqualTo(Verdict.WELCOME);
     }
 
     @Test
@@ -185,10 +141,8 @@ class GroupsTest {
         Hello ofOne = caller.handshake.hello("b", "orders", null);
 
         HelloReply reply = answerer.handshake.judge(new Introduction(ofOne), Purpose.REQUESTS);
-        HelloReply toEarlier = answerer.handshake.judge(new Introduction(earlier(ofOne)), Purpose.REQUESTS);
 
         assertThat(new Introduction(reply.getHello()).groups()).containsExactly("orders");
-        assertThat(new Introduction(toEarlier.getHello()).groups()).containsOnly("orders", "billing");
     }
 
     @Test
@@ -232,16 +186,9 @@ class GroupsTest {
                         Map.Entry::getKey, each -> each.getValue().refusal()));
     }
 
-    /** As commit df2b4c16 would say it. */
-    private static Hello earlier(Hello hello) {
-        Hello.Builder earlier = hello.toBuilder().clearByGroup();
-        earlier.getSelfBuilder().getStandingsBuilderList().forEach(Standing.Builder::clearGeneration);
-        return earlier.build();
-    }
-
-    /** As commit 20b1e42 would say it. */
+    /** As a process says it that has joined no group yet. */
     private static Hello nameless(Hello hello) {
-        Hello.Builder nameless = earlier(hello).toBuilder();
+        Hello.Builder nameless = hello.toBuilder();
         nameless.getSelfBuilder().clearStandings();
         return nameless.build();
     }

@@ -116,6 +116,34 @@ class HandshakeTest {
     }
 
     @Test
+    void refusesACallerOfRelease06AndGivesTheWay() {
+        Hello old = hello(a, "b").toBuilder().clearKnowsRejoin().build();
+
+        HelloReply reply = b.judge(new Introduction(old), Purpose.MESSAGES);
+
+        assertThat(reply.getVerdict()).isEqualTo(Verdict.VERSION);
+        assertThat(reply.getReason()).contains("'a' runs release 0.6 or earlier", "to 0.7 first", "stop all of them");
+    }
+
+    /** A welcome would let the old member into the group, and a rejection could end this node. */
+    @Test
+    void trustsNoVerdictOfRelease06() {
+        Hello old = hello(b, "a").toBuilder().clearKnowsRejoin().build();
+
+        for (Verdict verdict : List.of(Verdict.WELCOME, Verdict.WIPED, Verdict.REMOVED, Verdict.NOT_YET)) {
+            HelloReply reply =
+                    HelloReply.newBuilder().setVerdict(verdict).setHello(old).build();
+            assertThatThrownBy(() -> a.accept(reply, hello(a, "b"), "host:1", false))
+                    .hasMessageContainingAll("VERSION", "'b' runs release 0.6 or earlier");
+        }
+    }
+
+    @Test
+    void sendsTheFieldsThatRelease07Demands() {
+        assertThat(hello(a, "b")).matches(sent -> sent.getByGroup() && sent.getKnowsRejoin() && sent.getTellsChanges());
+    }
+
+    @Test
     void isNotMisledByAWelcomeFromSomebodyElse() {
         HelloReply welcome = HelloReply.newBuilder().setHello(hello(b, "a")).build();
         HelloReply foreign = HelloReply.newBuilder()

@@ -118,7 +118,7 @@ class ProberTest {
 
     @Test
     void probesOfIdleGroupsCarryNoStandingsAndRecordFewMetrics() {
-        ManyGroups many = new ManyGroups(true);
+        ManyGroups many = new ManyGroups();
         many.probe(1);
         assertThat(many.standingsSent).hasValue(ManyGroups.COUNT);
 
@@ -136,15 +136,6 @@ class ProberTest {
         many.joined.dispose();
         many.probe(1);
         assertThat(many.standing("g0")).isNull();
-    }
-
-    @Test
-    void aPeerThatHasNotAnnouncedChangesIsAskedForAllStandings() {
-        ManyGroups many = new ManyGroups(false);
-
-        many.probe(2);
-
-        assertThat(many.standingsSent).hasValue(2 * ManyGroups.COUNT);
     }
 
     @Test
@@ -172,14 +163,13 @@ class ProberTest {
         private final Prober prober;
         private final Introduction peer;
 
-        ManyGroups(boolean tellsChanges) {
+        ManyGroups() {
             joined = groups.join("g0", ear);
             IntStream.range(1, COUNT).forEach(group -> groups.join("g" + group, new RecordingReceiver()));
             groups.measure(
                     (metric, group, id, value) -> tripsRecorded.addAndGet(metric == Metric.PEER_ROUND_TRIP ? 1 : 0));
             prober = prober(groups, health);
-            peer = new Introduction(
-                    Hello.newBuilder().setTellsChanges(tellsChanges).build());
+            peer = new Introduction(Hello.getDefaultInstance());
         }
 
         void probe(int times) {

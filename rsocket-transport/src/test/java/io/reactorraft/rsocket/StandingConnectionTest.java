@@ -2,10 +2,8 @@ package io.reactorraft.rsocket;
 
 import static io.reactorraft.testkit.TransportNode.GROUP;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.CodedOutputStream;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.reactorraft.proto.Hello;
@@ -14,16 +12,12 @@ import io.reactorraft.proto.HelloReply.Verdict;
 import io.reactorraft.proto.Message;
 import io.reactorraft.proto.MessageType;
 import io.reactorraft.proto.Standing;
-import io.reactorraft.rsocket.fixtures.TcpProxy;
 import io.reactorraft.rsocket.internal.frames.Batch;
 import io.reactorraft.rsocket.internal.frames.FrameConnection;
 import io.reactorraft.rsocket.internal.frames.Purpose;
-import io.reactorraft.rsocket.internal.frames.RequestRoute;
 import io.reactorraft.spi.Transport.Refusal;
 import io.reactorraft.testkit.RecordingReceiver;
 import io.reactorraft.testkit.TransportNode;
-import io.rsocket.frame.ErrorFrameCodec;
-import io.rsocket.frame.FrameHeaderCodec;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -62,50 +56,6 @@ class StandingConnectionTest {
             b.peers(a);
             a.awaitWayTo(b);
             assertThat(Cluster.connection(a, "b")).isSameAs(connection);
-        }
-    }
-
-    /** Such a peer is greeted once, and never hears of the verdicts of single groups. */
-    @Test
-    void servesAGroupThatIsReadyLaterThoughThePeerIsOfAnEarlierVersion() {
-        String address = RSocketTransportTest.freeAddress();
-        try (Cluster cluster = new Cluster();
-                TcpProxy earlier = new TcpProxy(address, StandingConnectionTest::clearByGroup)) {
-            TransportNode a = cluster.start("a");
-            TransportNode b = cluster.start("b", address).reachedAt(earlier.address());
-            RecordingReceiver late = new RecordingReceiver();
-            b.transport().join("late", late);
-            RecordingReceiver waits = new RecordingReceiver()
-                    .judging(peer -> new Refusal(Verdict.NOT_YET, "has yet to read who its members are"));
-            a.transport().join("late", waits);
-            a.transport().peers("late", List.of(b.member()));
-            Cluster.introduce(a, b);
-            assertThat(a.transport().status("late"))
-                    .singleElement()
-                    .satisfies(peer -> assertThat(peer.reachable()).isFalse());
-
-            waits.judging(peer -> null);
-            a.transport().peers("late", List.of(b.member()));
-            assertThat(late.await(Cluster.SOON, heard -> {
-                        a.transport()
-                                .send(
-                                        "late",
-                                        a.append(b, 1).toBuilder()
-                                                .setGroupId("late")
-                                                .build());
-                        return !heard.messages().isEmpty();
-                    }))
-                    .isTrue();
-        }
-    }
-
-    /** Its field in a greeting, 8, follows the time in milliseconds, field 7. */
-    private static void clearByGroup(byte[] bytes) {
-        int timeLength = CodedOutputStream.computeUInt64Size(7, System.currentTimeMillis());
-        for (int at = 0; at + timeLength + 1 < bytes.length; at++) {
-            if (bytes[at] == 7 << 3 && bytes[at + timeLength] == 8 << 3 && bytes[at + timeLength + 1] == 1) {
-                bytes[at + timeLength + 1] = 0;
-            }
         }
     }
 
@@ -159,7 +109,7 @@ class StandingConnectionTest {
         @Test
         void messagesThatAGreetingHasOvertakenAreDropped() throws IOException {
             rejoin();
-            try (RawPeer a = welcomed(helloOfA(OF_A).setKnowsRejoin(true))) {
+            try (RawPeer a = welcomed(helloOfA(OF_A))) {
                 a.channel(
                         3,
                         batch(
@@ -171,44 +121,6 @@ class StandingConnectionTest {
                 b.await("hears the other group", node -> !node.ear().messages().isEmpty());
             }
             assertThat(rejoined.messages()).extracting(Message::getTerm).containsExactly(3L);
-        }
-
-        @Test
-        void aMemberOfAnOlderReleaseLosesItsWelcomeAtOnceInThatGroupAlone() throws IOException {
-            try (RawPeer a = welcomed(helloOfA(DIRECTORY))) {
-                rejoin();
-
-                a.request(3, new RequestRoute(RequestRoute.Kind.REQUEST, SHARD));
-                ByteBuf answer = a.read();
-                while (FrameHeaderCodec.streamId(answer) != 3) {
-                    answer = a.read();
-                }
-                assertThat(ErrorFrameCodec.dataUtf8(answer)).contains("has rejoined group 'shard'", "upgrade 'a'");
-
-                a.channel(5, batch(vote(SHARD, 1, DIRECTORY, DIRECTORY), vote(GROUP, 2, DIRECTORY, DIRECTORY)));
-                b.await("hears the other group", node -> !node.ear().messages().isEmpty());
-            }
-            assertThat(rejoined.messages()).isEmpty();
-        }
-
-        /** Its verdict is about the directory's data id. A welcome would count the new node as the old voter, and a refusal would end it. */
-        @Test
-        void theVerdictOfAnOlderReleaseDoesNotCount() {
-            Groups groups = new Groups();
-            groups.join(SHARD, rejoined);
-            Handshake handshake = new Handshake(b.identity(), groups);
-
-            for (Verdict verdict : List.of(Verdict.WELCOME, Verdict.WIPED)) {
-                HelloReply reply = HelloReply.newBuilder()
-                        .setVerdict(verdict)
-                        .setHello(helloOfA(DIRECTORY))
-                        .build();
-                assertThatThrownBy(() -> handshake.accept(reply, handshake.hello("a", null, null), "a:1", false))
-                        .isInstanceOfSatisfying(Handshake.RefusedException.class, refused -> {
-                            assertThat(refused.first().byPeer()).isFalse();
-                            assertThat(refused).hasMessageContainingAll("VERSION", "upgrade 'a'");
-                        });
-            }
         }
 
         private void rejoin() {
@@ -224,13 +136,13 @@ class StandingConnectionTest {
             return a;
         }
 
-        /** As release 0.6 says it. The address is b's own, so that b dials nobody else. */
+        /** The address is b's own, so that b dials nobody else. */
         private Hello.Builder helloOfA(ByteString dataId) {
             return Hello.newBuilder()
                     .setProtocolVersion(Handshake.PROTOCOL_VERSION)
                     .setClusterId(b.identity().clusterId())
                     .setBootId(TransportNode.boot())
-                    .setByGroup(true)
+                    .setKnowsRejoin(true)
                     .setSelf(TransportNode.member("a", b.address()).toBuilder()
                             .addStandings(Standing.newBuilder().setGroupId(GROUP))
                             .addStandings(

@@ -45,7 +45,7 @@ public final class Introduction {
                 : member.toBuilder().addStandings(standing).build();
     }
 
-    /** Returns the groups that the sender listed in its handshake message. Members of release 0.1 list none. */
+    /** Returns the groups that the sender listed in its handshake message. */
     public Set<String> groups() {
         return Collections.unmodifiableSet(standings.keySet());
     }
@@ -64,7 +64,7 @@ public final class Introduction {
      * have rejoined as a new member, with a new id.
      */
     public boolean tellsDataId(String groupId) {
-        return !hello.getKnowsRejoin() || standings.containsKey(groupId);
+        return standings.containsKey(groupId);
     }
 
     /** Returns the ids of the Raft groups in which the sender of this handshake message rejects traffic from its recipient. */
