@@ -85,9 +85,7 @@ public interface Keys<V> {
     Flux<Change<V>> watch(String prefix, long from);
 
     /** Emits the changes under the prefix like {@link #commits(String, long)}, starting when a server receives the request. */
-    default Flux<Commit<V>> commits(String prefix) {
-        return Flux.error(new UnsupportedOperationException(getClass().getName() + " has no transactions"));
-    }
+    Flux<Commit<V>> commits(String prefix);
 
     /**
      * Like {@link #watch(String, long)}, but emits the changes of a transaction together, even across an outage.
@@ -95,14 +93,10 @@ public interface Keys<V> {
      * @param from the result of {@link #revision} plus one, or a {@link Commit}'s revision plus one. Avoid a key's revision: it may be in
      *     the middle of a transaction, and the first commit would then contain only the rest of it
      */
-    default Flux<Commit<V>> commits(String prefix, long from) {
-        return Flux.error(new UnsupportedOperationException(getClass().getName() + " has no transactions"));
-    }
+    Flux<Commit<V>> commits(String prefix, long from);
 
     /** Starts a transaction, which changes several keys atomically if its conditions are met. */
-    default Transaction<V> transaction() {
-        throw new UnsupportedOperationException(getClass().getName() + " has no transactions");
-    }
+    Transaction<V> transaction();
 
     /**
      * Registers an ephemeral key, which exists while this subscription and this instance are alive. The key is deleted
@@ -118,23 +112,15 @@ public interface Keys<V> {
      *     {@link io.reactorraft.RaftException.Rejected}, and completes when this instance stops or registers the same
      *     key again
      */
-    default Flux<Long> register(String key, V value) {
-        return Flux.error(new UnsupportedOperationException(getClass().getName() + " cannot register keys"));
-    }
+    Flux<Long> register(String key, V value);
 
     /** Like {@link #register(String, Object)}, but specifies what happens if another caller deletes the key. */
-    default Flux<Long> register(String key, V value, OnDelete onDelete) {
-        return onDelete == OnDelete.LEAVE
-                ? register(key, value)
-                : Flux.error(new UnsupportedOperationException(getClass().getName() + " cannot put deleted keys back"));
-    }
+    Flux<Long> register(String key, V value, OnDelete onDelete);
 
     /**
      * Discards all earlier revisions, so that deleted or overwritten values no longer appear in responses or new
      * backups. Requires the admin role. Emits the oldest revision that can still be read. A watch or range that is
      * behind that revision fails.
      */
-    default Mono<Long> compact() {
-        return Mono.error(new UnsupportedOperationException(getClass().getName() + " cannot compact"));
-    }
+    Mono<Long> compact();
 }

@@ -2,7 +2,6 @@ package io.reactorraft.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.reactorraft.RaftException;
 import io.reactorraft.client.internal.calls.Admission;
 import io.reactorraft.client.internal.calls.Calls;
 import io.reactorraft.client.internal.coordination.Namespace;
@@ -28,9 +27,7 @@ class BatchesTest {
 
     private final ScriptedCluster cluster = new ScriptedCluster();
 
-    /** Its first server takes batches, and the others do not. */
     private RemoteBackend backend() {
-        cluster.server("s1").moreFields += "'batches':true,";
         Duration second = Duration.ofSeconds(1);
         Namespace namespace = new Namespace("orders");
         Connections connections = new Connections(cluster, List.of(HostPort.parse("s1:1")), second);
@@ -51,33 +48,16 @@ class BatchesTest {
         return backend;
     }
 
-    private void moveToAnotherServer() {
+    @Test
+    void aBatchThatIsUnderWayGoesWholeToTheNextServer() {
+        cluster.on("coordination.propose", List.of(Flux.never(), Flux.just("")));
+        CompletableFuture<Result> answer = backend().propose(batch("stock")).toFuture();
+
         cluster.server("s1").kill();
         cluster.pass(Duration.ofMillis(500));
-    }
 
-    @Test
-    void aBatchThatIsUnderWayGoesSinglyToAServerThatTakesNone() {
-        cluster.on("coordination.propose", List.of(Flux.never(), Flux.just("")));
-        RemoteBackend backend = backend();
-        assertThat(backend.takesBatches()).isTrue();
-        CompletableFuture<Result> answer = backend.propose(batch("stock")).toFuture();
-
-        moveToAnotherServer();
-
-        assertThat(backend.takesBatches()).isFalse();
-        assertThat(answer).isCompletedWithValueMatching(all -> all.getResultsCount() == 2);
-        assertThat(cluster.sent("coordination.propose")).hasSize(3);
-    }
-
-    @Test
-    void aBatchOfWhichAPartWasAppliedIsNotCalledRejected() {
-        cluster.on("coordination.propose", List.of(Flux.just(""), ScriptedCluster.refuse("invalid")));
-        RemoteBackend backend = backend();
-        moveToAnotherServer();
-
-        assertThat(ScriptedCluster.failure(backend.propose(batch("stock")).toFuture()))
-                .isInstanceOf(RaftException.OutcomeUnknown.class);
+        assertThat(answer).isCompleted();
+        assertThat(cluster.sent("coordination.propose")).hasSize(2);
     }
 
     @Test

@@ -24,7 +24,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -65,10 +64,10 @@ public final class ScriptedCluster implements Network {
         String clusterId = "test";
         public String moreFields = "'history':'a1',";
         long term = 5;
+        int release = 8;
         public boolean isDown;
         boolean hangs;
         boolean isCutOff;
-        boolean isEarlierRelease;
 
         Server(String id) {
             this.id = id;
@@ -95,11 +94,9 @@ public final class ScriptedCluster implements Network {
             if (hangs) {
                 return Flux.never();
             }
-            if (isEarlierRelease && Set.of("cluster", "writer.open", "kv.range").contains(request.route)) {
-                return refuse("not-found");
-            }
-            if (Set.of("cluster", "leadership", "status").contains(request.route)) {
-                return Flux.just(view()).concatWith(Flux.never());
+
+            if (request.route.equals("cluster")) {
+                return release < 4 ? refuse("not-found") : Flux.just(view()).concatWith(Flux.never());
             }
             if (isCutOff) {
                 return refuse("no-leader");
@@ -111,17 +108,23 @@ public final class ScriptedCluster implements Network {
                 return refuse("not-found");
             }
             sent.add(request);
-            return Objects.requireNonNull(routes.get(request.route), request.route)
+            Flux<String> answers = Objects.requireNonNull(routes.get(request.route), request.route)
                     .apply(request);
+            return request.route.equals("watch") ? answers.map(events -> "{'events':[" + events + "]}") : answers;
         }
 
         private String view() {
             String members = servers.keySet().stream()
-                    .map(each ->
-                            "{'id':'%s','rsocket':%s}".formatted(each, isEarlierRelease ? null : "'" + each + ":1'"))
+                    .map(each -> "{'id':'%s','rsocket':%s}".formatted(each, "'" + each + ":1'"))
                     .collect(Collectors.joining(","));
             return "{%s'clusterId':'%s','id':'%s','term':%d,'leader':'%s','members':[%s]}"
-                    .formatted(isEarlierRelease ? "" : moreFields, clusterId, id, term, leader, members);
+                    .formatted(
+                            moreFields + "'watchBatches':" + (release >= 7) + ",",
+                            clusterId,
+                            id,
+                            term,
+                            leader,
+                            members);
         }
     }
 

@@ -134,14 +134,11 @@ class StreamsTest {
     }
 
     @Test
-    void aWatchResumesInsideABatchAtAServerWithoutBatches() {
-        cluster.server("s1").moreFields += "'watchBatches':true,";
-        String batch = LongStream.rangeClosed(1, 100)
-                .mapToObj(StreamsTest::put)
-                .collect(Collectors.joining(",", "{'events':[", "]}"));
+    void aWatchResumesInsideABatch() {
+        String batch = LongStream.rangeClosed(1, 100).mapToObj(StreamsTest::put).collect(Collectors.joining(","));
         cluster.on(
                 "watch",
-                sent -> (sent.data().has("batch")
+                sent -> (sent.data().number("from") == 1
                                 ? Flux.just(batch)
                                 : Flux.range((int) sent.data().number("from"), 200)
                                         .map(StreamsTest::put))
@@ -156,9 +153,7 @@ class StreamsTest {
                 .thenCancel()
                 .verify(PATIENCE);
 
-        assertThat(cluster.sent("watch"))
-                .extracting(sent -> sent.data().has("batch"))
-                .containsExactly(true, false);
+        assertThat(starts()).hasSize(2);
     }
 
     @Test
@@ -277,14 +272,13 @@ class StreamsTest {
         assertThat(third.data().text("after")).endsWith("k5");
     }
 
-    @Test
-    void whatAnEarlierReleaseLacksIsNamed() {
-        cluster.server("s1").isEarlierRelease = true;
+    @ParameterizedTest
+    @ValueSource(ints = {3, 6})
+    void aServerOfAnOldReleaseIsRefusedWithTheWay(int release) {
+        cluster.server("s1").release = release;
 
-        assertThat(failure(keys.range("").then().toFuture()))
-                .isInstanceOf(RaftException.Rejected.class)
-                .hasMessageContainingAll("s1:1", "ranges", "upgrade the servers");
-        assertThat(client.leadership().next().toFuture()).isCompletedWithValue(new ClusterLeadership("test", 5, "s1"));
+        assertThat(failure(keys.get("a").toFuture()))
+                .hasMessageContainingAll("s1:1", "release 0.6 or earlier", "upgrade the servers to 0.7");
     }
 
     @ParameterizedTest

@@ -1,29 +1,17 @@
 package io.reactorraft.client;
 
 import static io.reactorraft.client.ScriptedCluster.failure;
-import static io.reactorraft.client.ScriptedCluster.refuse;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.Codec;
 import io.reactorraft.RaftException;
 import io.reactorraft.coordination.Transaction;
-import java.time.Duration;
-import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class TransactionsTest {
     private final ScriptedCluster cluster = new ScriptedCluster();
     private final Keys<String> keys = cluster.client("s1:1").keys(Codec.utf8());
-
-    @Test
-    void aServerWithoutTransactionsIsNamed() {
-        cluster.on("kv.transaction", List.of(refuse("not-found")));
-
-        assertThat(failure(keys.put("a", "1", Duration.ofMinutes(1)).toFuture()))
-                .isInstanceOf(RaftException.Rejected.class)
-                .hasMessageContaining("s1:1 is of an earlier release");
-    }
 
     @Test
     void aTransactionThatWouldCostTheConnectionIsNotSent() {

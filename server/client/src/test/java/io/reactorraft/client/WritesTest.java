@@ -11,13 +11,11 @@ import io.reactorraft.client.internal.calls.Call;
 import io.reactorraft.client.internal.calls.Calls;
 import io.reactorraft.client.internal.connection.Failure;
 import io.reactorraft.client.internal.coordination.RemoteBackend;
-import io.reactorraft.client.internal.keys.Writes;
 import io.reactorraft.coordination.proto.Command;
 import io.reactorraft.coordination.proto.Free;
 import io.reactorraft.coordination.proto.JobCommand;
 import java.time.Duration;
 import java.util.List;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -176,24 +174,19 @@ class WritesTest {
     }
 
     @Test
-    void untilTheServersAreUpgradedAWriteKeepsOneIdempotencyKey() {
-        cluster.server("s1").isEarlierRelease = true;
-        cluster.on("kv.put", List.of(unknown(), DONE));
-        assertThat(put()).isNotDone();
-        cluster.pass(SECOND);
-        assertThat(put()).isCompleted();
-        List<UUID> used = cluster.sent("kv.put").stream()
-                .map(sent -> UUID.fromString(sent.data().text("idempotencyKey")))
-                .toList();
-        assertThat(used.get(0)).isEqualTo(used.get(1)).isNotEqualTo(used.get(2));
-        assertThat(used).allMatch(key -> key.version() == 7 && key.variant() == 2);
+    void aWriteWaitsWhileTheServersHaveYetToAgreeOnWriters() {
+        cluster.on(
+                "writer.open",
+                List.of(ScriptedCluster.refuse("upgrade-needed"), Flux.just("{'writer':7,'window':100}")));
+        cluster.on("kv.put", sent -> Flux.just("{'revision':1}"));
 
-        cluster.server("s1").isEarlierRelease = false;
-        cluster.pass(Writes.ASK_AGAIN);
-        assertThat(put()).isCompleted();
-        assertThat(put()).isCompleted();
+        CompletableFuture<Long> written = keys.put("a", "1").toFuture();
+        cluster.pass(Duration.ofSeconds(2));
 
-        assertThat(cluster.sent("kv.put").get(4).data().number("number")).isOne();
+        assertThat(written).isCompletedWithValue(1L);
+        assertThat(cluster.sent("kv.put"))
+                .extracting(sent -> sent.data().number("writer"))
+                .containsExactly(7L);
     }
 
     @Test

@@ -53,8 +53,6 @@ public final class Connection {
     private final Map<String, Metadata> metadata = new ConcurrentHashMap<>(); // by route
     private final AtomicInteger requests = new AtomicInteger();
     private volatile boolean closed;
-    private volatile boolean earlierRelease;
-    private volatile boolean watchBatches;
     private volatile int era;
 
     /** The encoded metadata for the requests of one route, and the token in it. */
@@ -118,24 +116,6 @@ public final class Connection {
     /** As {@code OwnCluster.admit} has answered. Revisions of two eras cannot be compared. */
     public int era() {
         return era;
-    }
-
-    public void markEarlierRelease() {
-        earlierRelease = true;
-    }
-
-    /** Whether the server has only the routes of keys, watches and leadership. */
-    public boolean isEarlierRelease() {
-        return earlierRelease;
-    }
-
-    public void markWatchBatches(boolean offered) {
-        watchBatches = offered;
-    }
-
-    /** Whether the server can send the events of a watch in batches. Servers up to 0.6 refuse such a request. */
-    public boolean hasWatchBatches() {
-        return watchBatches;
     }
 
     public boolean isClosed() {

@@ -2,12 +2,10 @@ package io.reactorraft.client.internal.connection;
 
 import io.reactorraft.RaftException;
 import io.reactorraft.client.RevisionUnavailableException;
-import io.reactorraft.spi.HostPort;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Set;
 import java.util.function.Predicate;
-import reactor.core.publisher.Mono;
 
 /**
  * The failure of one attempt at a request: a server's problem document, or a fault of the connection. Callers see
@@ -94,16 +92,10 @@ public final class Failure extends RuntimeException {
         return new Failure("garbled", "the server's answer cannot be read: " + why, true, new Document());
     }
 
-    /** A server of an earlier release has no route for this. */
-    public static Failure needsUpgrade(String what, HostPort server) {
-        String detail = "the server at " + server + " is of an earlier release, and does not offer " + what
-                + " to this client: upgrade the servers";
-        return new Failure(UPGRADE_NEEDED, detail, false, new Document());
-    }
-
-    /** For routes that answer {@link #NOT_FOUND} only if the server does not have them. */
-    public static <T> Mono<T> ifRouteIsMissing(Mono<T> answer, String route, HostPort server) {
-        return answer.onErrorMap(ofType(NOT_FOUND), missing -> needsUpgrade(route, server));
+    public static Failure oldServer() {
+        String why = "the server runs release 0.6 or earlier, which this client does not support:"
+                + " upgrade the servers to 0.7 or later first";
+        return new Failure(MISCONFIGURED, why, false, new Document());
     }
 
     /** Reads the error with which a server has answered. */
@@ -118,10 +110,6 @@ public final class Failure extends RuntimeException {
 
     public static Predicate<Throwable> ofType(String type) {
         return error -> error instanceof Failure failure && failure.type.equals(type);
-    }
-
-    public Failure withUnknownOutcome() {
-        return new Failure(type, detail(), true, problem);
     }
 
     /** Whether the request may have taken effect. */

@@ -9,7 +9,6 @@ import io.reactorraft.client.internal.calls.Calls;
 import io.reactorraft.client.internal.calls.Entropy;
 import io.reactorraft.client.internal.connection.Connection;
 import io.reactorraft.client.internal.connection.Failure;
-import io.reactorraft.client.internal.servers.ClusterView;
 import io.reactorraft.client.internal.servers.Connections;
 import io.reactorraft.coordination.backend.Backend;
 import io.reactorraft.coordination.backend.MapStore;
@@ -90,7 +89,7 @@ public final class RemoteBackend implements Backend {
 
     @Override
     public boolean takesBatches() {
-        return connections.shows(ClusterView::takesBatches);
+        return true;
     }
 
     /** Null: the latest request of the session was answered, or no session is wanted. */
@@ -117,23 +116,7 @@ public final class RemoteBackend implements Backend {
     }
 
     private Mono<Result> send(Command command) {
-        return calls.atOnce(
-                effectOf(command),
-                (connection, call) -> upgraded(connection)
-                        .then(call.sending(
-                                command.hasBatch() && !takesBatches()
-                                        ? sendSingly(connection, command)
-                                        : sendOnce(connection, command))));
-    }
-
-    /** In an upgrade, a later try of a batch may go to a server of release 0.4. If one command fails, the others may have been applied. */
-    private Mono<Result> sendSingly(Connection connection, Command batch) {
-        return Flux.fromIterable(batch.getBatch().getCommandsList())
-                .flatMapSequential(command -> sendOnce(connection, command))
-                .collectList()
-                .map(results -> Result.newBuilder().addAllResults(results).build())
-                .onErrorMap(Failure.class, Failure::withUnknownOutcome)
-                .contextWrite(Connection.QUIET);
+        return calls.atOnce(effectOf(command), (connection, call) -> call.sending(sendOnce(connection, command)));
     }
 
     private Mono<Result> sendOnce(Connection connection, Command command) {
@@ -158,9 +141,8 @@ public final class RemoteBackend implements Backend {
                 .setConsistency(consistency.name().toLowerCase(Locale.ROOT))
                 .build()
                 .toByteArray();
-        Function<Connection, Mono<Answer>> attempt = connection -> upgraded(connection)
-                .then(connection.request("coordination.ask", question))
-                .map(this::answer);
+        Function<Connection, Mono<Answer>> attempt =
+                connection -> connection.request("coordination.ask", question).map(this::answer);
         return query.hasSession() // a part of each heartbeat
                 ? calls.atOnce(Call.Effect.READ, (connection, call) -> attempt.apply(connection))
                 : calls.read(attempt);
@@ -184,19 +166,12 @@ public final class RemoteBackend implements Backend {
 
     private static <T> Function<Connection, Flux<T>> opening(
             String route, byte[] request, Function<byte[], T> reading) {
-        return connection ->
-                upgraded(connection).thenMany(connection.stream(route, request)).map(reading);
+        return connection -> connection.stream(route, request).map(reading);
     }
 
     @Override
     public MapStore maps() {
         return maps;
-    }
-
-    private static Mono<Void> upgraded(Connection connection) {
-        return connection.isEarlierRelease()
-                ? Mono.error(Failure.needsUpgrade("locks, leaderships, instances and jobs", connection.address()))
-                : Mono.empty();
     }
 
     private Answer answer(byte[] bytes) {

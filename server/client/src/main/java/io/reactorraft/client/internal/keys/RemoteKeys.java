@@ -150,10 +150,7 @@ public final class RemoteKeys<V> implements Keys<V> {
         return calls.inTurn(
                         Call.Effect.REPEATABLE,
                         0,
-                        (connection, call) -> Failure.ifRouteIsMissing(
-                                call.sending(connection.request("kv.compact", new Document())),
-                                "kv.compact",
-                                connection.address()))
+                        (connection, call) -> call.sending(connection.request("kv.compact", new Document())))
                 .map(answer -> answer.number("compactedRevision"));
     }
 
@@ -199,9 +196,7 @@ public final class RemoteKeys<V> implements Keys<V> {
                 .with("after", after)
                 .with("revision", revision)
                 .with("limit", PAGE);
-        return calls.read(connection -> connection.isEarlierRelease()
-                ? Mono.error(Failure.needsUpgrade("ranges and watches of maps", connection.address()))
-                : connection.request("kv.range", request));
+        return calls.read(connection -> connection.request("kv.range", request));
     }
 
     @Override

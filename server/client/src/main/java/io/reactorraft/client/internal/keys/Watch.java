@@ -43,11 +43,9 @@ final class Watch {
         }
         era = connection.era();
         Document request = new Document().with("prefix", prefix).with("from", next == FROM_NOW_ON ? null : next);
-        Flux<Document> events = connection.hasWatchBatches()
-                ? connection.stream("watch", request.with("batch", MAX_BATCH_EVENTS))
-                        .concatMapIterable(batch -> batch.objects("events"), MAX_UNREAD_BATCHES)
-                : connection.stream("watch", request);
-        return events.handle(this::follow);
+        return connection.stream("watch", request.with("batch", MAX_BATCH_EVENTS))
+                .concatMapIterable(batch -> batch.objects("events"), MAX_UNREAD_BATCHES)
+                .handle(this::follow);
     }
 
     private void follow(Document event, SynchronousSink<Event> changes) {

@@ -2,16 +2,10 @@ package io.reactorraft.client.internal.keys;
 
 import io.reactorraft.client.internal.calls.Call;
 import io.reactorraft.client.internal.calls.Calls;
-import io.reactorraft.client.internal.calls.Entropy;
 import io.reactorraft.client.internal.connection.Connection;
 import io.reactorraft.client.internal.connection.Document;
 import io.reactorraft.client.internal.connection.Failure;
-import java.nio.ByteBuffer;
-import java.time.Duration;
 import java.util.Objects;
-import java.util.Optional;
-import java.util.UUID;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -19,28 +13,20 @@ import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
 
 /**
- * Marks each write, so that the servers apply it once however often it is sent. The mark is a number of a {@link Writer}. While a server of
- * an earlier release is a member, the mark is an idempotency key. A write keeps its mark through all its tries. Thread-safe.
+ * Marks each write, so that the servers apply it once however often it is sent. The mark is a number of a {@link Writer}.
+ * A write keeps its mark through all its tries. Thread-safe.
  */
 public final class Writes {
-    /** So long after the servers could not open a writer, the client asks again. */
-    public static final Duration ASK_AGAIN = Duration.ofSeconds(10);
-
     private final Calls calls;
     private final Scheduler loop;
-    private @Nullable Opening opening;
 
-    /**
-     * The latest request for a writer. All writes share its answer.
-     *
-     * @param writer empty: the servers need an upgrade
-     */
-    private record Opening(Mono<Optional<Writer>> writer, long askedNanos) {}
+    /** The latest request for a writer. All writes share its answer. */
+    private @Nullable Mono<Writer> opening;
 
     /** One write. Its tries follow one another, but it may be cancelled on any thread. */
     private final class Write {
         private final Document request;
-        private @Nullable Opening from;
+        private @Nullable Mono<Writer> from;
         private @Nullable Writer writer;
         private long number;
         private boolean marked;
@@ -54,7 +40,6 @@ public final class Writes {
             return marked(connection)
                     .flatMap(json -> call.sending(connection.request(route, json)))
                     .map(Document::parse)
-                    .as(answer -> Failure.ifRouteIsMissing(answer, route, connection.address()))
                     .onErrorMap(Failure.ofType(Failure.WRITER_ENDED), ended -> writerEnded(call, ended));
         }
 
@@ -62,12 +47,9 @@ public final class Writes {
             if (isMarked()) {
                 return Mono.fromSupplier(this::json);
             }
-            Opening now = opening(connection);
-            return now.writer.doOnError(error -> forget(now)).map(found -> {
-                if (found.isEmpty() && loop.now(TimeUnit.NANOSECONDS) - now.askedNanos >= ASK_AGAIN.toNanos()) {
-                    forget(now);
-                }
-                mark(now, found.orElse(null));
+            Mono<Writer> now = opening(connection);
+            return now.doOnError(error -> forget(now)).map(found -> {
+                mark(now, found);
                 return json();
             });
         }
@@ -76,17 +58,15 @@ public final class Writes {
             return marked;
         }
 
-        private synchronized void mark(Opening source, @Nullable Writer numbering) {
+        private synchronized void mark(Mono<Writer> source, Writer numbering) {
             if (settled) { // cancelled meanwhile, so nobody would settle the number
                 throw Failure.unreachable("the write was cancelled");
             }
-            number = numbering == null ? 0 : numbering.take();
+            number = numbering.take();
             from = source;
             writer = numbering;
             marked = true;
-            request.with("idempotencyKey", numbering == null ? idempotencyKey() : null)
-                    .with("writer", numbering == null ? null : numbering.id())
-                    .with("number", numbering == null ? null : number);
+            request.with("writer", numbering.id()).with("number", number);
         }
 
         private synchronized byte[] json() {
@@ -104,7 +84,7 @@ public final class Writes {
             return Failure.busy("the servers have forgotten this client's writer");
         }
 
-        private synchronized @Nullable Opening source() {
+        private synchronized @Nullable Mono<Writer> source() {
             return from;
         }
 
@@ -149,21 +129,21 @@ public final class Writes {
                 Write::settle);
     }
 
-    private synchronized Opening opening(Connection connection) {
+    /** A server of release 0.7 answers "upgrade-needed" while an old cluster has yet to agree on numbered writes. */
+    private synchronized Mono<Writer> opening(Connection connection) {
         if (opening == null) {
-            Mono<Optional<Writer>> writer = connection
+            opening = connection
                     .request("writer.open", new Document())
-                    .map(opened -> Optional.of(new Writer(opened.number("writer"), opened.number("window"))))
-                    .onErrorReturn(
-                            Failure.ofType(Failure.NOT_FOUND).or(Failure.ofType(Failure.UPGRADE_NEEDED)),
-                            Optional.empty())
+                    .map(opened -> new Writer(opened.number("writer"), opened.number("window")))
+                    .onErrorMap(
+                            Failure.ofType(Failure.UPGRADE_NEEDED),
+                            early -> Failure.busy("the servers have not agreed on numbered writes yet"))
                     .cache();
-            opening = new Opening(writer, loop.now(TimeUnit.NANOSECONDS));
         }
         return opening;
     }
 
-    private synchronized void forget(@Nullable Opening former) {
+    private synchronized void forget(@Nullable Mono<Writer> former) {
         if (Objects.equals(opening, former)) {
             opening = null;
         }
@@ -172,8 +152,7 @@ public final class Writes {
     /** Lets the servers forget the writer. Never fails. */
     public Mono<Void> close() {
         return Mono.fromSupplier(this::latest)
-                .flatMap(Opening::writer)
-                .flatMap(Mono::justOrEmpty)
+                .flatMap(Function.identity())
                 .flatMap(writer -> calls.atOnce(
                         Call.Effect.REPEATABLE,
                         (connection, call) ->
@@ -182,16 +161,7 @@ public final class Writes {
                 .then();
     }
 
-    private synchronized @Nullable Opening latest() {
+    private synchronized @Nullable Mono<Writer> latest() {
         return opening;
-    }
-
-    /** A UUID of version 7 has its time, so the servers refuse a copy that comes after they have forgotten the key. */
-    private static String idempotencyKey() {
-        byte[] random = Entropy.bytes(2 * Long.BYTES);
-        ByteBuffer bits = ByteBuffer.wrap(random);
-        long high = System.currentTimeMillis() << 16 | 7 << 12 | (bits.getLong() & 0xFFF);
-        long low = bits.getLong() >>> 2 | Long.MIN_VALUE;
-        return new UUID(high, low).toString();
     }
 }

@@ -14,33 +14,26 @@ import reactor.core.publisher.Flux;
 /**
  * The cluster as one server sees it.
  *
- * @param members where the members listen for clients, by their ids; a server of an earlier release tells none
+ * @param members where the members listen for clients, by their ids
  */
 public record ClusterView(
         String serverId,
         ClusterLeadership leadership,
         Map<String, HostPort> members,
         History history,
-        boolean takesBatches,
         boolean isStoreFull) {
 
     /** The server's view now, and at each change. Ends with the connection, or when the server begins to stop. */
     static Flux<ClusterView> of(Connection connection) {
         return connection.stream("cluster", new Document())
-                .doOnNext(cluster -> connection.markWatchBatches(cluster.isTrue("watchBatches")))
-                .map(cluster -> read(cluster, cluster))
-                .onErrorResume(Failure.ofType(Failure.NOT_FOUND), noRoute -> ofEarlierRelease(connection));
+                .map(ClusterView::read)
+                .onErrorMap(Failure.ofType(Failure.NOT_FOUND), noRoute -> Failure.oldServer());
     }
 
-    private static Flux<ClusterView> ofEarlierRelease(Connection connection) {
-        connection.markEarlierRelease();
-        return connection
-                .request("status", new Document())
-                .flatMapMany(status ->
-                        connection.stream("leadership", new Document()).map(leadership -> read(status, leadership)));
-    }
-
-    private static ClusterView read(Document cluster, Document leadership) {
+    private static ClusterView read(Document cluster) {
+        if (!cluster.isTrue("watchBatches")) { // no earlier release than 0.7 sends this field
+            throw Failure.oldServer();
+        }
         Map<String, HostPort> members = new TreeMap<>();
         for (Document member : cluster.objects("members")) {
             member.findText("rsocket")
@@ -51,11 +44,10 @@ public record ClusterView(
                 cluster.text("id"),
                 new ClusterLeadership(
                         cluster.text("clusterId"),
-                        leadership.number("term"),
-                        leadership.findText("leader").orElse(null)),
+                        cluster.number("term"),
+                        cluster.findText("leader").orElse(null)),
                 members,
                 History.read(cluster),
-                cluster.isTrue("batches"),
                 cluster.isTrue("storeFull"));
     }
 

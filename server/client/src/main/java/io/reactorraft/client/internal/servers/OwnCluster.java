@@ -1,7 +1,6 @@
 package io.reactorraft.client.internal.servers;
 
 import io.reactorraft.client.internal.connection.Failure;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -48,9 +47,7 @@ final class OwnCluster {
     }
 
     private void compareGenerations(History known, History told) {
-        if (known.id() == null || told.id() == null) {
-            return;
-        }
+
         if (told.generation() < known.generation()) {
             throw Failure.unreachable("the server is of generation " + told.generation()
                     + ", and the cluster was forced into generation " + known.generation());
@@ -69,11 +66,8 @@ final class OwnCluster {
         era++;
     }
 
-    /** The present server tells its members. A server of an earlier release must not make the client forget the id. */
+    /** Takes in the latest report of the present server. */
     void follow(History told) {
-        History known = Objects.requireNonNull(own);
-        own = told.id() == null
-                ? new History(known.name(), known.id(), known.generation(), told.memberIds(), known.restoredFrom())
-                : told;
+        own = told;
     }
 }

@@ -10,7 +10,6 @@ import io.reactorraft.client.RevisionUnavailableException;
 import io.reactorraft.client.ScriptedCluster;
 import java.time.Duration;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -81,25 +80,6 @@ class OwnClusterTest {
 
         leaveOnly("s1", RESTORED);
         assertThat(client.status().server()).isNull();
-    }
-
-    @Test
-    void aServerOfAnEarlierReleaseIsUsedAndTheHistoryIsKept() {
-        leaveOnly("s2", "");
-        assertThat(client.status().available()).isTrue();
-
-        leaveOnly("s3", "'history':'b2',");
-        assertThat(client.status().server()).isNull();
-    }
-
-    @Test
-    void serversOfAnEarlierReleaseNeedACommonMember() {
-        History own = new History("default", null, 0, Set.of("n1", "n2"), null);
-
-        assertThat(own.isSameAs(new History("default", null, 0, Set.of("n2", "n3"), null)))
-                .isTrue();
-        assertThat(own.isSameAs(new History("default", null, 0, Set.of("n3"), null)))
-                .isFalse();
     }
 
     @ParameterizedTest
