@@ -23,22 +23,6 @@ public record Peer(
         @Nullable Standing standing,
         @Nullable Succession succession) {
 
-    /** Creates a peer without priority information. */
-    public Peer(
-            Member member,
-            boolean active,
-            @Nullable Progress progress,
-            @Nullable Duration silence,
-            @Nullable Contact contact,
-            @Nullable Standing standing) {
-        this(member, active, progress, silence, contact, standing, null);
-    }
-
-    /** Creates a peer without connection information. */
-    public Peer(Member member, boolean active, @Nullable Progress progress) {
-        this(member, active, progress, null, null, null);
-    }
-
     /**
      * A follower's progress as its leader tracks it.
      *
@@ -81,7 +65,7 @@ public record Peer(
     /**
      * Describes whether a member could become the next leader.
      *
-     * @param priority the member's {@link RaftNodeBuilder#leaderPriority}, or 0 if it runs release 0.5 or earlier
+     * @param priority the member's {@link RaftNodeBuilder#leaderPriority}
      * @param obstacle a readable reason why the leader would not hand over to the member now, such as
      *     {@code it restores a snapshot}, or null if there is none. Only the leader knows whether a member is behind or
      *     unresponsive

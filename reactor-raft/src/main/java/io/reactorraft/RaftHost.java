@@ -90,16 +90,13 @@ public interface RaftHost {
      *       caught up.
      * </ol>
      *
-     * <p>The group gets a new random id for its data on this host, so no member mistakes the new node for the earlier voter. The node does
-     * not communicate with release 0.6 or earlier, and those releases can no longer open this host's directory.
+     * <p>The group gets a new random id for its data on this host, so no member mistakes the new node for the earlier voter.
      *
      * <p>The group need not have existed on this host before. A second call has no effect. Fails with an
      * {@link IllegalStateException} if the group has data on this host or a node that has not stopped, and with an
      * {@link UnsupportedOperationException} if the log or the transport does not support rejoining.
      */
-    default Mono<Void> rejoin(String groupId) {
-        return Mono.error(new UnsupportedOperationException(getClass().getName() + " cannot let a group rejoin"));
-    }
+    Mono<Void> rejoin(String groupId);
 
     /**
      * Allows a new group to use the id of a deleted group. Call it only after every member has deleted the old group.

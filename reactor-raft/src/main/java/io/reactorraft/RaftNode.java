@@ -333,9 +333,7 @@ public interface RaftNode<C, R> {
      * this backup makes no progress for ten minutes. An {@link java.io.IOException} from the file and an error from
      * {@link StateMachine#snapshot} are propagated.
      */
-    default Mono<Void> backup(Path file) {
-        return Mono.error(new UnsupportedOperationException("this implementation of RaftNode writes no backups"));
-    }
+    Mono<Void> backup(Path file);
 
     /**
      * Runs a linearizable query, which sees every write acknowledged before the subscription. The query runs on the thread that applies
@@ -375,9 +373,7 @@ public interface RaftNode<C, R> {
      *
      * <p>Fails with the query's exception, or with the same {@link RaftException}s as {@link #committed}.
      */
-    default <T> Flux<T> watch(Supplier<? extends @Nullable T> query) {
-        return Flux.error(new UnsupportedOperationException("this implementation of RaftNode has no watches"));
-    }
+    <T> Flux<T> watch(Supplier<? extends @Nullable T> query);
 
     /**
      * Emits every command after a position in the Raft log, like {@link #committed}, but recovers when commands are missing, for example
@@ -390,10 +386,7 @@ public interface RaftNode<C, R> {
      *
      * @param after the position of the last update that the subscriber received from any member, or null
      */
-    default <S extends @Nullable Object> Flux<Update<S, C>> follow(
-            @Nullable Position after, Supplier<? extends S> state) {
-        return Flux.error(new UnsupportedOperationException("this implementation of RaftNode has no positions"));
-    }
+    <S extends @Nullable Object> Flux<Update<S, C>> follow(@Nullable Position after, Supplier<? extends S> state);
 
     /**
      * Emits the commands that took effect after a position in the Raft log, in order, as this node applies them. These are exactly the
@@ -410,18 +403,14 @@ public interface RaftNode<C, R> {
      * ({@link Alarm.Kind#TWO_HISTORIES}), and {@link RaftException.Overloaded} if too many streams are open. After a {@link RaftException},
      * resume from the same position on any member. Errors from reading the log or from the codec are propagated.
      */
-    default Flux<Committed<C>> committed(Position after) {
-        return Flux.error(new UnsupportedOperationException("this implementation of RaftNode has no positions"));
-    }
+    Flux<Committed<C>> committed(Position after);
 
     /**
      * Like {@link #read(Supplier)}, but also emits the log position at which the query ran. Pass it to
      * {@link #committed} to receive all later commands. If the query returns null, the position is emitted with a null
      * value.
      */
-    default <T extends @Nullable Object> Mono<Positioned<T>> readAt(Supplier<? extends T> query) {
-        return Mono.error(new UnsupportedOperationException("this implementation of RaftNode has no positions"));
-    }
+    <T extends @Nullable Object> Mono<Positioned<T>> readAt(Supplier<? extends T> query);
 
     /**
      * Reads this node's state once the node has reached a log position. A node that is {@link #ready} does not contact
@@ -432,12 +421,8 @@ public interface RaftNode<C, R> {
      * and with {@link RaftException.Overloaded} if this node does not reach it within
      * {@link RaftConfig#requestTimeout}. Otherwise fails like a {@link Consistency#STALE} read.
      */
-    default <T extends @Nullable Object> Mono<Positioned<T>> readAt(Position atLeast, Supplier<? extends T> query) {
-        return Mono.error(new UnsupportedOperationException("this implementation of RaftNode has no positions"));
-    }
+    <T extends @Nullable Object> Mono<Positioned<T>> readAt(Position atLeast, Supplier<? extends T> query);
 
     /** Like {@link #propose}, but emits the state machine's result together with the command's log position. */
-    default Mono<Positioned<R>> proposeAt(C command) {
-        return Mono.error(new UnsupportedOperationException("this implementation of RaftNode has no positions"));
-    }
+    Mono<Positioned<R>> proposeAt(C command);
 }

@@ -53,38 +53,25 @@ public interface RaftPart<S extends StateMachine<C, R>, C, R> {
     <T> Mono<T> read(Consistency consistency, Function<? super S, ? extends @Nullable T> query);
 
     /** As {@link RaftNode#watch}. The query gets the state machine of this part. */
-    default <T> Flux<T> watch(Function<? super S, ? extends @Nullable T> query) {
-        return Flux.error(new UnsupportedOperationException("this implementation of RaftPart has no watches"));
-    }
+    <T> Flux<T> watch(Function<? super S, ? extends @Nullable T> query);
 
     /** As {@link RaftNode#follow}, for the commands of this part. */
-    default <T extends @Nullable Object> Flux<Update<T, C>> follow(
-            @Nullable Position after, Function<? super S, ? extends T> state) {
-        return Flux.error(new UnsupportedOperationException("this implementation of RaftPart has no positions"));
-    }
+    <T extends @Nullable Object> Flux<Update<T, C>> follow(
+            @Nullable Position after, Function<? super S, ? extends T> state);
 
     /**
      * As {@link RaftNode#committed}, for the commands of this part. All parts share one log, so a log position is valid for each of them.
      */
-    default Flux<Committed<C>> committed(Position after) {
-        return Flux.error(new UnsupportedOperationException("this implementation of RaftPart has no positions"));
-    }
+    Flux<Committed<C>> committed(Position after);
 
     /** As {@link RaftNode#readAt(Supplier)}. The query gets the state machine of this part. */
-    default <T extends @Nullable Object> Mono<Positioned<T>> readAt(Function<? super S, ? extends T> query) {
-        return Mono.error(new UnsupportedOperationException("this implementation of RaftPart has no positions"));
-    }
+    <T extends @Nullable Object> Mono<Positioned<T>> readAt(Function<? super S, ? extends T> query);
 
     /** As {@link RaftNode#readAt(Position, Supplier)}. The query gets the state machine of this part. */
-    default <T extends @Nullable Object> Mono<Positioned<T>> readAt(
-            Position atLeast, Function<? super S, ? extends T> query) {
-        return Mono.error(new UnsupportedOperationException("this implementation of RaftPart has no positions"));
-    }
+    <T extends @Nullable Object> Mono<Positioned<T>> readAt(Position atLeast, Function<? super S, ? extends T> query);
 
     /** Proposes a command to this part, and emits its result with its log position, like {@link RaftNode#proposeAt}. */
-    default Mono<Positioned<R>> proposeAt(C command) {
-        return Mono.error(new UnsupportedOperationException("this implementation of RaftPart has no positions"));
-    }
+    Mono<Positioned<R>> proposeAt(C command);
 
     /**
      * Estimates the {@link Committed#time} that a command would get now, without contacting other members. The estimate
@@ -100,7 +87,5 @@ public interface RaftPart<S extends StateMachine<C, R>, C, R> {
      * version is 0 for a member without the part, and empty for a member that is unreachable or still starting. A part
      * can use this to reject a request that needs a new version before raising its {@link StateMachine#wantedVersion}.
      */
-    default Mono<Map<String, OptionalInt>> versionsOfPeers() {
-        return Mono.error(new UnsupportedOperationException("this implementation of RaftPart does not know its peers"));
-    }
+    Mono<Map<String, OptionalInt>> versionsOfPeers();
 }

@@ -8,7 +8,7 @@ public final class RaftVersion {
 
     private RaftVersion() {}
 
-    /** Returns the Maven version, for instance {@code 0.6.0}. */
+    /** Returns the Maven version, for instance {@code 0.8.0}. */
     public static String number() {
         return BuildFacts.version();
     }
@@ -31,7 +31,7 @@ public final class RaftVersion {
         return checkedOut.isEmpty() ? "unknown" : checkedOut;
     }
 
-    /** Returns the version and the Git commit as a node logs them, for instance {@code 0.6.0 (commit ba373dc9)}. */
+    /** Returns the version and the Git commit as a node logs them, for instance {@code 0.8.0 (commit 1a2b3c4d)}. */
     public static String text() {
         return number() + " (commit " + commit() + ")";
     }

@@ -31,9 +31,7 @@ public interface Session<C, R> {
     Mono<Applied<R>> propose(C command);
 
     /** Like {@link #propose}, but also emits the log position of the applied entry. See {@link RaftNode#proposeAt}. */
-    default Mono<Positioned<R>> proposeAt(C command) {
-        return Mono.error(new UnsupportedOperationException("this implementation of Session has no positions"));
-    }
+    Mono<Positioned<R>> proposeAt(C command);
 
     /**
      * Closes the session and discards its stored outcomes. Never fails, so that it cannot mask the outcome of a

@@ -74,7 +74,7 @@ public interface StateMachine<C, R> {
      * changes the state.
      *
      * <p>Buffers of 16 to 256 KiB work best. Each buffer is copied, and copies of half a G1 region or more trigger
-     * frequent garbage collections. The snapshot fails if a buffer exceeds 16 MiB, or 64 MiB with a {@link Discovery}.
+     * frequent garbage collections. The snapshot fails if a buffer exceeds 64 MiB.
      */
     Flux<ByteBuffer> snapshot();
 
@@ -131,22 +131,12 @@ public interface StateMachine<C, R> {
 
     /**
      * Returns the version at which a group starts this {@linkplain RaftNodeBuilder#part part}, provided that all
-     * members support it and it is above {@link #wantedVersion}. Starting high is useful because a later increase needs
+     * members support it. Starting high is useful because a later increase needs
      * every member to respond, and a new part has no earlier version to roll back to. Has no effect on a group that
      * already has the part, or on a node's main state machine.
      */
     default int firstVersion() {
         return 1;
-    }
-
-    /**
-     * Returns whether all earlier versions of the application only elected a leader and had no state machine. Return
-     * true if members may still run such a version with release 0.1 or 0.2 of this library. Those members skip commands
-     * without reporting that they have no state machine. With true, the group does not accept its first command until
-     * all of them have been restarted. Later releases report a missing state machine and do not need this method.
-     */
-    default boolean isFirstStateMachine() {
-        return false;
     }
 
     /**

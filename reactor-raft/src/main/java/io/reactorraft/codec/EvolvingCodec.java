@@ -14,9 +14,9 @@ import java.util.List;
  *
  * <p>If the other release cannot decode a command, the command never enters the log. It fails with
  * {@link RaftException.Overloaded}, which names the member and the cause. It fails in the same way if a member responds
- * to pings, but no member of that release decodes the command in time. Members that run release 0.6 of this library or
- * earlier cannot be asked. Members that have halted or do not respond to pings are skipped until they respond again. To
- * protect such members too, use {@link io.reactorraft.evolution.VersionedCommands}.
+ * to pings, but no member of that release decodes the command in time. Members that have halted or do not respond to
+ * pings are skipped until they respond again. To protect such members too, use
+ * {@link io.reactorraft.evolution.VersionedCommands}.
  *
  * <p>Return this codec directly from {@link StateMachine#commandCodec}. Wrapping it in a plain codec disables the
  * check.

@@ -6,9 +6,6 @@ import com.google.protobuf.Message;
 import com.google.protobuf.MessageLite;
 import java.nio.ByteBuffer;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicBoolean;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Encodes Protocol Buffers messages, and rejects a message that it could not decode again. Commands may be nested 100
@@ -20,11 +17,8 @@ public final class ProtobufCodec<T extends MessageLite> implements EvolvingCodec
     /** The deepest nesting that is read. The parser recurses, so the depth must be limited. */
     private static final int MAX_DEPTH = 1_000;
 
-    private static final Logger LOG = LoggerFactory.getLogger(ProtobufCodec.class);
-
     private final T prototype;
     private final boolean isStrict;
-    private final AtomicBoolean hasWarned = new AtomicBoolean();
 
     private ProtobufCodec(T prototype, boolean isStrict) {
         this.prototype = prototype;
@@ -64,17 +58,7 @@ public final class ProtobufCodec<T extends MessageLite> implements EvolvingCodec
     @Override
     public ByteBuffer encode(T value) {
         byte[] bytes = value.toByteArray();
-        try {
-            prototype.getParserForType().parseFrom(bytes);
-        } catch (InvalidProtocolBufferException refusal) {
-            decode(ByteBuffer.wrap(bytes));
-            if (!hasWarned.getAndSet(true)) {
-                LOG.warn(
-                        "A value of {} was written that releases up to 0.6 cannot read after a rollback: {}",
-                        prototype.getClass().getName(),
-                        refusal.getMessage());
-            }
-        }
+        decode(ByteBuffer.wrap(bytes));
         return ByteBuffer.wrap(bytes);
     }
 

@@ -95,7 +95,7 @@ final class Candidate implements RoleState {
                         .setIndex(log.lastIndex())
                         .setLogTerm(log.lastTerm())
                         .setContext(round == Round.SUCCESSION ? WANTED_BY_LEADER : ByteString.EMPTY)
-                        .setAwaitsPromises(true));
+                        .setAwaitsPromises(true)); // release 0.7 demands it
     }
 
     /** Takes a voter's answer, which may be to an earlier round. Returns the next role, which may be this one. */

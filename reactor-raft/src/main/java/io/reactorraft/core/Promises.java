@@ -17,7 +17,7 @@ final class Promises {
 
     private final long askedNanos;
 
-    /** Leaders of releases 0.1 and 0.2 rely on so much, without asking. */
+    /** The longest promise, which a restarted member must assume that it has made. */
     private final long electionTimeoutNanos;
 
     private boolean keepsLeases;
@@ -62,7 +62,7 @@ final class Promises {
 
     /** Promises what the heartbeat asks for, unless a restart could not make up for it. Returns whether it has. */
     boolean make(Message heartbeat) {
-        long asked = heartbeat.getPromiseNanos() == 0 ? electionTimeoutNanos : heartbeat.getPromiseNanos();
+        long asked = heartbeat.getPromiseNanos();
         boolean makes = keepsLeases && heartbeat.getHeartbeatRound() != 0 && asked <= electionTimeoutNanos;
         if (makes) {
             ownNanos = Math.max(ownNanos, asked);

@@ -30,7 +30,7 @@ final class Voting {
      */
     boolean wouldDisrupt(Message request, RoleState role) {
         boolean protectsLeader = config.checkQuorum && role.knowsOfFreshLeader() && !isWantedByLeader(request);
-        return request.getTerm() > node.term() && (protectsLeader || wouldBreakPromise(request));
+        return request.getTerm() > node.term() && (protectsLeader || mustWithholdVote(request));
     }
 
     /** Answers a request for a vote in the current term. */
@@ -62,7 +62,7 @@ final class Voting {
     /** A node has one vote in a term, and repeats it to the same candidate (§5.2). A term that has a leader needs no vote. */
     private boolean isFreeFor(Message request, RoleState role) {
         boolean isUndecided = node.vote().isEmpty() && role.leaderId().isEmpty();
-        return node.vote().equals(request.getFrom()) || (isUndecided && !wouldBreakPromise(request));
+        return node.vote().equals(request.getFrom()) || (isUndecided && !mustWithholdVote(request));
     }
 
     /** Only a candidate whose log may hold all committed entries can lead (§5.4.1). */
@@ -70,10 +70,9 @@ final class Voting {
         return log.isUpToDate(request.getIndex(), request.getLogTerm());
     }
 
-    /** Candidates of releases 0.1 and 0.2 would not wait for a promise, so they get no vote while the promise lasts. */
-    private boolean wouldBreakPromise(Message request) {
-        boolean isTold = request.getAwaitsPromises() && !promises.isInDoubt();
-        return promises.ownNanos() > 0 && !isTold && !isWantedByLeader(request);
+    /** See {@link Promises#isInDoubt}. The successor in a handover waits for no promise, so a vote cannot hold it up. */
+    private boolean mustWithholdVote(Message request) {
+        return promises.ownNanos() > 0 && promises.isInDoubt() && !isWantedByLeader(request);
     }
 
     private static boolean isWantedByLeader(Message request) {

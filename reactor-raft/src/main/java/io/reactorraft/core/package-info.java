@@ -39,11 +39,6 @@
  * <li>Five further rules mend faults that our simulation found in etcd's design. {@code ReferenceCore} in the
  *     simulation lists them. For instance, a candidate asks for votes only once its term and its log are durable.
  * </ul>
- *
- * <h2>Leases beside older members</h2>
- *
- * <p>A leader of release 0.1 or 0.2 relies on a promise of a whole election timeout, and gets such a promise. A
- * candidate of those releases would not wait for a promise to end, so it gets no vote while a promise lasts.
  */
 @NullMarked
 package io.reactorraft.core;

@@ -1,4 +1,4 @@
-/** Optional state machine interfaces that make rolling upgrades of an application safer. */
+/** Optional state machine interfaces that make upgrades of an application safer. */
 @NullMarked
 package io.reactorraft.evolution;
 

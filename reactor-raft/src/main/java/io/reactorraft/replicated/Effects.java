@@ -21,7 +21,7 @@ public final class Effects {
     /** Stands for the index of a command that has not come yet. */
     public static final long NONE = Long.MAX_VALUE;
 
-    /** The entries before the log's first whose bits are kept for a check. A leader of release 0.6 writes no checks. */
+    /** The entries before the log's first whose bits are kept for a check. The log of an older release has no checks. */
     static final long MAX_KEPT_FOR_CHECKS = 131_072;
 
     private final Map<String, PartEffects> parts = new TreeMap<>();

@@ -283,12 +283,6 @@ public record Roster(
         return target != null && !isAt(target);
     }
 
-    public boolean hasNeverNamed(String id) {
-        return !members.containsKey(id)
-                && !removed.containsKey(id)
-                && !beginnings.leftBehind().containsKey(id);
-    }
-
     /** Whether this disk is, or was, a member's. */
     public boolean hasSeen(ByteString dataId) {
         return dataIds.contains(dataId);

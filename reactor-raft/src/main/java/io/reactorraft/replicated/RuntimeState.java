@@ -153,7 +153,7 @@ public final class RuntimeState {
     }
 
     /**
-     * Whether all members had a state machine before the first command came. Groups that were founded up to commit
+     * Whether all members had a state machine before the first command came. Groups that were founded up to
      * release 0.2 take commands, too, and do not say so.
      */
     public boolean takesCommands() {

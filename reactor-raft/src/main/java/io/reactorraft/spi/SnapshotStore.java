@@ -29,8 +29,8 @@ import reactor.core.publisher.Mono;
 public interface SnapshotStore {
 
     /**
-     * The maximum size of a buffer that a node saves or sends. A snapshot store may reject buffers above 16 MiB, as releases up to 0.6 do,
-     * but some saved states and backups then cannot be used to bootstrap a group.
+     * The maximum size of a buffer that a node saves or sends. A snapshot store that rejects smaller buffers cannot store all snapshots,
+     * saved states and backups.
      */
     int MAX_BUFFER_BYTES = 64 << 20;
 

@@ -3,7 +3,6 @@ package io.reactorraft.core;
 import static io.reactorraft.core.Messages.heartbeat;
 import static io.reactorraft.core.Messages.message;
 import static io.reactorraft.core.Messages.only;
-import static io.reactorraft.core.Messages.preVote;
 import static io.reactorraft.core.Messages.single;
 import static io.reactorraft.core.Messages.vote;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -202,29 +201,6 @@ class LeasePromiseTest {
         TestNode node = promised();
         node.tick(9);
         assertThat(node.raw().role()).isEqualTo(RaftRole.FOLLOWER);
-    }
-
-    // ------------------------------------------------------------------------- members of 20b1e42 and df2b4c16
-
-    @Test
-    void aLeaderThatNamesNoTimeIsPromisedAnElectionTimeout() {
-        TestNode node = free();
-        assertThat(promises(node, 0)).isTrue();
-        assertThat(promises(node, PROMISE)).isTrue();
-        assertThat(told(node)).isEqualTo(ELECTION_TIMEOUT);
-    }
-
-    @Test
-    void aCandidateThatWouldNotWaitIsRefusedWhileThePromiseLasts() {
-        TestNode node = promised();
-        node.raw().passNanos(PROMISE - 1);
-        assertThat(grants(node, preVote("n3", "n1", 2, 9, 1))).isFalse();
-        assertThat(grants(node, vote("n3", "n1", 1, 9, 1))).isFalse();
-        assertThat(grants(node, vote("n3", "n1", 2, 9, 1))).isFalse();
-        assertThat(node.raw().term()).isEqualTo(1);
-        node.raw().passNanos(1);
-        assertThat(grants(node, preVote("n3", "n1", 2, 9, 1))).isTrue();
-        assertThat(grants(node, vote("n3", "n1", 2, 9, 1))).isTrue();
     }
 
     @Test

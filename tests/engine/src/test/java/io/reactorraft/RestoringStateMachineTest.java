@@ -2,6 +2,7 @@ package io.reactorraft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.reactorraft.evolution.FirstStateMachine;
 import io.reactorraft.internal.state.Machines;
 import io.reactorraft.internal.state.ReplicatedState;
 import java.nio.ByteBuffer;
@@ -153,12 +154,12 @@ class RestoringStateMachineTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void anEmptySnapshotOfAnEarlierReleaseIsAStateUnlessThereWasNoStateMachine(boolean first) {
-        Numbers machine = new Numbers(Reading.WHEN_SUBSCRIBED.way) {
-            @Override
-            public boolean isFirstStateMachine() {
-                return first;
+        class First extends Numbers implements FirstStateMachine {
+            First() {
+                super(Reading.WHEN_SUBSCRIBED.way);
             }
-        };
+        }
+        Numbers machine = first ? new First() : new Numbers(Reading.WHEN_SUBSCRIBED.way);
         machine.all.add(7L);
         assertThat(StateMachineTrial.restore(machine, List.of(), 0)).isNull();
         assertThat(machine.all).isEqualTo(first ? List.of(7L) : List.of());

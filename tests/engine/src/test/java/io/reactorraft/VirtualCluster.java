@@ -48,7 +48,6 @@ public final class VirtualCluster {
     private final Map<String, Map<String, Integer>> partVersions = new HashMap<>();
     private final Map<String, Journal> parts = new HashMap<>();
     private final Set<String> withoutStateMachine = new HashSet<>();
-    private boolean first;
     private int wantedVersion = Integer.MAX_VALUE;
     private final Map<String, Integer> priorities = new HashMap<>();
     private final Slowness slowness = new Slowness();
@@ -168,11 +167,6 @@ public final class VirtualCluster {
         rules.put(id, version);
     }
 
-    /** Nodes that are started from now on say that the journal is the program's first state machine. */
-    public void isFirst() {
-        first = true;
-    }
-
     /** From its next start on the node has no state machine, or has its journal again. */
     public void electOnly(String id, boolean only) {
         if (only) {
@@ -241,7 +235,6 @@ public final class VirtualCluster {
     public RaftNode<String, Long> create(String id) {
         Journal journal = new Journal(id);
         journal.version = rules.getOrDefault(id, 1);
-        journal.first = first;
         journal.restoring = slowness.restoring(id, time);
         RaftNode<String, Long> node = create(id, new Machines<>(program(id, journal), partsOf(id)));
         machines.put(id, journal);
@@ -373,7 +366,6 @@ public final class VirtualCluster {
         public int resultPadding;
         private int version = 1;
         private Supplier<Integer> wanted = this::version;
-        private boolean first;
         private Mono<Void> restoring = Mono.empty();
         private @Nullable RuntimeException unrestorable;
         private @Nullable Throwable uncapturable;
@@ -469,11 +461,6 @@ public final class VirtualCluster {
         @Override
         public int wantedVersion() {
             return wanted.get();
-        }
-
-        @Override
-        public boolean isFirstStateMachine() {
-            return first;
         }
 
         @Override

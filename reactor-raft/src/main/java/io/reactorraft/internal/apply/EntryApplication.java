@@ -286,7 +286,7 @@ public final class EntryApplication<R> {
             outcome.setResult(
                     ByteString.copyFrom(machines.<R>of(payload).results().encode(result)));
         } catch (RuntimeException unwritable) {
-            if (!payload.getStands()) { // members up to release 0.2 halt here
+            if (!payload.getStands()) { // releases up to 0.7 could write such an entry, and their replicas halt here
                 throw unwritable;
             }
         }

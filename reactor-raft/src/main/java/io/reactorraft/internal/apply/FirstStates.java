@@ -169,8 +169,7 @@ final class FirstStates {
     /** A new directory that cannot be written is refused. Otherwise the node starts, since most state machines need no first state. */
     private Mono<Void> save(PartState part) {
         AtomicBoolean machineFailed = new AtomicBoolean();
-        Flux<ByteBuffer> content =
-                BufferLimits.ofSnapshot(capture(part), false).doOnError(error -> machineFailed.set(true));
+        Flux<ByteBuffer> content = BufferLimits.ofSnapshot(capture(part)).doOnError(error -> machineFailed.set(true));
         return store.saveFirstState(node.groupId(), part.name(), content).onErrorResume(error -> {
             Throwable cause = Exceptions.unwrap(error);
             String failure = "could not save the first state of " + part.description();

@@ -73,8 +73,7 @@ final class Rewind {
 
     private Mono<SnapshotMetadata> save() {
         try {
-            ReplicatedState.Captured captured =
-                    state.capture(node.groupId()).limited(node.settings().isSelfManaged());
+            ReplicatedState.Captured captured = state.capture(node.groupId()).limited();
             return node.services()
                     .snapshots()
                     .save(captured.metadata(), captured.content())

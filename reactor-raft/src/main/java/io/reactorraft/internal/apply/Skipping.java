@@ -204,7 +204,7 @@ final class Skipping {
                 applier.listener().undid(skipped, false);
             }
             rewind(skipped);
-        } else { // a member up to release 0.2 takes part, which goes on from the state as it is
+        } else { // a SKIP, which releases up to 0.7 could write, continues with the state as it is
             applier.goOnAfter(search.poison());
         }
     }

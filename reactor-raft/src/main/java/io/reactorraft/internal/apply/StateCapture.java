@@ -57,7 +57,7 @@ public final class StateCapture {
 
     private ReplicatedState.Captured whole() {
         state.effects().forgetBefore(node.services().log().view(node.groupId()).firstIndex());
-        return state.capture(node.groupId()).limited(node.settings().isSelfManaged());
+        return state.capture(node.groupId()).limited();
     }
 
     /** A snapshot without content. It says that the store has the state up to its index. */

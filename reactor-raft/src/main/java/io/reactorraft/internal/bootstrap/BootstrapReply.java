@@ -61,12 +61,9 @@ record BootstrapReply(
         return new BootstrapReply(name, null, isOfAGroup ? refusal : null, trouble);
     }
 
-    /** Whether there is a group to join. A restored directory needs a group that lists its members, unless the group runs 0.1. */
+    /** Whether there is a group to join. A restored directory needs a group that lists its members. */
     boolean hasGroupFor(Beginning own) {
-        return hasGroup()
-                && (!own.hasState()
-                        || (reply != null
-                                && (!reply.hasBeginning() || beginning().getFoundersCount() > 0)));
+        return hasGroup() && (!own.hasState() || (reply != null && beginning().getFoundersCount() > 0));
     }
 
     /**

@@ -159,7 +159,7 @@ public final class NodeRecovery {
     }
 
     /**
-     * Whether this directory is as {@link Founding} left it. Commit release 0.1 had a majority of such members elect a leader. One
+     * Whether this directory is as {@link Founding} left it. Release 0.1 had a majority of such members elect a leader. One
      * that has voted then goes on as it began.
      */
     private boolean isAsRestored() {

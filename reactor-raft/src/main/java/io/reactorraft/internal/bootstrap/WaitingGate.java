@@ -26,7 +26,6 @@ final class WaitingGate implements Transport.Receiver {
     private final Standing standing;
     private final Runnable bootstrapped;
     private volatile boolean hasFound;
-    private volatile boolean hasHeardAMessage;
 
     /**
      * @param program what the node tells of its program and its priority, which spares its peers a question for each group
@@ -54,13 +53,7 @@ final class WaitingGate implements Transport.Receiver {
     }
 
     @Override
-    public void receive(Message message) {
-        if (!hasHeardAMessage) { // a writer of release 0.6 or before says nothing else. Once only, or each heartbeat
-            // would count
-            hasHeardAMessage = true;
-            bootstrapped.run();
-        }
-    }
+    public void receive(Message message) {}
 
     @Override
     public void unreachable(String peerId) {}

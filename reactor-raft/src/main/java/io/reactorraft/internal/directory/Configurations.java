@@ -146,16 +146,6 @@ public final class Configurations {
                 : roster.all();
     }
 
-    /**
-     * Whether this node is the only voter, by its very disk, and its log has never named the other one. Any thread.
-     *
-     * <p>Serves only against leaders of release 0.1: see {@code MessageFilter}.
-     */
-    public boolean isStranger(String id) {
-        Roster roster = members.roster();
-        return roster.hasNeverNamed(id) && isAlone(roster.confState()) && members.knowsItself();
-    }
-
     private boolean isAlone(ConfState confState) {
         return confState.getVotersCount() == 1
                 && confState.getVotersOutgoingCount() == 0

@@ -33,7 +33,7 @@ public final class Genesis {
 
     private Genesis() {}
 
-    /** Without disks, for a group that begins with a state. Commit release 0.1 founded every group so. */
+    /** Without disks, for a group that begins with a state. Release 0.1 founded every group so. */
     public static Entry entry(List<io.reactorraft.Member> members) {
         return entry(members.stream().map(MemberProtos::toProto).toList(), INDEX, List.of(), 0);
     }

@@ -13,7 +13,7 @@ public final class PeerVerdict {
 
     private PeerVerdict() {}
 
-    /** What the peer says of the group in its handshake; nothing, if it is of release 0.1. */
+    /** What the peer says of the group in its handshake; nothing, if the group does not run there. */
     public static Standing shownBy(Member peer, String groupId) {
         for (int i = 0; i < peer.getStandingsCount(); i++) {
             if (peer.getStandings(i).getGroupId().equals(groupId)) {

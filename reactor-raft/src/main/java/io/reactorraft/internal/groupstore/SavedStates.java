@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.reactorraft.internal.apply.Restoration;
 import io.reactorraft.internal.state.AppliedView;
-import io.reactorraft.internal.state.BufferLimits;
 import io.reactorraft.internal.state.ReplicatedState;
 import io.reactorraft.internal.threads.SerialQueue;
 import io.reactorraft.proto.BlobName;
@@ -12,11 +11,8 @@ import io.reactorraft.proto.GroupState;
 import io.reactorraft.proto.SnapshotMetadata;
 import io.reactorraft.proto.StoredState;
 import java.nio.ByteBuffer;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -37,12 +33,9 @@ public final class SavedStates {
     /** From this size on, an alarm warns that the state is approaching the limit. */
     static final int ALARM_BYTES = MAX_BYTES / 4 * 3;
 
-    private static final Logger LOG = LoggerFactory.getLogger(SavedStates.class);
-
     private final StoreContext context;
     private final Blobs blobs;
     private final SerialQueue applyThread;
-    private final AtomicBoolean hasWarned = new AtomicBoolean();
 
     SavedStates(StoreContext context, Blobs blobs, Consumer<Throwable> fatal) {
         this.context = context;
@@ -71,24 +64,11 @@ public final class SavedStates {
                     if (bytes.addAndGet(buffer.remaining()) > MAX_BYTES) {
                         throw new IllegalStateException("the state has more than " + (MAX_BYTES >> 20) + " MiB");
                     }
-                    warnIfNotPortable(buffer);
                     state.addBuffers(UnsafeByteOperations.unsafeWrap(buffer));
                 })
                 .map(state -> state.setMetadata(captured.metadata()).build().toByteString())
                 .subscribeOn(applyThread)
                 .publishOn(context.control());
-    }
-
-    /** Such a state is saved all the same, since the writes would otherwise be lost. */
-    private void warnIfNotPortable(ByteBuffer buffer) {
-        if (buffer.remaining() > BufferLimits.PORTABLE_BUFFER_BYTES && !hasWarned.getAndSet(true)) {
-            LOG.warn(
-                    "{} saves a state with a buffer of {} bytes. Releases up to 0.6 cannot start with a buffer above {}"
-                            + " MiB, so have snapshot() emit smaller buffers before a rollback",
-                    context.groupId(),
-                    buffer.remaining(),
-                    BufferLimits.PORTABLE_BUFFER_BYTES >> 20);
-        }
     }
 
     /**

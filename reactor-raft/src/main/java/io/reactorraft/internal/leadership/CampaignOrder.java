@@ -26,13 +26,9 @@ final class CampaignOrder {
         Map<String, Integer> priorities = new HashMap<>(own);
         for (PeerStatus peer : told) {
             Standing standing = peer.standing();
-            if (standing == null || !survivors.contains(peer.peerId())) {
-                continue;
+            if (standing != null) {
+                priorities.put(peer.peerId(), standing.getLeaderPriority());
             }
-            if (!standing.hasLeaderPriority()) { // members up to release 0.5 go by the ids
-                return survivors.stream().sorted().toList();
-            }
-            priorities.put(peer.peerId(), standing.getLeaderPriority());
         }
         return survivors.stream()
                 .sorted(Comparator.<String, Integer>comparing(id -> priorities.getOrDefault(id, 0))

@@ -5,7 +5,6 @@ import io.reactorraft.core.RawNode;
 import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.directory.MemberDirectory;
 import io.reactorraft.proto.Message;
-import io.reactorraft.proto.MessageType;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -41,7 +40,6 @@ public final class LostLeader {
     private final MemberDirectory members;
     private final NodeFitness health;
     private volatile long heardNanos;
-    private volatile boolean hasLongLease;
     private boolean silent;
     private long episode;
 
@@ -54,9 +52,7 @@ public final class LostLeader {
 
     /** A message came in. Any thread. */
     public void heard(Message message) {
-        if (message.getType() == MessageType.MSG_HEARTBEAT) {
-            hasLongLease = message.getHeartbeatRound() != 0 && message.getPromiseNanos() == 0;
-        }
+
         switch (message.getType()) {
             case MSG_APPEND, MSG_HEARTBEAT, MSG_SNAPSHOT -> heardNanos = node.nanoTime();
             default -> {}
@@ -96,9 +92,8 @@ public final class LostLeader {
     private void lost(RawNode core, String peerId, Duration waitARank) {
         Set<String> voters = members.roster().voters();
         boolean followed = core.role() == RaftRole.FOLLOWER && core.leaderId().equals(peerId);
-        // The lease of a leader of release 0.1 or 0.2 rests on it that nobody forgets it before an election
-        // timeout has passed.
-        if (!followed || hasLongLease || !voters.contains(node.settings().id()) || !health.mayVote()) {
+
+        if (!followed || !voters.contains(node.settings().id()) || !health.mayVote()) {
             return;
         }
         core.forgetLeader();

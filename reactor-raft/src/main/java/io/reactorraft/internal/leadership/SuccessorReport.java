@@ -28,7 +28,7 @@ final class SuccessorReport {
         this.timeoutNanos = timeoutNanos;
     }
 
-    /** Members up to release 0.5 count as having applied what they know to be committed. Those of 0.1 do not tell even that. */
+    /** A member omits its applied index if it has applied all that it knows to be committed. */
     synchronized void answered(Message answer, long caughtUpIndex, long nowNanos) {
         if (!wasFit || answer.getTerm() != term || isSilent(nowNanos)) {
             fitSinceNanos = nowNanos;
@@ -37,8 +37,7 @@ final class SuccessorReport {
         term = answer.getTerm();
         answeredNanos = nowNanos;
         committedIndex = answer.getKnownCommit();
-        long untold = committedIndex == 0 ? Long.MAX_VALUE : committedIndex;
-        appliedIndex = answer.hasAppliedIndex() ? answer.getAppliedIndex() : untold;
+        appliedIndex = answer.hasAppliedIndex() ? answer.getAppliedIndex() : committedIndex;
         fitness = answer.getFitness();
         isGone = false;
         wasFit = obstacle(caughtUpIndex) == null;

@@ -7,8 +7,7 @@
  * in {@code server/docs/internals/elections.md}.
  *
  * <p>When the leader's process is gone, {@code LostLeader} lets the followers campaign in their {@code CampaignOrder}.
- * Beside a member of release 0.5 or before, the ids decide that order. When all voters have just started,
- * {@code FirstElection} lets the first in that order campaign at once.
+ * When all voters have just started, {@code FirstElection} lets the first in that order campaign at once.
  *
  * <p><b>Threads.</b> The loop decides. Subscribers are signalled on the signal thread.
  *

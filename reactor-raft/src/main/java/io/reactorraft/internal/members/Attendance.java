@@ -11,18 +11,13 @@ import io.reactorraft.internal.members.VoterSelection.Candidate;
 import io.reactorraft.internal.members.VoterSelection.Health;
 import io.reactorraft.internal.peers.GoneMembers;
 import io.reactorraft.internal.peers.PeerWatch;
-import io.reactorraft.internal.proposal.KnownRules;
 import io.reactorraft.proto.Member.Stage;
-import io.reactorraft.proto.Standing;
-import io.reactorraft.spi.PeerStatus;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 
 /**
  * Tracks the health of the members of a self-managing group, on their leader. Silence counts only while this leader was
@@ -87,7 +82,6 @@ final class Attendance {
     private List<Candidate> assess(RawNode core, boolean needsState) {
         Map<String, io.reactorraft.proto.Member> logged = directory.roster().members();
         Map<String, PeerProgress> progress = core.progress();
-        Set<String> tieBreakers = tieBreakers();
         List<Candidate> all = new ArrayList<>();
         for (Member member : directory.all()) {
             String id = member.id();
@@ -103,25 +97,9 @@ final class Attendance {
                     member.tags().getOrDefault(ZONE, ""),
                     !member.learner(),
                     Objects.requireNonNull(logged.get(id)).getStage(),
-                    id.equals(selfId) ? Health.CAUGHT_UP : health(member, keepsUp),
-                    tieBreakers.contains(id)));
+                    id.equals(selfId) ? Health.CAUGHT_UP : health(member, keepsUp)));
         }
         return all;
-    }
-
-    /** A member of release 0.5 cannot go on alone, so a second vote would gain the group nothing. */
-    private Set<String> tieBreakers() {
-        if (!node.lease().breaksTies()) {
-            return Set.of();
-        }
-        Set<String> ids = new HashSet<>(Set.of(selfId));
-        for (PeerStatus peer : node.peerStatuses()) {
-            Standing standing = peer.standing();
-            if (standing != null && standing.getRuntimeVersion() >= KnownRules.BREAKS_TIES) {
-                ids.add(peer.peerId());
-            }
-        }
-        return ids;
     }
 
     private Health health(Member member, boolean keepsUp) {

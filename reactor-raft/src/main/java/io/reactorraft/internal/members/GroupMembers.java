@@ -115,10 +115,8 @@ public final class GroupMembers {
             return Mono.error(new IllegalStateException("'" + settings.id() + "' belongs to no group itself"));
         }
         String onlyForItsKind = settings.self().tags().get(EXCLUSIVE);
-        if (joins
-                && onlyForItsKind != null
-                && request.getKnowsExclusive()
-                && !request.getMembers(0).containsTags(EXCLUSIVE)) {
+        if (joins && onlyForItsKind != null && !request.getMembers(0).containsTags(EXCLUSIVE)) {
+
             return Mono.error(RaftException.Rejected.membership(MembershipRefusal.REFUSED, onlyForItsKind));
         }
         if (joins && !request.getRelayed()) {

@@ -332,13 +332,13 @@ final class MembershipClient implements Membership {
                 && known.getAddressesList().equals(asking.getAddressesList());
     }
 
-    /** It has to be the member that asks, with the same disk. Members of release 0.1 do not tell their disk. */
+    /** It has to be the member that asks, with the same disk. */
     private static Mono<Void> checkWhoAnswers(ForwardReply reply, io.reactorraft.proto.Member asking) {
         io.reactorraft.proto.Member said = reply.getMembers().getMembers(0);
         if (!said.getId().equals(asking.getId())) {
             return Mono.error(unreachable(asking, "'" + said.getId() + "' answers there"));
         }
-        return said.getDataId().isEmpty() || said.getDataId().equals(asking.getDataId())
+        return said.getDataId().equals(asking.getDataId())
                 ? Mono.empty()
                 : Mono.error(unreachable(asking, "another process of that id answers there, with another disk"));
     }

@@ -228,7 +228,7 @@ public final class TargetMembers {
 
     /**
      * Whether a repeated request would undo what others have asked for since its first attempt. Removals and replacements name a disk
-     * instead. Requests from before release 0.1 may not say which target they were made on, and are carried out.
+     * instead, and no target.
      */
     static boolean isOvertaken(Roster roster, MemberRequest request) {
         boolean said = request.hasTargetBefore() || request.getKind() == MemberRequest.Kind.RECONCILE;

@@ -6,6 +6,7 @@ import io.reactorraft.core.RaftRole;
 import io.reactorraft.core.RawNode;
 import io.reactorraft.core.Status.PeerProgress;
 import io.reactorraft.core.StepOutcome;
+import io.reactorraft.internal.context.GroupLease;
 import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.context.NodeSettings;
 import io.reactorraft.internal.directory.MemberDirectory;
@@ -53,6 +54,7 @@ final class VoterReconciler implements MemberChanges {
     private static final int FAREWELL_TICKS = 3;
 
     private final NodeSettings settings;
+    private final GroupLease lease;
     private final MemberDirectory directory;
     private final PeerWatch peers;
     private final PlannedStop plannedStop;
@@ -73,6 +75,7 @@ final class VoterReconciler implements MemberChanges {
             PlannedStop plannedStop,
             LeadershipHandover handover) {
         this.handover = handover;
+        this.lease = node.lease();
         this.settings = node.settings();
         this.directory = directory;
         this.peers = peers;
@@ -152,7 +155,8 @@ final class VoterReconciler implements MemberChanges {
             changeMembers(core, roster, members);
             return true;
         }
-        Set<String> voters = new TreeSet<>(VoterSelection.voters(members, settings.id(), settings.maxVoters()));
+        Set<String> voters =
+                new TreeSet<>(VoterSelection.voters(members, settings.id(), settings.maxVoters(), lease.breaksTies()));
         Set<String> current = holdersOfLatestChange(core);
         List<String> successors = successors(members, voters, current);
         String nominee = handover.nominee(core);

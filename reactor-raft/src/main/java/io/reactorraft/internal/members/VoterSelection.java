@@ -18,7 +18,7 @@ import java.util.stream.Stream;
  * <ul>
  *   <li>Five staying members or more have five voters, three or four have three, and fewer have one. Silent members count, so silence
  *       never shrinks a majority. Members that leave or are gone do not count.
- *   <li>Two members have two voters if both can break a tie, which needs a store.
+ *   <li>Two members have two voters if the group has a store that breaks their tie.
  *   <li>Only a learner that has caught up gets a vote. While there are too few, the group has the next smaller odd number of voters.
  *   <li>Voters keep their votes, unless they are silent, or another choice spreads the votes more evenly over the zones.
  *   <li>The leader always keeps its vote. A leader that leaves votes beside its successors, and the next leader takes that vote away.
@@ -48,31 +48,32 @@ final class VoterSelection {
      * A member, as the leader sees it.
      *
      * @param zone empty if the member names none; all such members share a zone
-     * @param breaksTies whether it could go on alone as one of two voters
      */
-    record Candidate(String id, String zone, boolean votes, Stage stage, Health health, boolean breaksTies) {}
+    record Candidate(String id, String zone, boolean votes, Stage stage, Health health) {}
 
     private final List<Candidate> members;
     private final Candidate leader;
     private final int maxVoters;
+    private final boolean breaksTies;
 
-    private VoterSelection(List<Candidate> members, String leaderId, int maxVoters) {
+    private VoterSelection(List<Candidate> members, String leaderId, int maxVoters, boolean breaksTies) {
         this.members = members;
         this.leader = members.stream()
                 .filter(member -> member.id().equals(leaderId))
                 .findFirst()
                 .orElseThrow();
         this.maxVoters = maxVoters;
+        this.breaksTies = breaksTies;
     }
 
     /** The ids of the members that are to vote, in order. */
-    static Set<String> voters(List<Candidate> members, String leaderId, int maxVoters) {
+    static Set<String> voters(List<Candidate> members, String leaderId, int maxVoters, boolean breaksTies) {
         List<Candidate> present = members.stream().filter(Candidate::votes).toList();
         Set<String> unchanged = ids(present.stream());
         if (!doMostAnswer(present)) {
             return unchanged; // no change could be committed
         }
-        VoterSelection seats = new VoterSelection(members, leaderId, maxVoters);
+        VoterSelection seats = new VoterSelection(members, leaderId, maxVoters, breaksTies);
         // A quiet voter is no reason for a change. But a change that is made anyway does not rely on that voter.
         return seats.deal(Health.QUIET).equals(unchanged) ? unchanged : seats.deal(Health.BEHIND);
     }
@@ -83,7 +84,7 @@ final class VoterSelection {
                 .filter(member -> member.stage() == Stage.STAYS && member.health() != Health.GONE)
                 .toList();
         List<Candidate> ranked = rank(staying, fit);
-        if (ranked.size() == 2 && ranked.stream().allMatch(Candidate::breaksTies) && doMostAnswer(ranked)) {
+        if (ranked.size() == 2 && breaksTies && doMostAnswer(ranked)) {
             return ids(Stream.concat(ranked.stream(), Stream.of(leader)));
         }
         for (int seats = ranked.size() - 1 + ranked.size() % 2; seats > 0; seats -= 2) {

@@ -1,7 +1,5 @@
 package io.reactorraft.internal.node;
 
-import io.reactorraft.RaftStatus;
-import io.reactorraft.internal.directory.Configurations;
 import io.reactorraft.internal.directory.Genesis;
 import io.reactorraft.internal.leadership.LeadershipHandover;
 import io.reactorraft.internal.leadership.NodeFitness;
@@ -16,7 +14,6 @@ final class MessageFilter {
     private final NodeFitness health;
     private final LeadershipHandover handover;
     private final PeerWatch peers;
-    private final Configurations configurations;
 
     MessageFilter(NodeComponents<?, ?> parts) {
         this.selfId = parts.node().settings().id();
@@ -24,7 +21,6 @@ final class MessageFilter {
         this.health = parts.health();
         this.handover = parts.handover();
         this.peers = parts.peers();
-        this.configurations = parts.configurations();
     }
 
     /** Whether a peer's message may come in. Any thread. */
@@ -32,7 +28,6 @@ final class MessageFilter {
         return switch (message.getType()) {
             case MSG_TIMEOUT_NOW -> health.mayCampaign(); // an unfit node does not campaign, whoever asks it to
             case MSG_VOTE, MSG_PRE_VOTE -> mayVote();
-            case MSG_APPEND, MSG_HEARTBEAT, MSG_SNAPSHOT -> isOfThisGroup(message.getFrom());
             default -> true;
         };
     }
@@ -44,21 +39,6 @@ final class MessageFilter {
     private boolean mayVote() {
         long last = status.latest().lastIndex();
         return last > Genesis.INDEX || (last == Genesis.INDEX && !peers.isRefused());
-    }
-
-    /**
-     * Nobody becomes a member, let alone the leader, without the only voter. So a leader that the only voter has never heard of
-     * belongs to another group of the same name. This serves leaders of release 0.1: later ones show their group in the
-     * handshake.
-     */
-    private boolean isOfThisGroup(String leaderId) {
-        RaftStatus now = status.latest();
-        boolean knowsAll = now.leadership().leading() || now.appliedIndex() == now.lastIndex();
-        boolean isStranger = knowsAll && now.lastIndex() > Genesis.INDEX && configurations.isStranger(leaderId);
-        if (isStranger) {
-            peers.claimedBy(leaderId);
-        }
-        return !isStranger;
     }
 
     /**

@@ -103,7 +103,6 @@ final class PeerSurvey implements RunLoop.Turn {
         Roster roster = parts.directory().roster();
         parts.clock().update(status.peers(), roster.voters(), core.role() == RaftRole.LEADER);
         parts.proposals().entryLimit().update(roster.members().keySet(), told);
-        parts.proposals().survey();
         parts.peers().listen(core, told);
         parts.handover().successors().listen(told);
         status.raiseOfFollowers(core.role() == RaftRole.LEADER ? laggingFollowers(core) : List.of());

@@ -69,11 +69,6 @@ final class OtherGroups {
         note(peerId, false);
     }
 
-    /** The peer, of release 0.1, leads a group that takes this node for a member. */
-    void claimedBy(String peerId) {
-        note(peerId, true);
-    }
-
     private void note(String id, boolean claims) {
         if (met.size() < MAX_SEEN || met.containsKey(id)) {
             met.merge(

@@ -291,12 +291,6 @@ public final class PeerWatch {
         node.loop().post(core -> refusals.refused(peerId, refusal));
     }
 
-    /** A leader of release 0.1, of another group, takes this node for one of its members. Any thread. */
-    public void claimedBy(String leaderId) {
-        otherGroups.claimedBy(leaderId);
-        node.loop().wake();
-    }
-
     /** Whether this node must end. */
     public Departure departure() {
         return departure;

@@ -18,8 +18,7 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>A leader that leads this node outweighs all refusals: a peer that lags may refuse a member that was just added.
  *   <li>A node that is no member by its own log ends if anybody refuses it.
- *   <li>A member ends if a peer refuses it that has read at least as much of the log, or if most of the other voters do. Only peers of
- *       release 0.1 refuse a member that has read more than they have.
+ *   <li>A member ends if a peer refuses it that has read at least as much of the log, or if most of the other voters do.
  *   <li>A refusal that does not say how much of the log its sender has read ends nobody.
  * </ul>
  *

@@ -36,7 +36,7 @@ final class EarlyCommands {
         if (lacks(part) && (leads || !rules.knows(leaderId, part))) { // or the leader checks
             return true;
         }
-        return awaitedVersion(drafts) > 0 && (leads || !rules.holdsCommands(leaderId));
+        return leads && awaitedVersion(drafts) > 0;
     }
 
     private boolean lacks(String part) {
@@ -76,23 +76,17 @@ final class EarlyCommands {
     }
 
     /** What the proposal is told once it has waited for too long. */
-    RaftException.Overloaded refusal(List<Payload> drafts, String leaderId) {
+    RaftException.Overloaded refusal(List<Payload> drafts) {
         String part = drafts.get(0).getPart();
         int version = awaitedVersion(drafts);
         if (version == 0) {
             return refusalWithout(part);
         }
         List<String> lacking = rules.knowNoLater(part, version - 1);
-        String why;
-        if (!lacking.isEmpty()) {
-            why = "These members do not know that version, or cannot be reached: " + String.join(", ", lacking)
-                    + ". Try again once they run the present program, or remove those that are gone";
-        } else if (leaderId.equals(node.settings().id()) || rules.holdsCommands(leaderId)) {
-            why = "All members know that version; try again shortly";
-        } else {
-            why = "The leader " + leaderId + " runs a release of Reactor Raft that raises no version for a command."
-                    + " Try again once it is upgraded";
-        }
+        String why = lacking.isEmpty()
+                ? "All members know that version; try again shortly"
+                : "These members do not know that version, or cannot be reached: " + String.join(", ", lacking)
+                        + ". Try again once they run the present program, or remove those that are gone";
         return new RaftException.Overloaded(
                 "the command needs version " + version + " of " + Machine.describe(part)
                         + ", and the group follows version " + KnownRules.inForce(applied.get(), part) + ". " + why,

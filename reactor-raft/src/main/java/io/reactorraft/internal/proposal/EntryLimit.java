@@ -37,7 +37,7 @@ public final class EntryLimit {
         this.holder = settings.id();
     }
 
-    /** Takes in the limits that the members tell. Members of release 0.1 tell none. */
+    /** Takes in the limits that the members tell. A member that is still starting tells none. */
     public void update(Set<String> members, Collection<PeerStatus> peers) {
         for (PeerStatus peer : peers) {
             Standing standing = peer.standing();

@@ -6,7 +6,6 @@ import io.reactorraft.internal.directory.MemberDirectory;
 import io.reactorraft.internal.state.AppliedView;
 import io.reactorraft.proto.Standing;
 import io.reactorraft.proto.StateMachineKind;
-import io.reactorraft.replicated.RuntimeState;
 import io.reactorraft.spi.PeerStatus;
 import java.util.HashMap;
 import java.util.Map;
@@ -100,20 +99,11 @@ final class FirstCommands {
         if (said == null) { // nothing was heard of it since this node started
             return !peer.reachable() || peer.standing() != null;
         }
-        return switch (said) {
-            case STATE_MACHINE_PRESENT -> false;
-            case STATE_MACHINE_NOT_SAID -> applied.get().program().isFirst();
-            case STATE_MACHINE_NONE, UNRECOGNIZED -> true;
-        };
+        return said == StateMachineKind.STATE_MACHINE_NONE;
     }
 
     private static StateMachineKind says(@Nullable PeerStatus peer) {
         Standing standing = peer == null ? null : peer.standing();
-        if (standing == null) {
-            return StateMachineKind.STATE_MACHINE_NOT_SAID;
-        }
-        return standing.getRulesVersion() > RuntimeState.FIRST_RULES // nobody who only elects a leader knows later ones
-                ? StateMachineKind.STATE_MACHINE_PRESENT
-                : standing.getStateMachine();
+        return standing == null ? StateMachineKind.STATE_MACHINE_NOT_SAID : standing.getStateMachine();
     }
 }

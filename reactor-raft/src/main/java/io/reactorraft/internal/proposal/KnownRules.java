@@ -11,7 +11,6 @@ import io.reactorraft.proto.Standing;
 import io.reactorraft.replicated.RuntimeState;
 import io.reactorraft.spi.PeerStatus;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,19 +29,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class KnownRules {
 
-    /** The version of this library's own rules since which members know entries of the kind {@code TIME}. */
-    public static final int SETS_TIME_BACK = 1;
-
-    /** The same for entries of the kind {@code UNDO}, and for commands whose effect stands without a result. */
-    static final int UNDOES = 2;
-
-    /** The version since which a store breaks the tie between two voters. */
-    public static final int BREAKS_TIES = 3;
-
-    /** The version since which members try reading commands for others, and a leader holds a command until its version is in force. */
-    static final int GUARDS_COMMANDS = 4;
-
-    public static final int LATEST = GUARDS_COMMANDS;
+    /** Release 0.7 uses undo, the tie-break and the checks of a rollout only beside members that tell this number. */
+    private static final int RUNTIME_VERSION = 4;
 
     private final NodeContext node;
     private final MemberDirectory members;
@@ -59,7 +47,7 @@ public final class KnownRules {
     public static Standing.Builder describe(Program program) {
         return Standing.newBuilder()
                 .setRulesVersion(program.knownRules())
-                .setRuntimeVersion(LATEST)
+                .setRuntimeVersion(RUNTIME_VERSION)
                 .setStateMachine(program.kind())
                 .addAllParts(program.parts())
                 .putAllShapes(program.shapes());
@@ -88,7 +76,7 @@ public final class KnownRules {
         }
         Program program = applied.get().program();
         int first = inForce == 0 ? program.firstVersions().getOrDefault(part, 0) : 0;
-        int ifUntold = first > wanted && hasWaitedForProbes() && allKnewAtBootstrap(part, first) ? first : 0;
+        int ifUntold = first > 1 && hasWaitedForProbes() && allKnewAtBootstrap(part, first) ? first : 0;
         int known = Math.min(program.latest(part), leastOfOthers(each -> latest(part, each), id -> ifUntold));
         int aim = first <= known ? Math.max(first, wanted) : wanted;
         // A version below the needed one would end the rollback, and the command would still be refused.
@@ -101,7 +89,7 @@ public final class KnownRules {
         AppliedView now = applied.get();
         for (Part part : now.program().parts()) {
             String name = part.getName();
-            if (inForce(now, name) == 0 && now.program().firstVersions().getOrDefault(name, 0) > wanted(name)) {
+            if (inForce(now, name) == 0 && now.program().firstVersions().getOrDefault(name, 0) > 1) {
                 return true;
             }
         }
@@ -206,36 +194,6 @@ public final class KnownRules {
     /** Whether this member has said that it knows the part. */
     boolean knows(String memberId, String part) {
         return told(standing -> latest(part, standing)).getOrDefault(memberId, 0) > 0;
-    }
-
-    /** Whether this member has said that, as the leader, it holds a command until its version is in force. Others discard the number. */
-    boolean holdsCommands(String memberId) {
-        return told(Standing::getRuntimeVersion).getOrDefault(memberId, 0) >= GUARDS_COMMANDS;
-    }
-
-    /** Whether every member knows {@code TIME} entries. A member of release 0.1 would halt in front of them. */
-    boolean setsTimeBack() {
-        return leastOfOthers(Standing::getRuntimeVersion, id -> 0) >= SETS_TIME_BACK;
-    }
-
-    /** Whether every member knows commands whose effect stands without a result. Others would halt in front of them. */
-    boolean letsCommandsStand() {
-        return leastOfOthers(Standing::getRuntimeVersion, id -> 0) >= UNDOES;
-    }
-
-    /**
-     * Whether every member knows {@code UNDO}. Nobody can ask a member that is away, so what the group noted counts for it: it has parts,
-     * or takes commands, only since all members knew these rules. A member that the operator names as absent may have applied the
-     * entry, and needs the {@code UNDO} in any case. If its release is too old for that, it halts until it is upgraded.
-     */
-    boolean undoes(Collection<String> namedAbsent) {
-        boolean wasAgreed = applied.get().takesCommands()
-                || applied.get().parts().values().stream().anyMatch(version -> version > 0);
-        ToIntFunction<Standing> said =
-                standing -> wasAgreed && standing.getRole().isEmpty()
-                        ? UNDOES
-                        : standing.getRuntimeVersion(); // without a role it still starts
-        return leastOfOthers(said, id -> wasAgreed || namedAbsent.contains(id) ? UNDOES : 0) >= UNDOES;
     }
 
     /** What the members say that can be reached. */

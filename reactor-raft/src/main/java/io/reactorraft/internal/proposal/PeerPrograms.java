@@ -32,13 +32,9 @@ final class PeerPrograms {
 
     /** The versions of a program's state machines, and the shapes of their codecs, by the name of the part. */
     record Release(Map<String, Integer> versions, Map<String, Long> shapes) {
-        /** Of a member that cannot be asked to read commands. */
-        static final Release NOT_TO_BE_ASKED = new Release(Map.of(), Map.of());
 
         static Release of(Standing said) {
-            if (said.getRuntimeVersion() < KnownRules.GUARDS_COMMANDS) {
-                return NOT_TO_BE_ASKED;
-            }
+
             Map<String, Integer> versions = new HashMap<>();
             if (said.getStateMachine() == StateMachineKind.STATE_MACHINE_PRESENT) {
                 versions.put("", said.getRulesVersion());
@@ -160,9 +156,9 @@ final class PeerPrograms {
         }
     }
 
-    /** A member that still reads its disk tells neither a role nor its program. */
+    /** A member that still reads its disk does not tell its program. */
     private static @Nullable Release releaseOf(Standing said) {
-        return said.getRole().isEmpty() && said.getRuntimeVersion() == 0 ? null : Release.of(said);
+        return said.getStateMachine() == StateMachineKind.STATE_MACHINE_NOT_SAID ? null : Release.of(said);
     }
 
     /** All other members. */

@@ -84,7 +84,7 @@ public final class PendingProposals<R> implements RunLoop.Turn {
         this.outgoing = new OutgoingProposals<>(node, forwarding, this::park);
         this.entryLimit = new EntryLimit(node.settings(), node.services());
         KnownRules rules = new KnownRules(node, members, applier::view);
-        this.admission = new ProposalAdmission(node, members, applier, budget, entryLimit, rules);
+        this.admission = new ProposalAdmission(node, members, applier, budget, entryLimit);
         this.earlyCommands = new EarlyCommands(node, applier::view, rules);
         this.guard = new CommandGuard<>(node, members, applier, incoming);
         this.appended = applier.appended();
@@ -243,11 +243,6 @@ public final class PendingProposals<R> implements RunLoop.Turn {
         }
     }
 
-    /** Takes in which rules the members say they know. Loop only. */
-    public void survey() {
-        admission.survey();
-    }
-
     private void append(RawNode core, List<PendingProposal<R>> batch, List<ByteString> entries) {
         if (core.propose(entries) != StepOutcome.TAKEN) {
             RaftException busy = budget.overloaded(
@@ -276,7 +271,7 @@ public final class PendingProposals<R> implements RunLoop.Turn {
 
     /** It is tried again at the next tick, unless the group has been without its part or its version for too long. */
     private void awaitRules(PendingProposal<R> proposal, String leaderId) {
-        parkOr(proposal, () -> earlyCommands.refusal(proposal.drafts(), leaderId));
+        parkOr(proposal, () -> earlyCommands.refusal(proposal.drafts()));
     }
 
     private void passOn(PendingProposal<R> proposal, String leaderId) {

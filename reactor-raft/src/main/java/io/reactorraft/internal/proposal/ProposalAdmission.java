@@ -11,16 +11,14 @@ import io.reactorraft.proto.Payload;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Decides whether a proposal may be appended or forwarded, and adapts its entries to the rules that all members know. Loop only. */
+/** Decides whether a proposal may be appended or forwarded, and completes its entries. Loop only. */
 final class ProposalAdmission {
     private final NodeContext node;
     private final Applier<?, ?> applier;
     private final ProposalBudget budget;
     private final EntryLimit entryLimit;
-    private final KnownRules rules;
     private final SkipCheck skips;
     private final FirstCommands firstCommands;
-    private boolean letsCommandsStand;
     private @Nullable ApplierHalt halt;
     private ApplierHalt.@Nullable WayBack wayBack;
     private long haltedNanos;
@@ -30,23 +28,17 @@ final class ProposalAdmission {
             MemberDirectory members,
             Applier<?, ?> applier,
             ProposalBudget budget,
-            EntryLimit entryLimit,
-            KnownRules rules) {
+            EntryLimit entryLimit) {
         this.node = node;
         this.applier = applier;
         this.budget = budget;
         this.entryLimit = entryLimit;
-        this.rules = rules;
         this.skips = new SkipCheck(node, members);
         this.firstCommands = new FirstCommands(node, members, applier::view);
     }
 
     void tick() {
         firstCommands.listen();
-    }
-
-    void survey() {
-        letsCommandsStand = rules.letsCommandsStand();
     }
 
     boolean isHalted() {
@@ -103,29 +95,23 @@ final class ProposalAdmission {
 
     private @Nullable RaftException objectionToSkip(Payload skip) {
         RaftException objection = skips.objection(skip, halt, node.nanoTime() - haltedNanos);
-        return objection != null || wayBack == null || !rules.undoes(skip.getAbsentList())
-                ? objection
-                : skips.objectionToUndo(skip, wayBack);
+        return objection != null || wayBack == null ? objection : skips.objectionToUndo(skip, wayBack);
     }
 
     @Nullable
     RaftException tooEarly(Payload first, String leaderId) {
-        return switch (first.getKind()) {
-            case COMMAND -> firstCommands.objection(leaderId);
-            case SKIP -> skips.objectionToForwarding(first, leaderId);
-            default -> null;
-        };
+        return first.getKind() == Payload.Kind.COMMAND ? firstCommands.objection(leaderId) : null;
     }
 
     Payload completed(Payload proposed) {
         Payload draft = proposed;
-        if (proposed.getKind() == Payload.Kind.SKIP && rules.undoes(proposed.getAbsentList())) {
+        if (proposed.getKind() == Payload.Kind.SKIP) {
             draft = proposed.toBuilder()
                     .setKind(Payload.Kind.UNDO)
                     .clearHalted()
                     .addAllHalted(skips.halted(proposed.getSkippedIndex()))
                     .build();
-        } else if (proposed.getSessionId() > 0 && letsCommandsStand) {
+        } else if (proposed.getSessionId() > 0) {
             draft = proposed.toBuilder().setStands(true).build();
         }
         return draft;

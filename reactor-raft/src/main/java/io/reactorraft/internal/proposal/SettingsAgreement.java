@@ -74,12 +74,12 @@ public final class SettingsAgreement {
                     .setRulesVersion(version)
                     .setBody(own.toProto().toByteString())
                     .build());
-        } else if (!awaitsOthers && !shared.takesCommands() && commands.isSaidByAll() && rules.letsCommandsStand()) {
+        } else if (!awaitsOthers && !shared.takesCommands() && commands.isSaidByAll()) {
             propose(Payload.newBuilder()
                     .setKind(Payload.Kind.SETTING)
                     .setBody(SharedSettings.allowingCommands().toByteString())
                     .build());
-        } else if (clock.isLogToBeSetBack() && rules.setsTimeBack()) {
+        } else if (clock.isLogToBeSetBack()) {
             propose(Payload.newBuilder().setKind(Payload.Kind.TIME).build());
         } else if (!awaitsOthers) {
             beginParts();

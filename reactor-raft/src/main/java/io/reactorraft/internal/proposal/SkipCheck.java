@@ -33,7 +33,7 @@ final class SkipCheck {
         /** It has yet to reach the entry, or to say so. */
         BEFORE,
         AWAY,
-        /** It has halted earlier, or its release or the transport does not tell where members halt. */
+        /** It has halted earlier, or the transport does not tell where members halt. */
         NO_OBJECTION
     }
 
@@ -69,16 +69,6 @@ final class SkipCheck {
         boolean mayHandOver = members.roster().voters().size() > 1
                 && haltedForNanos < node.config().electionTimeout().toNanos();
         return mayHandOver ? notYet("the leader " + id + " has just halted, and another one may take over") : null;
-    }
-
-    /** Why the skip must not be handed to this leader; null if it may. Leaders up to release 0.3 ignore voters that are away. */
-    @Nullable
-    RaftException objectionToForwarding(Payload skip, String leaderId) {
-        Standing leader = standing(node.peerStatusesById().get(leaderId));
-        if (leader == null || leader.hasHaltedIndex()) {
-            return null;
-        }
-        return objectionOfVoters(skip, positions(skip.getSkippedIndex()));
     }
 
     /** Why an {@code UNDO} would halt a voter for good; null if it would not. */
@@ -169,7 +159,7 @@ final class SkipCheck {
         if (standing == null) {
             return tellsStandings ? Position.BEFORE : Position.NO_OBJECTION;
         }
-        if (standing.getRole().isEmpty() || (standing.hasHaltedIndex() && standing.getHaltedIndex() == 0)) {
+        if (standing.getRole().isEmpty() || standing.getHaltedIndex() == 0) {
             return Position.BEFORE; // without a role it is still starting
         }
         return standing.getHaltedIndex() == index ? Position.HALTED : Position.NO_OBJECTION;

@@ -193,11 +193,7 @@ final class TrialReads {
 
     /** Takes in what the answer says of the member. Returns whether the answer counts. */
     private boolean heard(Contact contact, ForwardReply reply) {
-        if (reply.getOutcome() == ForwardReply.Outcome.REJECTED) {
-            // Only release 0.6 and earlier ones do not know the request. The handshake of that process is still to
-            // come.
-            contact.answered(Release.NOT_TO_BE_ASKED);
-        } else if (reply.getOutcome() != ForwardReply.Outcome.APPLIED) {
+        if (reply.getOutcome() != ForwardReply.Outcome.APPLIED) {
             passOver(contact, reply.getReason());
         } else if (reply.getMembers().getMembersList().stream()
                 .noneMatch(self -> self.getId().equals(contact.id))) {

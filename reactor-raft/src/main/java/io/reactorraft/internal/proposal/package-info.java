@@ -18,15 +18,13 @@
  * <p><b>The first command waits for all members.</b> A member without a state machine would skip the command, and later
  * take a snapshot without the command's effect. The group's first entry says whether all first members have a state
  * machine. Otherwise the leader refuses commands until every member says that it has a state machine. Then a
- * {@code SETTING} entry records that fact, and a member without a state machine halts at the next command. Members of
- * releases 0.1 and 0.2 say nothing. The leader assumes that they have a state machine, unless
- * {@code isFirstStateMachine()} returns true. See {@code FirstCommands}.
+ * {@code SETTING} entry records that fact, and a member without a state machine halts at the next command.
+ * See {@code FirstCommands}.
  *
  * <p><b>A skip waits for all voters.</b> A voter that has applied the entry may have acknowledged the write. So each
  * member tells its peers where it has halted, and whether it has a state from before that entry. The leader appends
  * {@code UNDO} once every voter has said so, except the voters that the operator has named. The entry lists the members
- * that had halted. Any other member that undoes the entry raises {@code WRITE_UNDONE}. Members of 0.3 and before do not
- * say where they halt. See {@code SkipCheck}.
+ * that had halted. Any other member that undoes the entry raises {@code WRITE_UNDONE}. See {@code SkipCheck}.
  */
 @NullMarked
 package io.reactorraft.internal.proposal;

@@ -20,8 +20,7 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p>A node sleeps only while all of that holds, and while it hears those hosts. A node that wakes takes the token from its list, which
- * wakes the others if no message of Raft has done so. A member that is down, has no host, or is of release 0.6 lists nothing, so its group
- * stays awake.
+ * wakes the others if no message of Raft has done so. A member that is down or has no host lists nothing, so its group stays awake.
  *
  * <p><b>Threads.</b> Loop only, but for the methods that say otherwise.
  */

@@ -11,17 +11,11 @@ import reactor.core.publisher.Flux;
  */
 public final class BufferLimits {
 
-    /** The largest buffer that releases up to 0.6 can store, read and receive. */
-    public static final int PORTABLE_BUFFER_BYTES = 16 << 20;
-
     private BufferLimits() {}
 
-    /**
-     * Limits the content of a snapshot that a member takes. A fixed member writes nothing that would prevent a rollback:
-     * its log keeps all writes if the snapshot fails. A member of a self-managing group never opens its files again.
-     */
-    public static Flux<ByteBuffer> ofSnapshot(Flux<ByteBuffer> content, boolean isSelfManaged) {
-        return limit(content, isSelfManaged ? SnapshotStore.MAX_BUFFER_BYTES : PORTABLE_BUFFER_BYTES);
+    /** Limits the content of a snapshot that a member takes. */
+    public static Flux<ByteBuffer> ofSnapshot(Flux<ByteBuffer> content) {
+        return limit(content, SnapshotStore.MAX_BUFFER_BYTES);
     }
 
     /** Limits what one state machine writes to a backup, so that a group can be founded with that backup. */

@@ -4,6 +4,7 @@ import io.reactorraft.Codec;
 import io.reactorraft.Committed;
 import io.reactorraft.RaftException;
 import io.reactorraft.StateMachine;
+import io.reactorraft.evolution.FirstStateMachine;
 import java.nio.ByteBuffer;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -12,7 +13,7 @@ import reactor.core.publisher.Mono;
  * The state machine of a node that only takes part in elections. It takes no commands. Once the group does, {@code EntryApplication}
  * halts in front of the first one.
  */
-public final class ElectionOnly implements StateMachine<Void, Void> {
+public final class ElectionOnly implements StateMachine<Void, Void>, FirstStateMachine {
 
     private static final Codec<Void> NOTHING = Codec.of(
             command -> {
@@ -55,11 +56,6 @@ public final class ElectionOnly implements StateMachine<Void, Void> {
     @Override
     public int version() {
         return 0;
-    }
-
-    @Override
-    public boolean isFirstStateMachine() {
-        return true;
     }
 
     @Override

@@ -47,7 +47,6 @@ public final class Machines<C, R> {
                 .toList();
         this.program = new Program(
                 application.stateVersion(),
-                application.isFirstStateMachine(),
                 known,
                 this.parts.values().stream()
                         .collect(Collectors.toUnmodifiableMap(PartState::name, PartState::firstVersion)),

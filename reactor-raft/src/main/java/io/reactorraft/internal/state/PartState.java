@@ -72,11 +72,6 @@ public final class PartState {
         return !(machine.state() instanceof ElectionOnly);
     }
 
-    /** See {@link StateMachine#isFirstStateMachine}. */
-    boolean isFirstStateMachine() {
-        return machine.state().isFirstStateMachine();
-    }
-
     /** The latest version of its rules that this program knows. */
     int knownVersion() {
         return knownVersion;
@@ -257,7 +252,7 @@ public final class PartState {
                                         StartRefusedException.Kind.DAMAGED,
                                         "the state machine cannot read the snapshot at index " + index
                                                 + ", which is empty like those of members without one. See"
-                                                + " StateMachine.isFirstStateMachine: " + error,
+                                                + " io.reactorraft.evolution.FirstStateMachine: " + error,
                                         error));
         };
     }

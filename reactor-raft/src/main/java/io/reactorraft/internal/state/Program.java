@@ -13,7 +13,6 @@ import java.util.function.ToIntFunction;
  * The state machines that this member was built with, as other members are told.
  *
  * @param stateVersion the latest version that the application's state machine knows; 0: there is none
- * @param isFirst see {@link StateMachine#isFirstStateMachine}
  * @param parts in the order of their names, each with the latest version that it knows
  * @param firstVersions see {@link StateMachine#firstVersion}; by the name of the part
  * @param wanted see {@link StateMachine#wantedVersion}; by the name of one of the parts, or the empty name for the application
@@ -23,7 +22,6 @@ import java.util.function.ToIntFunction;
  */
 public record Program(
         int stateVersion,
-        boolean isFirst,
         List<Part> parts,
         Map<String, Integer> firstVersions,
         ToIntFunction<String> wanted,

@@ -68,8 +68,8 @@ public final class ReplicatedState {
     public record Captured(SnapshotMetadata metadata, Flux<ByteBuffer> content, long logBytes) {
 
         /** The same snapshot, whose content fails at a buffer beyond {@link BufferLimits#ofSnapshot}. */
-        public Captured limited(boolean isSelfManaged) {
-            return new Captured(metadata, BufferLimits.ofSnapshot(content, isSelfManaged), logBytes);
+        public Captured limited() {
+            return new Captured(metadata, BufferLimits.ofSnapshot(content), logBytes);
         }
 
         /** Nobody is going to read the content. It calls the state machines, which may block. */

@@ -1,5 +1,6 @@
 package io.reactorraft.internal.state;
 
+import io.reactorraft.evolution.FirstStateMachine;
 import io.reactorraft.proto.GroupState;
 import io.reactorraft.proto.Part;
 import io.reactorraft.replicated.RuntimeState;
@@ -36,7 +37,9 @@ record SnapshotShare(Kind kind, int rules, int writer, boolean hadCommands) {
         Kind kind;
         if (group.getStateVersion() > 0 || hasBytes) {
             kind = Kind.BYTES;
-        } else if (group.hasHadCommands() ? !group.getHadCommands() : state.isFirstStateMachine()) {
+        } else if (group.hasHadCommands()
+                ? !group.getHadCommands()
+                : state.machine().state() instanceof FirstStateMachine) {
             kind = Kind.FIRST_STATE;
         } else {
             kind = group.getHadCommands() && state.isPresent() ? Kind.NOTHING : Kind.PERHAPS_EMPTY_STATE;

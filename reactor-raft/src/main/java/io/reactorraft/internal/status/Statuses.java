@@ -17,7 +17,19 @@ public final class Statuses {
 
     /** The status of a node that has not read its log yet, or searches for its group. */
     public static RaftStatus withoutLog(Leadership leadership, List<Alarm> alarms, long takenNanos) {
-        return new RaftStatus(leadership, 0, 0, 0, 0, List.of(), alarms, null, takenNanos);
+        return new RaftStatus(
+                leadership,
+                0,
+                0,
+                0,
+                0,
+                List.of(),
+                alarms,
+                null,
+                List.of(),
+                RaftStatus.Rules.UNKNOWN,
+                List.of(),
+                takenNanos);
     }
 
     /** The status of a node that has ended in the midst of something: it leads nobody any more, and follows nobody. */

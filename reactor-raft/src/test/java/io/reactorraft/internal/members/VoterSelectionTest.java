@@ -24,18 +24,17 @@ class VoterSelectionTest {
         assertThat(voters("A B C d")).isEqualTo("abc");
         assertThat(voters("A B C d e")).isEqualTo("abcde");
         assertThat(voters("A b c d e f g")).isEqualTo("abcde");
-        assertThat(VoterSelection.voters(members("A B C D E"), "a", 3)).containsExactly("a", "b", "c");
+        assertThat(VoterSelection.voters(members("A B C D E"), "a", 3, false)).containsExactly("a", "b", "c");
     }
 
     @Test
-    void twoMembersBothVoteIfBothCanBreakATie() {
-        assertThat(voters("A:ties b:ties")).isEqualTo("ab");
-        assertThat(voters("A:ties b")).isEqualTo("a");
-        assertThat(voters("A:ties b:ties:behind")).isEqualTo("a");
-        assertThat(voters("A:ties B:ties C:ties:gone")).isEqualTo("ab");
-        assertThat(voters("A:ties B:ties:leaves")).isEqualTo("a");
-        assertThat(voters("A:ties B:ties c:ties")).isEqualTo("abc");
-        assertThat(VoterSelection.voters(members("A:ties b:ties"), "a", 1)).containsExactly("a");
+    void twoMembersBothVoteIfAStoreBreaksTheirTie() {
+        assertThat(votersWithStore("A b")).isEqualTo("ab");
+        assertThat(votersWithStore("A b:behind")).isEqualTo("a");
+        assertThat(votersWithStore("A B C:gone")).isEqualTo("ab");
+        assertThat(votersWithStore("A B:leaves")).isEqualTo("a");
+        assertThat(votersWithStore("A B c")).isEqualTo("abc");
+        assertThat(VoterSelection.voters(members("A b"), "a", 1, true)).containsExactly("a");
     }
 
     @Test
@@ -107,21 +106,15 @@ class VoterSelectionTest {
                         random.nextInt(3) > 0 ? Stage.STAYS : Stage.forNumber(random.nextInt(1, 3)),
                         i == 0 || random.nextBoolean()
                                 ? Health.CAUGHT_UP
-                                : List.of(Health.values()).get(random.nextInt(5)),
-                        round % 2 == 0));
+                                : List.of(Health.values()).get(random.nextInt(5))));
             }
-            Set<String> chosen = VoterSelection.voters(before, "m0", 5);
+            Set<String> chosen = VoterSelection.voters(before, "m0", 5, round % 2 == 0);
             List<Candidate> after = before.stream()
-                    .map(was -> new Candidate(
-                            was.id(),
-                            was.zone(),
-                            chosen.contains(was.id()),
-                            was.stage(),
-                            was.health(),
-                            was.breaksTies()))
+                    .map(was ->
+                            new Candidate(was.id(), was.zone(), chosen.contains(was.id()), was.stage(), was.health()))
                     .toList();
 
-            assertThat(VoterSelection.voters(after, "m0", 5))
+            assertThat(VoterSelection.voters(after, "m0", 5, round % 2 == 0))
                     .as("%s", before)
                     .isEqualTo(chosen)
                     .contains("m0");
@@ -129,7 +122,11 @@ class VoterSelectionTest {
     }
 
     private static String voters(String members) {
-        return String.join("", VoterSelection.voters(members(members), "a", 5));
+        return String.join("", VoterSelection.voters(members(members), "a", 5, false));
+    }
+
+    private static String votersWithStore(String members) {
+        return String.join("", VoterSelection.voters(members(members), "a", 5, true));
     }
 
     private static List<Candidate> members(String text) {
@@ -141,12 +138,10 @@ class VoterSelectionTest {
         String zone = "";
         Stage stage = Stage.STAYS;
         Health health = Health.CAUGHT_UP;
-        boolean breaksTies = false;
         for (String word : List.of(words).subList(1, words.length)) {
             if (word.startsWith("@")) {
                 zone = word;
-            } else if (word.equals("TIES")) {
-                breaksTies = true;
+
             } else if (word.equals("LEAVES") || word.equals("STOPS")) {
                 stage = Stage.valueOf(word);
             } else {
@@ -154,11 +149,6 @@ class VoterSelectionTest {
             }
         }
         return new Candidate(
-                words[0].toLowerCase(Locale.ROOT),
-                zone,
-                Character.isUpperCase(text.charAt(0)),
-                stage,
-                health,
-                breaksTies);
+                words[0].toLowerCase(Locale.ROOT), zone, Character.isUpperCase(text.charAt(0)), stage, health);
     }
 }

@@ -34,7 +34,13 @@ class GroupClockTest {
             Long at = peers[i];
             Duration skew = at == null ? null : Duration.ofMillis(at - ownMillis);
             all.add(new Peer(
-                    member, true, null, null, new Peer.Contact(true, Instant.EPOCH, null, null, null, skew), null));
+                    member,
+                    true,
+                    null,
+                    null,
+                    new Peer.Contact(true, Instant.EPOCH, null, null, null, skew),
+                    null,
+                    null));
             voters.add(member.id());
         }
         clock.update(all, voters, true);

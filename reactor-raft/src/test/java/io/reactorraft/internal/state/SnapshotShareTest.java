@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.reactorraft.Codec;
 import io.reactorraft.Committed;
 import io.reactorraft.StateMachine;
+import io.reactorraft.evolution.FirstStateMachine;
 import io.reactorraft.proto.GroupState;
 import io.reactorraft.proto.Part;
 import java.nio.ByteBuffer;
@@ -17,7 +18,9 @@ import reactor.core.publisher.Mono;
 
 class SnapshotShareTest {
 
-    private record Idle(boolean isFirstStateMachine) implements StateMachine<Long, Long> {
+    private static final class First extends Idle implements FirstStateMachine {}
+
+    private static class Idle implements StateMachine<Long, Long> {
         @Override
         public Codec<Long> commandCodec() {
             return Codec.int64();
@@ -60,7 +63,7 @@ class SnapshotShareTest {
         if (hadCommands != null) {
             group.setHadCommands(hadCommands);
         }
-        PartState application = Machines.of(new Idle(isFirst)).application();
+        PartState application = Machines.of(isFirst ? new First() : new Idle()).application();
         assertThat(SnapshotShare.of(group.build(), application, hasBytes).kind())
                 .isEqualTo(kind);
     }
@@ -77,6 +80,6 @@ class SnapshotShareTest {
 
     private static PartState part(String name) {
         ApplicationCalls calls = new ApplicationCalls();
-        return new PartState(Machine.of(name, new Idle(false), calls), calls);
+        return new PartState(Machine.of(name, new Idle(), calls), calls);
     }
 }

@@ -88,12 +88,8 @@ public interface Coordination {
      *     subscriber without demand. Completes when the node stops. Fails if this instance already runs a job with the
      *     same id, or if the schedule throws
      */
-    default Flux<JobEvent> schedule(Job job, Function<? super Firing, ? extends Publisher<?>> work) {
-        return Flux.error(new UnsupportedOperationException(getClass().getName() + " does not run jobs"));
-    }
+    Flux<JobEvent> schedule(Job job, Function<? super Firing, ? extends Publisher<?>> work);
 
     /** Returns the operator API, which lists jobs, locks and sessions, triggers and pauses jobs, and frees locks. */
-    default CoordinationAdmin admin() {
-        throw new UnsupportedOperationException(getClass().getName() + " has no lists of jobs and locks");
-    }
+    CoordinationAdmin admin();
 }

@@ -17,9 +17,7 @@ public interface CoordinationAdmin {
     Mono<Listing<JobStatus>> jobs();
 
     /** Lists the next 1,000 jobs after the given id. Servers of release 0.4 reject this request. */
-    default Mono<Listing<JobStatus>> jobsAfter(String id) {
-        return Mono.error(new UnsupportedOperationException(getClass().getName() + " lists only the first jobs"));
-    }
+    Mono<Listing<JobStatus>> jobsAfter(String id);
 
     /**
      * Deletes the group's record of a job now, instead of 7 days after the job's last instance has gone. This moves the group to version 3

@@ -38,10 +38,7 @@ public interface Election {
     Flux<Optional<String>> leader();
 
     /** Like {@link #leader}, but with the fencing token. Also emits when the same instance is elected again. */
-    default Flux<Optional<Leader>> leaders() {
-        return Flux.error(
-                new UnsupportedOperationException("this implementation of Election does not know the fencing token"));
-    }
+    Flux<Optional<Leader>> leaders();
 
     /** Emits whether an instance is waiting while another holds the leadership, on subscription and on each change. */
     default Flux<Boolean> contested() {

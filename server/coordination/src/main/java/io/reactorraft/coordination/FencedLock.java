@@ -65,16 +65,11 @@ public interface FencedLock {
      * @throws IllegalMonitorStateException if the thread does not hold the lock
      * @throws io.reactorraft.RaftException.OutcomeUnknown if the lock was lost
      */
-    default long fence() {
-        throw new UnsupportedOperationException("this implementation of FencedLock has no fencing token for threads");
-    }
+    long fence();
 
     /**
      * Emits the id of the instance that holds the lock, or completes empty if the lock is free. The read is
      * linearizable and fails like {@link io.reactorraft.RaftNode#read}.
      */
-    default Mono<String> holder() {
-        return Mono.error(
-                new UnsupportedOperationException("this implementation of FencedLock does not know the holder"));
-    }
+    Mono<String> holder();
 }

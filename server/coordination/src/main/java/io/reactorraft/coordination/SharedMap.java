@@ -54,9 +54,7 @@ public interface SharedMap<V> {
     Flux<Map<String, Entry<V>>> watch();
 
     /** Starts a transaction, which changes several keys of this map atomically if its conditions are met. */
-    default Transaction<V> transaction() {
-        throw new UnsupportedOperationException(getClass().getName() + " has no transactions");
-    }
+    Transaction<V> transaction();
 
     /**
      * Registers an ephemeral key, which exists while this subscription and this instance are alive. The key is deleted
@@ -72,23 +70,15 @@ public interface SharedMap<V> {
      *     {@link io.reactorraft.RaftException.Rejected}, and completes when this instance stops or registers the same
      *     key again
      */
-    default Flux<Long> register(String key, V value) {
-        return Flux.error(new UnsupportedOperationException(getClass().getName() + " cannot register keys"));
-    }
+    Flux<Long> register(String key, V value);
 
     /** Like {@link #register(String, Object)}, but specifies what happens if another caller deletes the key. */
-    default Flux<Long> register(String key, V value, OnDelete onDelete) {
-        return onDelete == OnDelete.LEAVE
-                ? register(key, value)
-                : Flux.error(new UnsupportedOperationException(getClass().getName() + " cannot put deleted keys back"));
-    }
+    Flux<Long> register(String key, V value, OnDelete onDelete);
 
     /**
      * Emits the current entries as {@link ChangeCause#SYNCED}, and then each change with its cause, in order. If the
      * subscriber falls 16 MiB behind or its member misses changes, the difference is emitted as {@code SYNCED}.
      * Applying all emitted changes therefore always reproduces the map. Terminates like {@link #watch}.
      */
-    default Flux<MapChange<V>> changes() {
-        return Flux.error(new UnsupportedOperationException(getClass().getName() + " does not report changes"));
-    }
+    Flux<MapChange<V>> changes();
 }

@@ -1,6 +1,7 @@
 package io.reactorraft.benchmarks;
 
 import io.reactorraft.Applied;
+import io.reactorraft.Committed;
 import io.reactorraft.Consistency;
 import io.reactorraft.Ending;
 import io.reactorraft.Leadership;
@@ -9,6 +10,10 @@ import io.reactorraft.RaftStatus;
 import io.reactorraft.Role;
 import io.reactorraft.Session;
 import io.reactorraft.SnapshotMeta;
+import io.reactorraft.stream.Position;
+import io.reactorraft.stream.Positioned;
+import io.reactorraft.stream.Update;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -68,7 +73,19 @@ final class FakeNode implements RaftNode<byte[], Long> {
 
     @Override
     public RaftStatus status() {
-        return new RaftStatus(leadershipNow(), 1, 1, 1, 1, List.of(), List.of(), null, System.nanoTime());
+        return new RaftStatus(
+                leadershipNow(),
+                1,
+                1,
+                1,
+                1,
+                List.of(),
+                List.of(),
+                null,
+                List.of(),
+                RaftStatus.Rules.UNKNOWN,
+                List.of(),
+                System.nanoTime());
     }
 
     @Override
@@ -163,5 +180,41 @@ final class FakeNode implements RaftNode<byte[], Long> {
     @Override
     public Mono<Void> skip(long index) {
         return Mono.error(new UnsupportedOperationException("no benchmark uses it"));
+    }
+
+    @Override
+    public Mono<Void> backup(Path file) {
+        throw new UnsupportedOperationException("not used by these tests");
+    }
+
+    @Override
+    public <T> Flux<T> watch(Supplier<? extends @Nullable T> query) {
+        throw new UnsupportedOperationException("not used by these tests");
+    }
+
+    @Override
+    public <S extends @Nullable Object> Flux<Update<S, byte[]>> follow(
+            @Nullable Position after, Supplier<? extends S> state) {
+        throw new UnsupportedOperationException("not used by these tests");
+    }
+
+    @Override
+    public Flux<Committed<byte[]>> committed(Position after) {
+        throw new UnsupportedOperationException("not used by these tests");
+    }
+
+    @Override
+    public <T extends @Nullable Object> Mono<Positioned<T>> readAt(Supplier<? extends T> query) {
+        throw new UnsupportedOperationException("not used by these tests");
+    }
+
+    @Override
+    public <T extends @Nullable Object> Mono<Positioned<T>> readAt(Position atLeast, Supplier<? extends T> query) {
+        throw new UnsupportedOperationException("not used by these tests");
+    }
+
+    @Override
+    public Mono<Positioned<Long>> proposeAt(byte[] command) {
+        throw new UnsupportedOperationException("not used by these tests");
     }
 }

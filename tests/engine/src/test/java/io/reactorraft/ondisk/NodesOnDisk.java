@@ -10,7 +10,6 @@ import io.reactorraft.Role;
 import io.reactorraft.StateMachine;
 import io.reactorraft.Told;
 import io.reactorraft.VirtualCluster;
-import io.reactorraft.internal.proposal.KnownRules;
 import io.reactorraft.internal.state.Machines;
 import io.reactorraft.proto.SnapshotMetadata;
 import io.reactorraft.proto.Standing;
@@ -34,7 +33,6 @@ final class NodesOnDisk {
 
     static final Standing STANDING = Standing.newBuilder()
             .setRole(Role.FOLLOWER.name())
-            .setRuntimeVersion(KnownRules.LATEST)
             .setStateMachine(StateMachineKind.STATE_MACHINE_PRESENT)
             .build();
 
@@ -48,7 +46,6 @@ final class NodesOnDisk {
         this.root = root;
         this.cluster = new VirtualCluster(73, size).config(config);
         this.ids = IntStream.rangeClosed(1, size).mapToObj(i -> "n" + i).toList();
-        ids.forEach(id -> cluster.network.says(id, STANDING));
         ids.forEach(id -> cluster.dataDirs.put(id, root.resolve(id)));
     }
 

@@ -7,7 +7,6 @@ import io.reactorraft.Ending;
 import io.reactorraft.RaftConfig;
 import io.reactorraft.Told;
 import io.reactorraft.VirtualCluster;
-import io.reactorraft.proto.Part;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -47,11 +46,7 @@ class UndoWithPartsTest {
 
     UndoWithPartsTest(@TempDir Path root) {
         nodes = new NodesOnDisk(root, 3, RaftConfig.defaults());
-        nodes.ids.forEach(id -> nodes.cluster.network.says(
-                id,
-                NodesOnDisk.STANDING.toBuilder()
-                        .addParts(Part.newBuilder().setName("part").setVersion(1))
-                        .build()));
+        nodes.cluster.network.askPeers();
     }
 
     @ParameterizedTest

@@ -24,11 +24,8 @@ public final class VirtualCoordination {
         return new LocalCoordination(new PartGroup(node), workers, sessionTime).start();
     }
 
-    /**
-     * Returns the coordination state machine of an upgraded group, which moves to a later version only when a feature first needs it.
-     * Simulated faults can therefore also occur during version changes.
-     */
-    public static StateMachine<?, ?> upgradedState() {
-        return new CoordinationState(2);
+    /** Returns a new coordination state machine. */
+    public static StateMachine<?, ?> newState() {
+        return new CoordinationState();
     }
 }

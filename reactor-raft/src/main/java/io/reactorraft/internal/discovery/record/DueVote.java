@@ -18,7 +18,7 @@ import reactor.core.publisher.Mono;
  */
 public record DueVote(Instance instance, StoreAccess store, LocalNode<?, ?> member) {
 
-    /** The longest wait. The vote may never come, for example from a leader of release 0.5. */
+    /** The longest wait. The vote may never come, for example because the leader cannot commit the change. */
     public static final Duration MAX_WAIT = Duration.ofSeconds(5);
 
     private static final Duration PAUSE = Duration.ofMillis(50);

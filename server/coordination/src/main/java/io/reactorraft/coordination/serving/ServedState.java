@@ -11,7 +11,6 @@ import io.reactorraft.coordination.internal.state.StateListener;
 import io.reactorraft.coordination.internal.threads.Workers;
 import io.reactorraft.coordination.proto.Command;
 import io.reactorraft.coordination.proto.Result;
-import io.reactorraft.coordination.store.KeyTable;
 import io.reactorraft.coordination.store.KeyValueStore;
 import java.util.List;
 import java.util.function.Function;
@@ -23,7 +22,6 @@ public final class ServedState {
     /** Lets the transactions of the store depend on locks, and ends its keys with their sessions. Call it before the node starts. */
     public void serve(KeyValueStore served) {
         served.consult(state.owners());
-        state.wantFifthRulesIf(() -> served.firstDeadlineMillis() != KeyTable.NO_DEADLINE);
         state.listen(new StateListener() {
             @Override
             public void ended(long session) {

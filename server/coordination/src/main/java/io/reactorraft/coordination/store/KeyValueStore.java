@@ -50,7 +50,6 @@ public final class KeyValueStore implements StateMachine<Command, Result> {
     private volatile Settings settings = StoreSettings.AT_FIRST;
     private volatile Runnable listener = () -> {};
     private volatile Owners owners = Owners.NONE;
-    private int snapshotFormat = Snapshots.FORMAT;
 
     /** A store that is all of its group's state. */
     public KeyValueStore() {
@@ -302,7 +301,6 @@ public final class KeyValueStore implements StateMachine<Command, Result> {
     }
 
     private Result transact(Committed<Command> entry, KeyTransaction transaction) {
-        snapshotFormat = Snapshots.TRANSACTIONS_FORMAT; // also for a refusal, which may be remembered
         Result result = keys.transact(
                 transaction, owners, settings.getQuotaBytes(), entry.time().toEpochMilli());
         if (result.getOutcome() != Outcome.DONE) {
@@ -351,7 +349,7 @@ public final class KeyValueStore implements StateMachine<Command, Result> {
         return snapshot(writers.capture(), hash());
     }
 
-    /** A snapshot without the writers. They end with their cluster, and earlier releases can restore such a backup. */
+    /** A snapshot without the writers. They end with their cluster. */
     public Flux<ByteBuffer> backup() {
         return snapshot(List.of(), hashWithoutWriters());
     }
@@ -359,7 +357,7 @@ public final class KeyValueStore implements StateMachine<Command, Result> {
     private Flux<ByteBuffer> snapshot(List<StoredWriter> stored, long hash) {
 
         SnapshotHeader header = SnapshotHeader.newBuilder()
-                .setFormat(snapshotFormat)
+                .setFormat(Snapshots.FORMAT)
                 .setRevision(history.last())
                 .setCompacted(history.compacted())
                 .setEntries(history.oldest().size())
@@ -396,7 +394,6 @@ public final class KeyValueStore implements StateMachine<Command, Result> {
             Snapshots.Loader loader = new Snapshots.Loader(keys, history, idempotency, writers);
             return snapshot.doOnNext(loader::add).then(Mono.fromRunnable(() -> {
                 settings = loader.whole().getSettings();
-                snapshotFormat = loader.whole().getFormat();
                 hashes.restore(loader.whole().getHashReports());
                 loader.requireHash(hash());
                 history().loadEnded();

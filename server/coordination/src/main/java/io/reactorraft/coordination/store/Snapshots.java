@@ -28,11 +28,10 @@ import reactor.core.publisher.Mono;
  */
 final class Snapshots {
 
-    /** The format of a store that has never applied a transaction. All releases read it. */
-    static final int FORMAT = 3;
+    static final int FORMAT = 4;
 
-    /** Adds lifetimes, the cause and the reach of changes, and the results of transactions. */
-    static final int TRANSACTIONS_FORMAT = 4;
+    /** The oldest format that is read. It lacks lifetimes, the cause and the reach of changes, and the results of transactions. */
+    static final int FIRST_FORMAT = 3;
 
     /** A page is closed once it has this many bytes, so it is at most one entry larger. */
     static final int PAGE_BYTES = 64 << 10;
@@ -268,12 +267,12 @@ final class Snapshots {
         }
 
         private static SnapshotHeader known(SnapshotHeader header) {
-            if (header.getFormat() == FORMAT || header.getFormat() == TRANSACTIONS_FORMAT) {
+            if (header.getFormat() == FIRST_FORMAT || header.getFormat() == FORMAT) {
                 return header;
             }
-            boolean older = header.getFormat() < FORMAT;
+            boolean older = header.getFormat() < FIRST_FORMAT;
             throw new IllegalStateException((older ? "an older" : "a newer") + " version wrote the snapshot, in format "
-                    + header.getFormat() + ", and this one reads the formats " + FORMAT + " and " + TRANSACTIONS_FORMAT
+                    + header.getFormat() + ", and this one reads the formats " + FIRST_FORMAT + " and " + FORMAT
                     + ": run the version that wrote it"
                     + (older ? "" : ", or a later one"));
         }

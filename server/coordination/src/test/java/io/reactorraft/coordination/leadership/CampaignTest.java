@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.coordination.Election;
 import io.reactorraft.coordination.Grant;
+import io.reactorraft.coordination.Leader;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
@@ -40,6 +41,11 @@ class CampaignTest {
         @Override
         public Flux<Optional<String>> leader() {
             return Flux.never();
+        }
+
+        @Override
+        public Flux<Optional<Leader>> leaders() {
+            throw new UnsupportedOperationException("not used by these tests");
         }
     }
 

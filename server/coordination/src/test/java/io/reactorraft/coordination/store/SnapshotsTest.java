@@ -147,10 +147,8 @@ class SnapshotsTest {
 
     @Test
     void anotherFormatIsRefusedByNameAndNotCalledDamaged() {
-        refused(
-                Flux.just(header(Snapshots.TRANSACTIONS_FORMAT + 1)),
-                "a newer version wrote the snapshot, in format 5");
-        refused(Flux.just(header(Snapshots.FORMAT - 1)), "an older version wrote the snapshot, in format 2");
+        refused(Flux.just(header(Snapshots.FORMAT + 1)), "a newer version wrote the snapshot, in format 5");
+        refused(Flux.just(header(Snapshots.FIRST_FORMAT - 1)), "an older version wrote the snapshot, in format 2");
     }
 
     private static ByteBuffer header(int format) {

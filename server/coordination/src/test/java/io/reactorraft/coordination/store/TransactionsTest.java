@@ -12,8 +12,6 @@ import io.reactorraft.coordination.store.proto.Command;
 import io.reactorraft.coordination.store.proto.Result;
 import io.reactorraft.coordination.store.proto.Result.Outcome;
 import io.reactorraft.coordination.store.proto.SettingsChange;
-import io.reactorraft.coordination.store.proto.SnapshotPart;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -166,22 +164,6 @@ class TransactionsTest {
         assertThat(backup()).doesNotContain("hunter2");
         assertThatThrownBy(() -> replica.store.view(1)).isInstanceOf(RevisionException.class);
         assertThat(replica.restored().keys()).containsExactly("b");
-    }
-
-    @Test
-    void theFormatOfSnapshotsRisesOnlyWithTheFirstTransaction() throws IOException {
-        replica.put("a", "1");
-        replica.store.endSession(1);
-        assertThat(formatOf(replica)).isEqualTo(3);
-
-        replica.transact(putOf("b"));
-        assertThat(formatOf(replica.restored())).isEqualTo(4);
-    }
-
-    private static int formatOf(StoreFixture of) throws IOException {
-        return SnapshotPart.parseFrom(of.store.snapshot().blockFirst(StoreFixture.SOON))
-                .getHeader()
-                .getFormat();
     }
 
     private String backup() {

@@ -72,6 +72,9 @@ class TimeAheadTest {
                 now.peers(),
                 List.of(AHEAD),
                 now.timers(),
+                List.of(),
+                RaftStatus.Rules.UNKNOWN,
+                List.of(),
                 now.takenNanos());
     }
 }

@@ -22,7 +22,11 @@ import io.reactorraft.coordination.serving.ServedState;
 import io.reactorraft.coordination.store.KeyValueStore;
 import io.reactorraft.coordination.store.proto.Command;
 import io.reactorraft.coordination.store.proto.Result;
+import io.reactorraft.stream.Position;
+import io.reactorraft.stream.Positioned;
+import io.reactorraft.stream.Update;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -196,7 +200,14 @@ public final class FakeNode implements RaftNode<Command, Result> {
                 8,
                 7,
                 List.of(
-                        new Peer(self, true, leads ? new Peer.Progress(9, 10, "replicate") : null),
+                        new Peer(
+                                self,
+                                true,
+                                leads ? new Peer.Progress(9, 10, "replicate") : null,
+                                null,
+                                null,
+                                null,
+                                null),
                         new Peer(
                                 Member.learner("n2", "127.0.0.1:7002"),
                                 false,
@@ -324,5 +335,41 @@ public final class FakeNode implements RaftNode<Command, Result> {
     @Override
     public Mono<Void> skip(long poison) {
         return Mono.error(new UnsupportedOperationException("the server does not use it"));
+    }
+
+    @Override
+    public Mono<Void> backup(Path file) {
+        throw new UnsupportedOperationException("not used by these tests");
+    }
+
+    @Override
+    public <T> Flux<T> watch(Supplier<? extends @Nullable T> query) {
+        throw new UnsupportedOperationException("not used by these tests");
+    }
+
+    @Override
+    public <S extends @Nullable Object> Flux<Update<S, Command>> follow(
+            @Nullable Position after, Supplier<? extends S> state) {
+        throw new UnsupportedOperationException("not used by these tests");
+    }
+
+    @Override
+    public Flux<Committed<Command>> committed(Position after) {
+        throw new UnsupportedOperationException("not used by these tests");
+    }
+
+    @Override
+    public <T extends @Nullable Object> Mono<Positioned<T>> readAt(Supplier<? extends T> query) {
+        throw new UnsupportedOperationException("not used by these tests");
+    }
+
+    @Override
+    public <T extends @Nullable Object> Mono<Positioned<T>> readAt(Position atLeast, Supplier<? extends T> query) {
+        throw new UnsupportedOperationException("not used by these tests");
+    }
+
+    @Override
+    public Mono<Positioned<Result>> proposeAt(Command command) {
+        throw new UnsupportedOperationException("not used by these tests");
     }
 }

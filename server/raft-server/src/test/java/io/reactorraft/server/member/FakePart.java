@@ -6,7 +6,12 @@ import io.reactorraft.Consistency;
 import io.reactorraft.RaftPart;
 import io.reactorraft.Session;
 import io.reactorraft.StateMachine;
+import io.reactorraft.stream.Position;
+import io.reactorraft.stream.Positioned;
+import io.reactorraft.stream.Update;
 import java.time.Instant;
+import java.util.Map;
+import java.util.OptionalInt;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -59,5 +64,42 @@ final class FakePart<S extends StateMachine<C, R>, C, R> implements RaftPart<S, 
     @Override
     public void beforeStop(Supplier<? extends Mono<?>> work) {
         throw new UnsupportedOperationException("the server does not use it");
+    }
+
+    @Override
+    public <T> Flux<T> watch(Function<? super S, ? extends @Nullable T> query) {
+        throw new UnsupportedOperationException("not used by these tests");
+    }
+
+    @Override
+    public <T extends @Nullable Object> Flux<Update<T, C>> follow(
+            @Nullable Position after, Function<? super S, ? extends T> state) {
+        throw new UnsupportedOperationException("not used by these tests");
+    }
+
+    @Override
+    public Flux<Committed<C>> committed(Position after) {
+        throw new UnsupportedOperationException("not used by these tests");
+    }
+
+    @Override
+    public <T extends @Nullable Object> Mono<Positioned<T>> readAt(Function<? super S, ? extends T> query) {
+        throw new UnsupportedOperationException("not used by these tests");
+    }
+
+    @Override
+    public <T extends @Nullable Object> Mono<Positioned<T>> readAt(
+            Position atLeast, Function<? super S, ? extends T> query) {
+        throw new UnsupportedOperationException("not used by these tests");
+    }
+
+    @Override
+    public Mono<Positioned<R>> proposeAt(C command) {
+        throw new UnsupportedOperationException("not used by these tests");
+    }
+
+    @Override
+    public Mono<Map<String, OptionalInt>> versionsOfPeers() {
+        throw new UnsupportedOperationException("not used by these tests");
     }
 }

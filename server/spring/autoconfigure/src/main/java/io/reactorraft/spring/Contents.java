@@ -88,7 +88,7 @@ final class Contents {
     }
 
     private long hash(@Nullable Object value, int depth) {
-        if (value == null || depth > DefaultReadLimits.SAFE_DEPTH) {
+        if (value == null || depth > ReadLimits.SAFE_DEPTH) {
             return 0;
         }
         Collection<?> parts = elements(value);

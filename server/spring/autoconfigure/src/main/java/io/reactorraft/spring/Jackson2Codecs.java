@@ -44,7 +44,7 @@ public final class Jackson2Codecs implements JsonCodecs {
 
     /**
      * Whether the fallback mappers parse a String instead of bytes. Jackson writes a map key with an unpaired surrogate, but can read it
-     * only from a String. Members of earlier releases cannot read such a key.
+     * only from a String.
      */
     private final boolean othersReadText;
 
@@ -72,8 +72,7 @@ public final class Jackson2Codecs implements JsonCodecs {
     }
 
     /**
-     * Creates the default codecs, but writes properties under the names that the given mapper uses. Members that run release 0.2 of this
-     * library know only those names and would silently ignore others. The codecs can read all names.
+     * Creates the default codecs, but writes properties under the names that the given mapper uses. The codecs can read all names.
      */
     public static Jackson2Codecs withNamesOf(ObjectMapper application) {
         PropertyNamingStrategy names = application.getPropertyNamingStrategy();
@@ -164,7 +163,7 @@ public final class Jackson2Codecs implements JsonCodecs {
                     if (tokens.hasToken(JsonToken.VALUE_STRING)) {
                         tokens.streamReadConstraints().validateStringLength(tokens.getTextLength());
                     }
-                    if (tokens.getParsingContext().getNestingDepth() > DefaultReadLimits.SAFE_DEPTH) {
+                    if (tokens.getParsingContext().getNestingDepth() > ReadLimits.SAFE_DEPTH) {
                         return true;
                     }
                 }
@@ -176,7 +175,7 @@ public final class Jackson2Codecs implements JsonCodecs {
 
         @Override
         public boolean isLimit(Throwable error) {
-            return DefaultReadLimits.isCausedBy(error, StreamConstraintsException.class);
+            return ReadLimits.isCausedBy(error, StreamConstraintsException.class);
         }
 
         private static byte[] writeWith(ObjectWriter writer, @Nullable Object value) {

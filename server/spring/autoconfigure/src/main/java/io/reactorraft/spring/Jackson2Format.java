@@ -65,7 +65,7 @@ final class Jackson2Format {
         StreamReadConstraints.Builder limits = StreamReadConstraints.builder()
                 .maxStringLength(Integer.MAX_VALUE)
                 .maxNumberLength(Integer.MAX_VALUE)
-                .maxNestingDepth(DefaultReadLimits.MAX_DEPTH);
+                .maxNestingDepth(ReadLimits.MAX_DEPTH);
         // Jackson 2.15 has no limit for names, and lacks the method.
         Method maxNameLength = ReflectionUtils.findMethod(limits.getClass(), "maxNameLength", int.class);
         if (maxNameLength != null) {

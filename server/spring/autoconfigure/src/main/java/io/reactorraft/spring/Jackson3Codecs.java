@@ -43,7 +43,7 @@ public final class Jackson3Codecs implements JsonCodecs {
 
     /**
      * Whether the fallback mappers parse a String instead of bytes. Jackson writes a map key with an unpaired surrogate, but can read it
-     * only from a String. Members of earlier releases cannot read such a key.
+     * only from a String.
      */
     private final boolean othersReadText;
 
@@ -71,8 +71,7 @@ public final class Jackson3Codecs implements JsonCodecs {
     }
 
     /**
-     * Creates the default codecs, but writes properties under the names that the given mapper uses. Members that run release 0.2 of this
-     * library know only those names and would silently ignore others. The codecs can read all names.
+     * Creates the default codecs, but writes properties under the names that the given mapper uses. The codecs can read all names.
      */
     public static Jackson3Codecs withNamesOf(JsonMapper application) {
         PropertyNamingStrategy names = application.serializationConfig().getPropertyNamingStrategy();
@@ -161,7 +160,7 @@ public final class Jackson3Codecs implements JsonCodecs {
             try (JsonParser tokens = reader.createParser(json)) {
                 while (tokens.nextToken() != null) {
                     tokens.streamReadConstraints().validateStringLength(tokens.getStringLength());
-                    if (tokens.streamReadContext().getNestingDepth() > DefaultReadLimits.SAFE_DEPTH) {
+                    if (tokens.streamReadContext().getNestingDepth() > ReadLimits.SAFE_DEPTH) {
                         return true;
                     }
                 }
@@ -173,7 +172,7 @@ public final class Jackson3Codecs implements JsonCodecs {
 
         @Override
         public boolean isLimit(Throwable error) {
-            return DefaultReadLimits.isCausedBy(error, StreamConstraintsException.class);
+            return ReadLimits.isCausedBy(error, StreamConstraintsException.class);
         }
 
         private static byte[] writeWith(ObjectWriter writer, @Nullable Object value) {

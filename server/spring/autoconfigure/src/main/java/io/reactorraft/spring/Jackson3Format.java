@@ -76,7 +76,7 @@ final class Jackson3Format {
                 .maxStringLength(Integer.MAX_VALUE)
                 .maxNumberLength(Integer.MAX_VALUE)
                 .maxNameLength(Integer.MAX_VALUE)
-                .maxNestingDepth(DefaultReadLimits.MAX_DEPTH)
+                .maxNestingDepth(ReadLimits.MAX_DEPTH)
                 .build();
         return JsonMapper.builder(JsonFactory.builderWithJackson2Defaults()
                         .streamReadConstraints(limits)

@@ -6,7 +6,6 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -21,7 +20,6 @@ final class JsonCodec<T> implements EvolvingCodec<T> {
     private final JsonBinding<T> binding;
     private final LazyShape shape;
     private final HiddenFields hiddenFields;
-    private final DefaultReadLimits limits;
     private final boolean isStrict;
 
     /** Creates a codec. All codecs of a mapper share {@code shapes}, a cache of type descriptions, whose fingerprints read class files. */
@@ -48,7 +46,6 @@ final class JsonCodec<T> implements EvolvingCodec<T> {
         this.binding = binding;
         this.shape = shape;
         this.hiddenFields = hiddenFields;
-        this.limits = new DefaultReadLimits(binding.typeName());
         this.isStrict = isStrict;
     }
 
@@ -89,7 +86,6 @@ final class JsonCodec<T> implements EvolvingCodec<T> {
         IllegalArgumentException refusal = exceededLimit(json);
         if (refusal != null) {
             readWithOthers(json, refusal);
-            limits.exceeded(Objects.requireNonNullElse(refusal.getCause(), refusal));
         }
         return ByteBuffer.wrap(json);
     }
@@ -154,8 +150,7 @@ final class JsonCodec<T> implements EvolvingCodec<T> {
     }
 
     /**
-     * Decodes a new command and enforces Jackson's read limits. Otherwise members of earlier releases would fail on it and stop applying
-     * entries.
+     * Decodes a new command and enforces Jackson's read limits, which bound what one client can make every member parse.
      */
     private T readCommand(byte[] json) {
         try {
@@ -187,7 +182,7 @@ final class JsonCodec<T> implements EvolvingCodec<T> {
             }
             return null;
         } catch (IllegalArgumentException | StackOverflowError unreadable) {
-            if (DefaultReadLimits.isCausedBy(unreadable, StackOverflowError.class)) {
+            if (ReadLimits.isCausedBy(unreadable, StackOverflowError.class)) {
                 throw new IllegalArgumentException("cannot be read as JSON: it is nested too deeply", unreadable);
             }
             return unreadable instanceof IllegalArgumentException refusal && binding.isLimit(refusal) ? refusal : null;

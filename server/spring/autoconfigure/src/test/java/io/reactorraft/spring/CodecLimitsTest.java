@@ -7,6 +7,7 @@ import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.protobuf.DescriptorProtos.DescriptorProto;
 import io.reactorraft.Codec;
+import io.reactorraft.codec.ProtobufCodec;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -15,19 +16,14 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 import tools.jackson.databind.json.JsonMapper;
 
 /** A codec reads whatever it writes, although Jackson and Protobuf write values that their parsers refuse by default. */
-@ExtendWith(OutputCaptureExtension.class)
 @Tag("slow")
 class CodecLimitsTest {
 
-    private static final String WARNING = "cannot read after a rollback";
     private static final State LONG_NAME = new State("", BigInteger.ONE, Map.of("k".repeat(50_001), 1));
     private static final State LONG_NUMBER = new State("", BigInteger.TEN.pow(1_001), Map.of());
 
@@ -64,15 +60,12 @@ class CodecLimitsTest {
 
     @ParameterizedTest
     @MethodSource("starters")
-    void aStateBeyondJacksonsLimitsIsReadAndWarnedOfOnce(JsonCodecs json, CapturedOutput output) {
+    void aStateBeyondJacksonsLimitsIsRead(JsonCodecs json) {
         State longText = new State("x".repeat(maxStringLength(json) + 1), BigInteger.ONE, Map.of());
         for (State state : List.of(LONG_NUMBER, longText)) {
             Codec<State> codec = json.of(State.class);
-            codec.encode(state);
             assertThat(codec.decode(codec.encode(state)).equals(state)).isTrue();
         }
-        assertThat(output.getAll().lines().filter(line -> line.contains(WARNING)))
-                .hasSize(2);
 
         Codec<State> codec = json.of(State.class); // Jackson limits names from 2.16 on
         assertThat(codec.decode(codec.encode(LONG_NAME)).equals(LONG_NAME)).isTrue();
@@ -101,7 +94,7 @@ class CodecLimitsTest {
     @ParameterizedTest
     @MethodSource("starters")
     void aValueThatOverflowsTheStackOfItsReaderIsNotWritten(JsonCodecs json) {
-        Link deep = new Link(json.of(Object.class).decode(links(DefaultReadLimits.SAFE_DEPTH)));
+        Link deep = new Link(json.of(Object.class).decode(links(ReadLimits.SAFE_DEPTH)));
 
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> json.of(Link.class).encode(deep))
@@ -122,27 +115,23 @@ class CodecLimitsTest {
 
     @ParameterizedTest
     @MethodSource("applications")
-    void binaryDataIsNotHeldToTheLimitOfStrings(JsonCodecs json, CapturedOutput output) {
+    void binaryDataIsNotHeldToTheLimitOfStrings(JsonCodecs json) {
         Codec<byte[]> codec = json.of(byte[].class);
         int length = maxStringLength(json) / 4 * 3 + 100_000; // Base64 exceeds the limit
 
         assertThat(codec.decode(codec.encode(new byte[length])).length).isEqualTo(length);
-        assertThat(output.getAll()).doesNotContain(WARNING);
     }
 
     @Test
-    @SuppressWarnings("deprecation") // the released class must behave as before
-    void aMessageOfProtobufIsReadOrElseNotWritten(CapturedOutput output) {
+    void aMessageOfProtobufIsReadOrElseNotWritten() {
         Codec<DescriptorProto> codec = ProtobufCodec.of(DescriptorProto.getDefaultInstance());
         assertThat(codec.decode(codec.encodeCommand(nested(100)))).isEqualTo(nested(100));
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> codec.encodeCommand(nested(101)))
                 .withMessageContaining("nesting");
-        assertThat(output.getAll()).doesNotContain(WARNING);
 
         ByteBuffer deepest = codec.encode(nested(1_000));
         assertThat(codec.decode(deepest.asReadOnlyBuffer()).getSerializedSize()).isEqualTo(deepest.remaining());
-        assertThat(output.getAll()).contains(WARNING);
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> codec.encode(nested(1_001)))
                 .withMessageContaining("nesting");

@@ -10,14 +10,14 @@ import io.reactorraft.Applied;
 import io.reactorraft.ClusterSteps;
 import io.reactorraft.RaftConfig;
 import io.reactorraft.RaftException;
-import io.reactorraft.Role;
 import io.reactorraft.Session;
 import io.reactorraft.Told;
 import io.reactorraft.VirtualCluster;
 import io.reactorraft.harness.Campaigns;
-import io.reactorraft.internal.proposal.KnownRules;
-import io.reactorraft.proto.Standing;
-import io.reactorraft.proto.StateMachineKind;
+import io.reactorraft.proto.Entry;
+import io.reactorraft.proto.HardState;
+import io.reactorraft.proto.Payload;
+import io.reactorraft.spi.LogStore;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,19 +37,7 @@ class UndoneEntryTest {
     private static final Duration SECOND = Duration.ofSeconds(1);
     private static final List<String> ALL = List.of("n1", "n2", "n3");
 
-    private final VirtualCluster cluster =
-            told(new VirtualCluster(81, 3), KnownRules.LATEST).started();
-
-    /** Each member has heard from all others which rules they know. */
-    private static VirtualCluster told(VirtualCluster cluster, int version) {
-        Standing standing = Standing.newBuilder()
-                .setRole(Role.FOLLOWER.name())
-                .setRuntimeVersion(version)
-                .setStateMachine(StateMachineKind.STATE_MACHINE_PRESENT)
-                .build();
-        ALL.forEach(id -> cluster.network.says(id, standing));
-        return cluster;
-    }
+    private final VirtualCluster cluster = new VirtualCluster(81, 3).started();
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
@@ -165,14 +153,33 @@ class UndoneEntryTest {
         assertThatAllApplied(List.of(WITHOUT_RESULT, WITHOUT_RESULT));
     }
 
-    /** It would keep what the command had changed, so all do. */
+    /** Releases up to 0.7 could write such an entry, and their replicas continued with the changed state. */
     @Test
-    void aMemberOfAnEarlierVersionHasAllFollowItsRule() {
-        told(cluster, KnownRules.SETS_TIME_BACK);
+    void aSkipInAnOldLogKeepsWhatTheCommandHadChanged() {
         propose("before");
-        skipPoison(HALF);
+        Told.of(cluster.node(cluster.leader()).propose(HALF));
+        cluster.pass(SECOND);
+        long poison = cluster.node("n1").status().appliedIndex() + 1;
+        appendToAllLogs(Payload.newBuilder().setKind(Payload.Kind.SKIP).setSkippedIndex(poison));
         propose("after");
         assertThatAllApplied(List.of("before", HALF, "after"));
+    }
+
+    private void appendToAllLogs(Payload.Builder payload) {
+        ALL.forEach(cluster::kill);
+        for (String id : ALL) {
+            LogStore log = cluster.log(id);
+            HardState state = log.hardState("default");
+            Entry entry = Entry.newBuilder()
+                    .setTerm(state.getTerm())
+                    .setIndex(log.view("default").lastIndex() + 1)
+                    .setData(payload.build().toByteString())
+                    .build();
+            log.append("default", state, List.of(entry)).subscribe();
+        }
+        cluster.pass(SECOND);
+        ALL.forEach(cluster::start);
+        cluster.pass(SECOND.multipliedBy(10));
     }
 
     /** Poison for all or for one, with snapshots, restarts and members that are away in between. */

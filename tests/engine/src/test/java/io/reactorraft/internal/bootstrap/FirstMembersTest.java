@@ -9,8 +9,6 @@ import io.reactorraft.Told;
 import io.reactorraft.VirtualCluster;
 import io.reactorraft.internal.directory.Genesis;
 import io.reactorraft.proto.Entry;
-import io.reactorraft.proto.Message;
-import io.reactorraft.proto.MessageType;
 import io.reactorraft.replicated.Roster;
 import io.reactorraft.spi.StartRefusedException;
 import java.time.Duration;
@@ -216,26 +214,6 @@ class FirstMembersTest {
         cluster.pass(SECOND.multipliedBy(30));
         assertThat(cluster.machine(left).failure()).isNull();
         assertThat(cluster.node(left).status().leadership().leading()).isTrue();
-    }
-
-    /** Leaders of earlier versions do not show in a handshake to which group they belong. */
-    @Test
-    void aMemberAloneEndsWhereTheLeaderOfAnotherGroupTalksToIt() {
-        VirtualCluster cluster = new VirtualCluster(12, 1).started();
-        cluster.pass(SECOND);
-        for (int i = 0; i < 150; i++) {
-            if (cluster.machine("n1").failure() == null) {
-                cluster.network.deliver(Message.newBuilder()
-                        .setType(MessageType.MSG_HEARTBEAT)
-                        .setFrom("n9")
-                        .setTo("n1")
-                        .setTerm(99)
-                        .build());
-            }
-            cluster.pass(Duration.ofMillis(100));
-        }
-        assertThat(cluster.machine("n1").failure())
-                .hasMessageContaining("to which n9 belongs, has a member of this id");
     }
 
     @Test

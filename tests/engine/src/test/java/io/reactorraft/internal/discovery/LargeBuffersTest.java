@@ -2,10 +2,7 @@ package io.reactorraft.internal.discovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import io.reactorraft.LogLines;
 import io.reactorraft.internal.discovery.Deployment.Pod;
-import io.reactorraft.internal.groupstore.SavedStates;
 import io.reactorraft.testkit.InMemoryGroupStore;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,11 +32,7 @@ class LargeBuffersTest {
         large.words.add("x".repeat(bytes));
         pods.await(first.node.propose("kept"));
 
-        assertThat(LogLines.of(SavedStates.class, () -> pods.await(first.node.stop())))
-                .extracting(ILoggingEvent::getFormattedMessage)
-                .singleElement()
-                .asString()
-                .contains("0.6 cannot start with a buffer above 16 MiB");
+        pods.await(first.node.stop());
         large.words.clear();
         Pod newcomer = pods.bootstrap(2).get(1);
 

@@ -49,12 +49,4 @@ class CampaignOrderTest {
                     .containsExactly("n2", "n1");
         }
     }
-
-    @Test
-    void besideAMemberOfAnEarlierReleaseTheIdsDecideAsTheyDoThere() {
-        for (int group = 0; group < 20; group++) {
-            assertThat(seenBy("g" + group, "n2", 1, "n1", Standing.newBuilder()))
-                    .containsExactly("n1", "n2");
-        }
-    }
 }

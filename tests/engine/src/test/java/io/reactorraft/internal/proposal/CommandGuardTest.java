@@ -263,34 +263,6 @@ class CommandGuardTest {
         assertThat(group.timeOf(() -> group.write("n2", "buy"))).isLessThan(Duration.ofMillis(50));
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aMemberOfAnEarlierLibraryIsNeverAskedToRead(boolean withoutHandshake) {
-        group.ofEarlierLibrary.addAll(List.of("n1", "n2"));
-        if (withoutHandshake) {
-            group.deaf.add("n3");
-        }
-        upgradeOne();
-        group.write("n3", "buy");
-        group.pass(WAIT); // a member whose release is unknown after the start gets a ping in the background
-        group.forgetRequests();
-        group.write("n3", "buy");
-        group.pass(Duration.ofSeconds(5));
-        assertThat(group.reads("n1")).isEmpty();
-        assertThat(group.reads("n2")).isEmpty();
-        assertThat(group.requests("n2", CallCase.PING)).isEmpty();
-    }
-
-    @Test
-    void aMemberThatTurnsOutToHaveAnEarlierLibraryIsNotAskedAgain() {
-        group.started(() -> new Seats(2)).restart("n3", new Seats(1));
-        group.ofEarlierLibrary.add("n3"); // and no handshake says so
-        group.write("n1", "buy");
-        group.write("n1", "buy");
-        group.pass(Duration.ofSeconds(5));
-        assertThat(group.reads("n3")).hasSize(1);
-    }
-
     @Test
     void theCommandOfASessionMayBeTriedAgain() {
         upgradeOne();

@@ -2,7 +2,6 @@ package io.reactorraft.internal.proposal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.reactorraft.Alarm;
 import io.reactorraft.Applied;
 import io.reactorraft.Codec;
@@ -18,9 +17,7 @@ import io.reactorraft.Told;
 import io.reactorraft.VirtualNode;
 import io.reactorraft.internal.bootstrap.Founding;
 import io.reactorraft.internal.context.NodeSettings;
-import io.reactorraft.proto.ForwardReply;
 import io.reactorraft.proto.ForwardRequest;
-import io.reactorraft.proto.Standing;
 import io.reactorraft.spi.PeerStatus;
 import io.reactorraft.spi.Transport;
 import java.lang.reflect.InvocationHandler;
@@ -51,9 +48,6 @@ final class Rollout {
     final VirtualTimeScheduler time = VirtualTimeScheduler.create();
     final MemoryNetwork network = new MemoryNetwork(time);
     final List<Member> members = new ArrayList<>();
-
-    /** Members that behave as those of release 0.6 of the library do. */
-    final Set<String> ofEarlierLibrary = new HashSet<>();
 
     /** Members to which no handshake tells the release of a peer. */
     final Set<String> deaf = new HashSet<>();
@@ -201,7 +195,6 @@ final class Rollout {
 
     private Transport.Receiver receiver(String id, Transport.Receiver node) {
         return proxy(Transport.Receiver.class, (proxy, method, arguments) -> {
-            boolean isEarlier = ofEarlierLibrary.contains(id);
             if (method.getName().equals("request")) {
                 ForwardRequest request = ForwardRequest.parseFrom(((ByteBuffer) arguments[0]).duplicate());
                 requests.computeIfAbsent(id, any -> new ArrayList<>()).add(request);
@@ -215,41 +208,16 @@ final class Rollout {
                             .toByteString()
                             .asReadOnlyByteBuffer());
                 }
-                return isEarlier ? asEarlier(node, request) : node.request((ByteBuffer) arguments[0]);
+                return node.request((ByteBuffer) arguments[0]);
             }
             if (Set.of("met", "judge").contains(method.getName()) && deaf.contains(id)) {
                 var peer = ((io.reactorraft.proto.Member) arguments[0]).toBuilder();
                 peer.getStandingsBuilderList()
                         .forEach(standing ->
-                                standing.clearRole().clearRuntimeVersion().clearShapes());
+                                standing.clearRole().clearStateMachine().clearShapes());
                 arguments[0] = peer.build();
             }
-            Object result = method.invoke(node, arguments);
-            return isEarlier && result instanceof Standing standing && standing.getRuntimeVersion() > 0
-                    ? standing.toBuilder()
-                            .setRuntimeVersion(KnownRules.BREAKS_TIES)
-                            .clearShapes()
-                            .build()
-                    : result;
-        });
-    }
-
-    /** Release 0.6 does not know the request to read, and discards the version of a draft. */
-    private static Mono<ByteBuffer> asEarlier(Transport.Receiver node, ForwardRequest request) {
-        ForwardRequest.Builder known = request.toBuilder().clearTryReading();
-        if (known.hasPropose()) {
-            known.getProposeBuilder().clearRulesVersion();
-        }
-        return node.request(known.build().toByteString().asReadOnlyByteBuffer()).map(reply -> {
-            try {
-                return ForwardReply.parseFrom(reply).toBuilder()
-                        .clearProgram()
-                        .build()
-                        .toByteString()
-                        .asReadOnlyByteBuffer();
-            } catch (InvalidProtocolBufferException garbled) {
-                throw new AssertionError(garbled);
-            }
+            return method.invoke(node, arguments);
         });
     }
 

@@ -113,19 +113,6 @@ class SkipCheckTest {
     }
 
     @Test
-    void aFollowerChecksInPlaceOfALeaderOfAnEarlierRelease() {
-        long index = haltAt(HALF);
-        String leader = haltedLeader();
-        String follower = ClusterSteps.others(cluster, haltedLeader()).get(0);
-        String away = ClusterSteps.third(cluster, leader, follower);
-        cluster.network.says(leader, following().setRole(Role.LEADER.name()).build());
-        cluster.kill(away);
-        Told<Void> refused = Told.of(cluster.node(follower).skip(index));
-        cluster.pass(Duration.ZERO); // too short for an answer of the leader
-        assertThat(refused.error()).hasMessageContaining("cannot be reached").hasMessageContaining(away);
-    }
-
-    @Test
     void aSkipIsRefusedWhileNoMemberHasAStateFromBefore() {
         ALL.forEach(id -> cluster.machine(id).failToCapture(new IllegalStateException("still empty")));
         long index = haltAt(HALF);
@@ -257,7 +244,7 @@ class SkipCheckTest {
     }
 
     private static Standing.Builder following() {
-        return Standing.newBuilder().setRole(Role.FOLLOWER.name()).setRuntimeVersion(KnownRules.LATEST);
+        return Standing.newBuilder().setRole(Role.FOLLOWER.name());
     }
 
     private long acknowledgedByN1Alone() {

@@ -26,19 +26,16 @@ class TimeOfTheLogTest {
     /** What the right clocks show when a cluster is made. */
     private static final Duration BEGIN = Duration.ofDays(20_000);
 
-    /** Every node hears this of the member; version 0 is one of before the log's time could be set back. */
-    private static void says(VirtualCluster cluster, String id, int version) {
-        Standing standing = Standing.newBuilder()
-                .setRulesVersion(1)
-                .setRuntimeVersion(version)
-                .build();
+    /** Every node hears this of the member. */
+    private static void says(VirtualCluster cluster, String id) {
+        Standing standing = Standing.newBuilder().setRulesVersion(1).build();
         cluster.network.says(id, standing);
     }
 
     private static VirtualCluster started(long seed, int size) {
         VirtualCluster cluster = new VirtualCluster(seed, size);
         for (int i = 1; i <= size; i++) {
-            says(cluster, "n" + i, KnownRules.SETS_TIME_BACK);
+            says(cluster, "n" + i);
             cluster.clock("n" + i, BEGIN);
         }
         cluster.started();
@@ -110,20 +107,19 @@ class TimeOfTheLogTest {
     }
 
     @Test
-    void theTimeIsNotSetBackBeforeAllMembersKnowHow() {
+    void theTimeIsSetBackAlikeOnAllMembersThoughOneWasAway() {
         VirtualCluster cluster = started(174, 3);
-        String old = cluster.follower();
-        says(cluster, old, 0);
+
         List.of("n1", "n2", "n3").forEach(id -> cluster.clock(id, BEGIN.plus(DAY)));
         cluster.pass(GroupClock.NEXT_PROBES.plusSeconds(5));
         assertThat(write(cluster)).isCloseTo(now(cluster).plus(DAY), MINUTES);
+        String away = cluster.follower();
+        cluster.network.isolate(away);
         List.of("n1", "n2", "n3").forEach(id -> cluster.clock(id, BEGIN));
         cluster.pass(Duration.ofMinutes(5));
-        assertThat(write(cluster)).isCloseTo(now(cluster).plus(DAY), MINUTES);
-        says(cluster, old, KnownRules.SETS_TIME_BACK);
-        cluster.pass(SECOND.multipliedBy(3));
         assertThat(write(cluster)).isCloseTo(now(cluster), SECOND);
-        cluster.pass(SECOND);
+        cluster.network.heal();
+        cluster.pass(SECOND.multipliedBy(5));
         for (String id : List.of("n1", "n2", "n3")) {
             assertThat(cluster.machine(id).times).as(id).isEqualTo(cluster.machine("n1").times);
             assertThat(cluster.machine(id).setBackTo).as(id).hasSize(1);

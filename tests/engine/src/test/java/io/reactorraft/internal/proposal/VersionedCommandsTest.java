@@ -10,7 +10,6 @@ import io.reactorraft.RaftStatus.Rules;
 import io.reactorraft.Session;
 import io.reactorraft.Told;
 import io.reactorraft.internal.proposal.Seats.Versioned;
-import io.reactorraft.proto.ForwardRequest.CallCase;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -149,15 +148,6 @@ class VersionedCommandsTest {
         group.restart("n3", new Versioned(2));
         assertThat(group.await(refund).value().result()).isEqualTo(2);
         group.assertAllHave(List.of("refund"));
-    }
-
-    @Test
-    void aFollowerHoldsTheCommandWhileAnEarlierLibraryLeads() {
-        group.ofEarlierLibrary.add("n1");
-        group.started(() -> new Seats(1).withPlainCodec()).restart("n3", new Versioned(2));
-        assertThat(group.refusal("n3", "refund")).contains("reached: n1, n2.");
-        assertThat(group.requests("n1", CallCase.PROPOSE)).isEmpty();
-        group.assertAllHave(List.of());
     }
 
     @Test

@@ -51,11 +51,11 @@ class BufferLimitsTest {
     }
 
     @Test
-    void aBufferThatWouldPreventARollbackFailsTheSnapshotButFoundsAGroupFromABackup() {
-        int bytes = BufferLimits.PORTABLE_BUFFER_BYTES + 1;
+    void aLargeBufferIsSavedInASnapshotAndFoundsAGroupFromABackup() {
+        int bytes = SnapshotStore.MAX_BUFFER_BYTES / 2;
         RaftNode<String, Long> node = withBufferOf(bytes);
         Path file = root.resolve("backup.zip");
-        assertThatThrownBy(() -> node.snapshot().block(SOON)).hasMessageContaining("16777216 are the limit");
+        node.snapshot().block(SOON);
         node.backup(file).then(node.stop()).block(SOON);
 
         InMemoryDisk disk = new InMemoryDisk();
@@ -73,10 +73,11 @@ class BufferLimitsTest {
     }
 
     @Test
-    void aBackupThatCouldFoundNoGroupIsNotWritten() {
+    void aSnapshotOrBackupThatCouldNotBeReadIsNotWritten() {
         RaftNode<String, Long> node = withBufferOf(SnapshotStore.MAX_BUFFER_BYTES + 1);
         Path file = root.resolve("backup.zip");
 
+        assertThatThrownBy(() -> node.snapshot().block(SOON)).hasMessageContaining("67108864 are the limit");
         assertThatThrownBy(() -> node.backup(file).block(SOON)).hasMessageContaining("67108864 are the limit");
         assertThat(file).doesNotExist();
         node.stop().block(SOON);

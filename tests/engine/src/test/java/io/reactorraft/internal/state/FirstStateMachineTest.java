@@ -65,9 +65,9 @@ class FirstStateMachineTest {
         assertThat(cluster.applied("n1")).containsExactly("one");
     }
 
-    /** They do not say whether they have a state machine, and nearly all have. */
+    /** A transport need not tell whether a peer has a state machine, and nearly all peers have one. */
     @Test
-    void aGroupOfAnEarlierReleaseTakesItsFirstCommandWhileItIsUpgraded() {
+    void aGroupOfAnEarlierReleaseTakesItsFirstCommandIfNoMemberSaysThatItLacksAStateMachine() {
         VirtualCluster cluster = ofAnEarlierRelease(175);
         cluster.started();
         write(cluster, cluster.leader(), "one");
@@ -84,22 +84,6 @@ class FirstStateMachineTest {
         Told.of(cluster.node(only).snapshot()).after(cluster).value();
         restart(cluster, only, false);
         assertThat(cluster.machine(only).failure()).hasMessageContaining("lacks the state of the state machine");
-    }
-
-    /** If they have none, they pass over commands. */
-    @Test
-    void theFirstStateMachineWaitsForMembersOfEarlierReleases() {
-        VirtualCluster cluster = ofAnEarlierRelease(174);
-        cluster.isFirst();
-        cluster.started();
-        assertRefused(cluster, cluster.leader(), "do not say so: ");
-        ALL.forEach(id -> says(cluster, id, StateMachineKind.STATE_MACHINE_PRESENT));
-        write(cluster, cluster.leader(), "one");
-
-        ALL.forEach(id -> says(cluster, id, StateMachineKind.STATE_MACHINE_NOT_SAID));
-        ALL.forEach(id -> restart(cluster, id, false));
-        write(cluster, cluster.leader(), "two");
-        ALL.forEach(id -> assertThat(cluster.applied(id)).as(id).containsExactly("one", "two"));
     }
 
     private static VirtualCluster ofAnEarlierRelease(long seed) {

@@ -94,7 +94,7 @@ final class Instance {
                         setup.maxVoters(),
                         pod.metrics),
                 ledger,
-                Map.of("coordination", VirtualCoordination.upgradedState()),
+                Map.of("coordination", VirtualCoordination.newState()),
                 this::newLog);
         this.managed = node.selfManaged().orElseThrow();
         this.coordination = pod.sessionTime == null

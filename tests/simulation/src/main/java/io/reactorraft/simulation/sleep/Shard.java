@@ -81,7 +81,7 @@ final class Shard implements StateMachine<Long, Long> {
         Machines<Long, Long> machines = new Machines<>(
                 this,
                 group.kind == Group.Kind.COORDINATION
-                        ? Map.of("coordination", VirtualCoordination.upgradedState())
+                        ? Map.of("coordination", VirtualCoordination.newState())
                         : Map.of());
         this.node = group.isOdd(host, Group.Kind.MEMBER_WITHOUT_A_HOST)
                 ? new LocalNode<>(group.settings(host), services, machines, threads)

@@ -64,7 +64,7 @@ final class Seat {
                         new InMemoryLogStore(disk),
                         new InMemorySnapshotStore(disk)),
                 new Count(),
-                Map.of("coordination", VirtualCoordination.upgradedState()),
+                Map.of("coordination", VirtualCoordination.newState()),
                 new VirtualNode.Clockwork(
                         process.newThread(),
                         process.newThread(),

@@ -4,13 +4,13 @@ package io.reactorraft.coordination.internal.rules;
  * The versions of the rules of {@code CoordinationState}. Each entry says which version applies to it, so a replayed log gives the state
  * that it gave before.
  *
- * <p>A new group begins with version 5 if all its members know that version. Only an upgraded group waits for the first use of a version.
+ * <p>A new group begins with version 5. A group with older data moves to version 5 once all its members have answered.
  *
  * <p>Whatever a version adds to the state is left out of snapshots and of the hash while it is empty, and it is empty under earlier
- * versions. Only the lifetimes of version 5 raise the format of a snapshot.
+ * versions.
  */
 public enum Rules {
-    /** Those of release 0.3. Never change what they do: replicas of that release apply the same entries. */
+    /** Those of release 0.3. Never change what a version does, because stored logs follow it. */
     FIRST,
 
     /**
@@ -30,24 +30,13 @@ public enum Rules {
      */
     SECOND,
 
-    /**
-     * Version 3: a failed run is tried again, a job is forgotten on request, and the times of a job are set back. A group goes on to
-     * this version only once a job asks for it. Until then, members of release 0.4 can come back.
-     */
+    /** Version 3: a failed run is tried again, a job is forgotten on request, and the times of a job are set back. */
     THIRD,
 
-    /**
-     * Version 4: the outcome of a run counts although the group has closed the run, unless a later run was claimed. A group goes on to
-     * this version only once such an outcome comes. Until then, members of release 0.5 can come back.
-     *
-     * <p>The version adds no field. A job looks as if its outcome had come in time, so release 0.5 reads the stored claims correctly.
-     */
+    /** Version 4: the outcome of a run counts although the group has closed the run, unless a later run was claimed. */
     FOURTH,
 
-    /**
-     * Version 5: transactions, and keys that end by themselves, in the shared maps and in the store of a server. A group goes on to this
-     * version only at their first use. Until then, members of release 0.5 can come back.
-     */
+    /** Version 5: transactions, and keys that end by themselves, in the shared maps and in the store of a server. */
     FIFTH;
 
     public static final int THIRD_VERSION = 3;

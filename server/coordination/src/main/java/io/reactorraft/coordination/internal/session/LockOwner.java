@@ -196,7 +196,7 @@ public final class LockOwner implements SessionKeeper.Listener {
         }
         return backend.ask(Query.newBuilder().setFreed(grant.fence()).build(), Consistency.LINEARIZABLE)
                 .map(Answer::getFreed)
-                .onErrorResume(error -> Mono.just(error instanceof RaftException.Rejected)) // as servers of 0.4 answer
+                .onErrorComplete()
                 .filter(isFreed -> isFreed)
                 .map(isFreed -> keeper.remainder());
     }

@@ -30,7 +30,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.function.BooleanSupplier;
 import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
@@ -60,18 +59,8 @@ public final class CoordinationState implements StateMachine<Command, Result>, C
     private final LockRequests requests = new LockRequests(sessions, this::names, listeners);
     private final Owners owners = new LiveOwners(sessions, locks, leaderships);
     private final MapTable map = new MapTable(fences, host::nextNumber, owners, listeners);
-    private final int firstVersion;
     private long lastGrantIndex;
     private volatile boolean takesBatches;
-    private volatile BooleanSupplier storeHasDeadlines = () -> false;
-
-    public CoordinationState() {
-        this(Rules.FIFTH_VERSION);
-    }
-
-    public CoordinationState(int firstVersion) {
-        this.firstVersion = firstVersion;
-    }
 
     /** Gives the lock tables and the memory of jobs access to the rest of the state. */
     private final class Host implements LockTable.Host, JobMemory.Host {
@@ -192,20 +181,10 @@ public final class CoordinationState implements StateMachine<Command, Result>, C
         return Rules.LATEST_VERSION;
     }
 
-    /** A restored store needs version 5 at once, because a member may be away when the first key is due. */
-    public void wantFifthRulesIf(BooleanSupplier hasDeadlines) {
-        storeHasDeadlines = hasDeadlines;
-    }
-
+    /** A new group then needs only a majority to begin. */
     @Override
     public int firstVersion() {
-        return firstVersion;
-    }
-
-    /** An upgraded group wants the versions from 3 on only once a job or a key needs them. */
-    @Override
-    public int wantedVersion() {
-        return map.wantsFifthRules() || storeHasDeadlines.getAsBoolean() ? Rules.FIFTH_VERSION : jobs.wantedVersion();
+        return Rules.FIFTH_VERSION;
     }
 
     @Override

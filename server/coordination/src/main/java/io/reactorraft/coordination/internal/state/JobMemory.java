@@ -53,9 +53,6 @@ public final class JobMemory {
      */
     public static final Duration MAX_SETBACK = Duration.ofDays(1);
 
-    /** A rejected late outcome requests version 4 only for this long, so an abandoned outcome cannot prevent a later rollback. */
-    private static final Duration VERSION_REQUEST_TIME = Duration.ofSeconds(10);
-
     private final Host host;
     private final FreedLocks freed = new FreedLocks();
     private final NavigableMap<String, StoredJob> jobs = new TreeMap<>();
@@ -70,11 +67,6 @@ public final class JobMemory {
 
     private long since;
     private boolean beginsAnew;
-
-    // Requests for a version are not replicated state, because a job asks again until the version is in effect.
-    private volatile boolean wantsThird;
-    private volatile boolean wantsFourth;
-    private long wantedFourthMillis;
 
     /** The jobs' view of the coordination's state, of which they are a part. */
     interface Host {
@@ -125,27 +117,20 @@ public final class JobMemory {
         return beginsAnew;
     }
 
-    /** Returns the version of the rules that the jobs have asked for. Any thread may call this. */
-    int wantedVersion() {
-        return wantsFourth ? Rules.FOURTH_VERSION : wantsThird ? Rules.THIRD_VERSION : 2;
-    }
-
     /**
      * Applies a command. The result has the job and the log's time even after a refusal, so the sender can decide
      * again.
      */
     Result apply(JobCommand command, Rules rules) {
         String id = command.getId();
-        if (id.isEmpty() && command.getRevision() == Rules.THIRD_VERSION) {
-            wantsThird = true;
-        }
+
         Commands.requireLength("the id of a job, with its namespace,", lockOf(id));
         requireText("the id of an instance", command.getInstance(), Limits.MAX_NAME);
         requireText("the description of a schedule", command.getDefine().getSchedule(), Limits.MAX_JOB_TEXT);
         requireText("the error of a run", command.getFinish().getError(), Limits.MAX_JOB_TEXT);
         StoredJob before = jobs.get(id);
         boolean hasRulesV3 = rules.include(Rules.THIRD);
-        // Before version 3, its commands must change nothing, since replicas of release 0.4 do not know them.
+        // Before version 3, its commands must change nothing, so that an old log gives the same state as before.
         boolean isKnown = hasRulesV3 || !JobRules.needsThirdRules(command);
         boolean done =
                 isKnown && (before == null ? command.hasDefine() && create(command) : change(before, command, rules));
@@ -297,8 +282,6 @@ public final class JobMemory {
      */
     private boolean finishLate(StoredJob.Builder job, JobFinish finish, Rules rules) {
         if (!rules.include(Rules.FOURTH)) {
-            wantedFourthMillis = host.millis();
-            wantsFourth = true;
             return false;
         }
         JobRules.closeLate(job, finish, host.millis());
@@ -343,9 +326,7 @@ public final class JobMemory {
 
     /** Runs before every command. After a new beginning, it sets the time before which firings are unknown. */
     void beforeEntry() {
-        if (wantsFourth && Math.abs(host.millis() - wantedFourthMillis) > VERSION_REQUEST_TIME.toMillis()) {
-            wantsFourth = false; // also if the log's time was set back
-        }
+
         if (beginsAnew) {
             beginsAnew = false;
             since = Math.max(since, host.millis() + CLOCK_ERROR_MILLIS);

@@ -28,7 +28,6 @@ final class MapTable implements KeyTable.Journal {
     private final List<StateListener> listeners;
     private final List<Change> untold = new ArrayList<>();
     private long changes;
-    private volatile boolean isWished;
 
     MapTable(FenceCounter numbers, LongSupplier nextNumber, Owners owners, List<StateListener> listeners) {
         this.numbers = numbers;
@@ -44,11 +43,6 @@ final class MapTable implements KeyTable.Journal {
     /** How many changes this process has applied. No part of the state. */
     long changes() {
         return changes;
-    }
-
-    /** Whether somebody needs {@link Rules#FIFTH}. A group that has begun anew may have lifetimes from the start. On any thread. */
-    boolean wantsFifthRules() {
-        return isWished || keys.lifetimeCount() > 0;
     }
 
     /** Takes one number, unless the put is refused. */
@@ -84,10 +78,8 @@ final class MapTable implements KeyTable.Journal {
 
     Result apply(KeyCommand command, Rules rules, long nowMillis) {
         if (!rules.include(Rules.FIFTH)) {
-            if (command.hasWanted()) {
-                isWished = true;
-            }
-            return Results.inForce(rules); // as an earlier release does, which sees only the heartbeat
+
+            return Results.inForce(rules);
         }
         Result.Builder result = Result.newBuilder();
         var ofKeys = result.getKeysBuilder();
@@ -125,6 +117,5 @@ final class MapTable implements KeyTable.Journal {
 
     void clear() {
         keys.clear();
-        isWished = false;
     }
 }

@@ -31,10 +31,9 @@ final class StateReader {
         SnapshotPart part = parse(buffer);
         if (part.hasHeader()) {
             header = part.getHeader();
-            if (header.getFormat() != StateWriter.FORMAT && header.getFormat() != StateWriter.LIFETIMES_FORMAT) {
+            if (header.getFormat() < 1 || header.getFormat() > StateWriter.FORMAT) {
                 throw new IllegalStateException("the snapshot has format " + header.getFormat()
-                        + " of the coordination, and this version knows " + StateWriter.FORMAT + " and "
-                        + StateWriter.LIFETIMES_FORMAT
+                        + " of the coordination, and this version knows 1 and " + StateWriter.FORMAT
                         + ": run the version of the other members");
             }
             state.numbers().restore(header.getNumber(), header.getLeaps());

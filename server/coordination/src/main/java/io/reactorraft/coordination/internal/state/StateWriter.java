@@ -19,10 +19,8 @@ import java.util.List;
 
 /** Writes the state into buffers for a snapshot. {@link StateReader} reads them. On the apply thread. */
 final class StateWriter {
-    static final int FORMAT = 1;
-
-    /** Written while an entry has a lifetime. An earlier release refuses it, and so does not keep that entry for ever. */
-    static final int LIFETIMES_FORMAT = 2;
+    /** Format 1 is the same without lifetimes. */
+    static final int FORMAT = 2;
 
     /** A buffer ends after the record that takes it to this size. */
     private static final int BUFFER_BYTES = 64 * 1024;
@@ -39,7 +37,7 @@ final class StateWriter {
     List<ByteBuffer> write() {
         FenceCounter numbers = state.numbers();
         part.setHeader(SnapshotHeader.newBuilder()
-                .setFormat(state.keys().lifetimeCount() == 0 ? FORMAT : LIFETIMES_FORMAT)
+                .setFormat(FORMAT)
                 .setLifetimes(state.keys().lifetimeCount())
                 .setNumber(numbers.latest())
                 .setLeaps(numbers.leaps())

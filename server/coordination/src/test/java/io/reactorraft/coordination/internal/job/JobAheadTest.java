@@ -59,7 +59,6 @@ class JobAheadTest extends JobCases {
         passUntil(AHEAD.toSeconds() + 10);
         assertThat(times()).containsExactly(at(0).plus(AHEAD));
         assertThat(standsStill()).isFalse();
-        assertThat(world.group().version()).isEqualTo(2);
     }
 
     @Test
@@ -92,6 +91,7 @@ class JobAheadTest extends JobCases {
 
     @Test
     void anInitialDelayThatIsCorrectedAppliesWithoutVersionThree() {
+        world.group().allMembersKnow(2);
         JobInstance first = start("a", Job.of("job", Schedule.fixedDelay(seconds(60), Duration.ofDays(365))));
         passUntil(-10);
         stop(first);
@@ -100,7 +100,6 @@ class JobAheadTest extends JobCases {
         passUntil(70);
 
         assertThat(calls).containsExactly("b@1", "b@61");
-        assertThat(world.group().version()).isEqualTo(2);
     }
 
     @Test

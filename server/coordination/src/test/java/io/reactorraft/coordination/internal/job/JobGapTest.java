@@ -30,7 +30,6 @@ class JobGapTest extends JobCases {
         assertThat(status().counts()).isEqualTo(new JobStatus.Counts(1, 0, 0, 0, 0, 0, 0));
         assertThat(status().nextFiring()).isEqualTo(at(3_600));
         assertThat(world.events()).extracting(JobEvent::scheduledTime).containsExactly(at(0), at(0));
-        assertThat(world.group().version()).isEqualTo(2);
     }
 
     /** The clock of the lost group may have been ahead. */

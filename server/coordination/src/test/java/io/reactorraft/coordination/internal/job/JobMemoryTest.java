@@ -280,9 +280,7 @@ class JobMemoryTest {
         cancelled.getFinishBuilder().setOutcome(RunOutcome.RUN_BROKEN_OFF);
         assertThat(isDone(cancelled)).isFalse();
         assertThat(isDone(finish(fence + 1))).isFalse();
-        assertThat(state.wantedVersion()).isEqualTo(2);
         assertThat(isDone(finish(fence))).isFalse();
-        assertThat(state.wantedVersion()).isEqualTo(4);
         assertThat(state.hash()).isEqualTo(hash);
 
         version = 4;

@@ -24,17 +24,15 @@ class JobOnANodeTest {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
     @Test
-    void anUpgradedGroupBeginsVersionThreeOnlyOnceAJobAsksForIt() {
-        try (TestRaft raft = new TestRaft().part("coordination", () -> new CoordinationState(2))) {
+    void aNewGroupRetriesAJobUnderTheLatestVersion() {
+        try (TestRaft raft = new TestRaft().part("coordination", CoordinationState::new)) {
             RaftNode<Void, Void> node = raft.node();
             Coordination coordination = Coordination.of(node);
             node.start().block(PATIENCE);
             Schedule daily = Schedule.fixedDelay(Duration.ofDays(1), Duration.ZERO);
 
-            awaitFailures(coordination, Job.of("plain", daily).repeats(1).timeout(PATIENCE), 1);
-            assertThat(partsOf(node, coordination)).containsExactly(new RaftStatus.Part("coordination", 2, List.of()));
             awaitFailures(coordination, Job.of("retried", daily).retries(1, Duration.ZERO), 2);
-            assertThat(partsOf(node, coordination)).containsExactly(new RaftStatus.Part("coordination", 3, List.of()));
+            assertThat(partsOf(node, coordination)).containsExactly(new RaftStatus.Part("coordination", 5, List.of()));
         }
     }
 

@@ -100,14 +100,6 @@ class JobRetryTest extends JobCases {
     }
 
     @Test
-    void aJobWithoutRetriesLeavesTheGroupAtVersionTwo() {
-        start("a", EACH_MINUTE.repeats(1).timeout(seconds(1)));
-        passUntil(65);
-
-        assertThat(world.group().version()).isEqualTo(2);
-    }
-
-    @Test
     void retriesHaveALimit() {
         start("a", EACH_MINUTE.retries(Job.MAX_RETRIES, Duration.ZERO));
         passUntil(55);

@@ -2,6 +2,7 @@ package io.reactorraft.coordination.internal.job;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.reactorraft.coordination.ModelGroup.Program;
 import io.reactorraft.coordination.internal.job.JobApplication.Flaw;
@@ -92,9 +93,11 @@ class JobSimulationTest {
         "STANDS_FOR_A_JOB_THAT_IT_LACKS, is overdue"
     })
     void anInstanceThatClaimsOrCampaignsTooSoonIsNoticed(Flaw flaw, String violation) {
-        assertThatThrownBy(() ->
-                        IntStream.rangeClosed(1, ENOUGH).forEach(i -> run(10L * i, CoordinationState::apply, flaw)))
-                .hasMessageContaining(violation);
+        boolean isNoticed = IntStream.rangeClosed(1, ENOUGH)
+                .mapToObj(i -> String.valueOf(catchThrowable(() -> run(10L * i, CoordinationState::apply, flaw))))
+                .anyMatch(failure -> failure.contains(violation));
+
+        assertThat(isNoticed).as(violation).isTrue();
     }
 
     /** Runs one seed of both worlds. The runner of seeded bugs calls this method by its name. */

@@ -35,13 +35,11 @@ class LateOutcomeTest extends JobCases {
         beginAndCutOff(HOURLY.repeats(1), owner.delay(seconds(5)), Ends.AT_A_CANCEL);
         passUntil(40);
         assertThat(status().counts()).isEqualTo(counts(0, 0, 1));
-        assertThat(world.group().version()).isEqualTo(2);
 
         comeBackAt(40);
         assertThat(calls).containsExactly("a@0");
         assertThat(status().counts()).isEqualTo(counts(1, 0, 0));
         assertThat(events(Kind.BROKEN_OFF)).isEmpty();
-        assertThat(world.group().version()).isEqualTo(4);
     }
 
     @Test
@@ -66,7 +64,6 @@ class LateOutcomeTest extends JobCases {
         comeBackAt(40);
         assertThat(firings).extracting(Firing::attempt).containsExactly(1, 2);
         assertThat(status().counts()).isEqualTo(counts(1, 0, 1));
-        assertThat(world.group().version()).isEqualTo(3);
     }
 
     /** The rival waits for the lock, which the method has taken again, and would repeat the run at once. */
@@ -94,11 +91,10 @@ class LateOutcomeTest extends JobCases {
     }
 
     @Test
-    void aCancelledRunStaysBrokenOffAndNeedsNoNewRules() {
+    void aCancelledRunStaysBrokenOff() {
         beginAndCutOff(HOURLY.repeats(1), Mono.never(), Ends.AT_A_CANCEL);
         comeBackAt(40);
         assertThat(status().counts()).isEqualTo(counts(1, 0, 1));
-        assertThat(world.group().version()).isEqualTo(2);
     }
 
     @Test
@@ -147,17 +143,12 @@ class LateOutcomeTest extends JobCases {
     }
 
     @Test
-    void besideAnOldMemberTheRunStaysBrokenOffAndTheWayBackStaysOpen() {
+    void beforeVersionFourTheRunStaysBrokenOff() {
         world.group().allMembersKnow(3);
         beginAndCutOff(HOURLY.repeats(1), owner.delay(seconds(5)), Ends.AT_A_CANCEL);
         comeBackAt(40);
         assertThat(firings).extracting(Firing::attempt).containsExactly(1, 2);
         assertThat(status().counts()).isEqualTo(counts(1, 0, 1));
-
-        passUntil(70);
-        world.group().allMembersKnow(4);
-        passUntil(100);
-        assertThat(world.group().version()).isEqualTo(3);
     }
 
     @ParameterizedTest

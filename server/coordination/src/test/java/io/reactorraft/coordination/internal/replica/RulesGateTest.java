@@ -13,9 +13,6 @@ import io.reactorraft.coordination.internal.state.CoordinationState;
 import io.reactorraft.coordination.proto.Command;
 import io.reactorraft.coordination.proto.KeyCommand;
 import io.reactorraft.coordination.proto.Result;
-import io.reactorraft.coordination.serving.ServedState;
-import io.reactorraft.coordination.store.Commands;
-import io.reactorraft.coordination.store.KeyValueStore;
 import io.reactorraft.coordination.store.Transactions;
 import io.reactorraft.coordination.store.proto.KeyTransaction;
 import java.time.Duration;
@@ -48,7 +45,9 @@ class RulesGateTest {
                 @Override
                 public Mono<Result> propose(Command command) {
                     return Mono.fromSupplier(() -> {
-                        version = Math.max(version, state.wantedVersion());
+                        if (command.getKeys().hasWanted()) { // as a leader of release 0.7 does
+                            version = 5;
+                        }
                         return state.apply(new Committed<>(1, 1, Instant.EPOCH, version, command));
                     });
                 }
@@ -62,7 +61,6 @@ class RulesGateTest {
 
     @Test
     void theFirstTransactionTakesTheGroupToVersionFive() {
-        assertThat(state.wantedVersion()).isEqualTo(2);
 
         assertThat(propose()).isCompleted();
 
@@ -71,7 +69,7 @@ class RulesGateTest {
     }
 
     @Test
-    void besideAnEarlierReleaseATransactionIsRejectedAndLeavesNoWish() {
+    void besideAnEarlierReleaseATransactionIsRejected() {
         peers = Map.of("old", OptionalInt.of(3), "away", OptionalInt.empty());
 
         assertThatThrownBy(() -> propose().getNow(null))
@@ -79,7 +77,6 @@ class RulesGateTest {
                 .isInstanceOf(RaftException.Rejected.class)
                 .hasMessageEndingWith("an earlier release: old");
 
-        assertThat(state.wantedVersion()).isEqualTo(2);
         assertThat(state.hash()).isZero();
     }
 
@@ -101,21 +98,6 @@ class RulesGateTest {
         peers = Map.of("away", OptionalInt.empty());
 
         assertThat(rules.agree().toFuture()).isCompleted();
-    }
-
-    @Test
-    void aStoreThatBeginsWithDeadlinesWantsTheVersionAtOnce() {
-        KeyValueStore store = new KeyValueStore();
-        ServedState served = new ServedState();
-        served.serve(store);
-        assertThat(served.machine().wantedVersion()).isEqualTo(2);
-        KeyTransaction timed = KeyTransaction.newBuilder()
-                .addSteps(PUT.getTransaction().getSteps(0).toBuilder().setTtlMillis(1_000))
-                .build();
-
-        store.apply(new Committed<>(1, 1, Instant.EPOCH, 1, Commands.transaction(timed)));
-
-        assertThat(served.machine().wantedVersion()).isEqualTo(5);
     }
 
     private CompletableFuture<?> propose() {

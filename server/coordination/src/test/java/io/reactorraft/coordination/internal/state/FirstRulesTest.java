@@ -3,7 +3,10 @@ package io.reactorraft.coordination.internal.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.reactorraft.coordination.proto.SnapshotPart;
 import io.reactorraft.coordination.store.Digest;
+import java.nio.ByteBuffer;
 import org.junit.jupiter.api.Test;
 
 /** While version 1 is in force, a replica does exactly what one of commit {@code 5d91a31c} does. */
@@ -24,7 +27,10 @@ class FirstRulesTest {
             all.add(RandomLog.answer(state, log.next(1, state)));
             if (i % 5_000 == 0) {
                 all.add(state.hash());
-                state.snapshot().map(ByteString::copyFrom).doOnNext(all::add).blockLast();
+                state.snapshot()
+                        .map(FirstRulesTest::inFormatOne)
+                        .doOnNext(all::add)
+                        .blockLast();
                 state = RandomLog.restored(state);
             }
             if (i == 100 || i == 55_000) { // in a young group, and in an old one
@@ -32,5 +38,18 @@ class FirstRulesTest {
             }
         }
         return all.value();
+    }
+
+    /** That release wrote format 1, which differs only in its number. */
+    private static ByteString inFormatOne(ByteBuffer buffer) {
+        try {
+            SnapshotPart.Builder part = SnapshotPart.parseFrom(buffer).toBuilder();
+            if (part.hasHeader()) {
+                part.getHeaderBuilder().setFormat(1);
+            }
+            return part.build().toByteString();
+        } catch (InvalidProtocolBufferException garbled) {
+            throw new AssertionError(garbled);
+        }
     }
 }

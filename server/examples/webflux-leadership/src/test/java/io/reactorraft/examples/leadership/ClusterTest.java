@@ -29,7 +29,7 @@ class ClusterTest {
 
     private void members(String... ids) {
         peers.tryEmitNext(Stream.of(ids)
-                        .map(id -> new Peer(Member.voter(id, id + ":7001"), false, null))
+                        .map(id -> new Peer(Member.voter(id, id + ":7001"), false, null, null, null, null, null))
                         .toList())
                 .orThrow();
     }

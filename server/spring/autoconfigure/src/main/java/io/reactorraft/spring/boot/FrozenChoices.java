@@ -2,15 +2,10 @@ package io.reactorraft.spring.boot;
 
 import io.reactorraft.spring.boot.internal.form.BundleManagers;
 import io.reactorraft.spring.boot.internal.form.Form;
-import io.reactorraft.spring.boot.internal.integration.IntegrationProperties;
 import io.reactorraft.spring.boot.internal.leader.LeaderOnlyProcessor;
-import io.reactorraft.spring.boot.internal.shedlock.ShedLockProperties;
-import java.util.List;
-import java.util.stream.Collectors;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
-import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.env.Environment;
 
@@ -19,23 +14,14 @@ import org.springframework.core.env.Environment;
  * later, so startup fails if the current properties require different beans. Public only for generated code.
  */
 public final class FrozenChoices implements BeanFactoryPostProcessor {
-    private static final List<String> KEEPING =
-            List.of(IntegrationProperties.KEEP_LOCK_REGISTRY, ShedLockProperties.KEEP_LOCK_PROVIDER);
-
     final boolean isEnabled;
     final Form form;
     final boolean remembersJobs;
     final boolean hasBundle;
-    final String keptLocks;
 
     /** Records the choices, where {@code form} is the name of the deployment mode. */
     public FrozenChoices(boolean isEnabled, String form, boolean remembersJobs, boolean hasBundle) {
-        this(isEnabled, form, remembersJobs, hasBundle, "");
-    }
 
-    /** Also records {@code keptLocks}, the names of the enabled properties that prefer the starter's lock beans. */
-    public FrozenChoices(boolean isEnabled, String form, boolean remembersJobs, boolean hasBundle, String keptLocks) {
-        this.keptLocks = keptLocks;
         this.isEnabled = isEnabled;
         this.form = Form.valueOf(form);
         this.remembersJobs = remembersJobs;
@@ -48,12 +34,8 @@ public final class FrozenChoices implements BeanFactoryPostProcessor {
         Form form = Form.of(environment, beans);
         boolean hasBundle =
                 !environment.getProperty(BundleManagers.BUNDLE, "false").equalsIgnoreCase("false");
-        String keptLocks = KEEPING.stream()
-                .filter(property ->
-                        Binder.get(environment).bind(property, Boolean.class).orElse(false))
-                .collect(Collectors.joining(" "));
-        return new FrozenChoices(
-                Form.isEnabled(environment), form.name(), form.remembersJobs(environment), hasBundle, keptLocks);
+
+        return new FrozenChoices(Form.isEnabled(environment), form.name(), form.remembersJobs(environment), hasBundle);
     }
 
     @Override
@@ -74,11 +56,7 @@ public final class FrozenChoices implements BeanFactoryPostProcessor {
         if (now.form == Form.FIXED && now.hasBundle != hasBundle) {
             throw refusal(BundleManagers.BUNDLE, hasBundle ? "with TLS" : "without TLS");
         }
-        for (String property : KEEPING) {
-            if (now.keptLocks.contains(property) != keptLocks.contains(property)) {
-                throw refusal(property, "with the other value, so other locks could serve");
-            }
-        }
+
         if (now.remembersJobs != remembersJobs) {
             beans.addBeanPostProcessor(new NoJobs(refusal(
                     form == Form.FIXED && now.form != form ? propertyOf(now.form, beans) : Form.MEMORY_PROPERTY,

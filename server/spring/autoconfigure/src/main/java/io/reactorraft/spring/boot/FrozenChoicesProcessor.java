@@ -24,14 +24,13 @@ final class FrozenChoicesProcessor implements BeanFactoryInitializationAotProces
                         "addRaftChoices",
                         method -> method.addParameter(DefaultListableBeanFactory.class, "beans")
                                 .addStatement(
-                                        "beans.registerSingleton($S, new $T($L, $S, $L, $L, $S))",
+                                        "beans.registerSingleton($S, new $T($L, $S, $L, $L))",
                                         "raftFrozenChoices",
                                         FrozenChoices.class,
                                         built.isEnabled,
                                         built.form.name(),
                                         built.remembersJobs,
-                                        built.hasBundle,
-                                        built.keptLocks))
+                                        built.hasBundle))
                 .toMethodReference());
     }
 }

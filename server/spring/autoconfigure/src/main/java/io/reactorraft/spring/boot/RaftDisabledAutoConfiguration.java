@@ -88,7 +88,7 @@ public class RaftDisabledAutoConfiguration {
     static class ShedLockConfiguration {
         @Bean
         static FallbackBean raftLockProviderFallbackOfThisProcess() {
-            return RaftLockProvider.asFallback("raftLockProviderOfThisProcess", "");
+            return RaftLockProvider.asFallback("raftLockProviderOfThisProcess");
         }
     }
 
@@ -98,7 +98,7 @@ public class RaftDisabledAutoConfiguration {
     static class IntegrationConfiguration {
         @Bean
         static FallbackBean raftLockRegistryFallbackOfThisProcess() {
-            return GroupLockRegistry.asFallback("raftLockRegistryOfThisProcess", "");
+            return GroupLockRegistry.asFallback("raftLockRegistryOfThisProcess");
         }
     }
 

@@ -79,9 +79,8 @@ public final class RaftLockProvider implements ExtensibleLockProvider {
     }
 
     /** Defines a provider of this name if the application has none, or one that wraps it. */
-    static FallbackBean asFallback(String name, String keep) {
-        return new FallbackBean(
-                name, RaftLockProvider.class, LockProvider.class, OnlyWrappingLockProviders::areAllIn, keep);
+    static FallbackBean asFallback(String name) {
+        return new FallbackBean(name, RaftLockProvider.class, LockProvider.class, OnlyWrappingLockProviders::areAllIn);
     }
 
     private static @Nullable Path dataDir(ConfigurableApplicationContext context) {

@@ -3,6 +3,7 @@ package io.reactorraft.spring.boot;
 import io.reactorraft.coordination.Coordination;
 import io.reactorraft.spring.boot.internal.host.FallbackBean;
 import io.reactorraft.spring.boot.internal.host.OrderedEvents;
+import io.reactorraft.spring.boot.internal.host.RemovedLockProperty;
 import io.reactorraft.spring.boot.internal.integration.GroupLockRegistry;
 import io.reactorraft.spring.boot.internal.integration.IntegrationProperties;
 import io.reactorraft.spring.boot.internal.integration.RoleLeadership;
@@ -11,8 +12,6 @@ import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
@@ -27,14 +26,12 @@ public class RaftLockRegistryAutoConfiguration {
 
     @Bean
     static FallbackBean raftLockRegistryFallback() {
-        return GroupLockRegistry.asFallback("raftLockRegistry", IntegrationProperties.KEEP_LOCK_REGISTRY);
+        return GroupLockRegistry.asFallback("raftLockRegistry");
     }
 
     @Bean
-    @ConditionalOnProperty(IntegrationProperties.KEEP_LOCK_REGISTRY)
-    @ConditionalOnMissingBean(LockRegistry.class)
-    LockRegistry raftLockRegistry(ObjectProvider<Coordination> coordination) {
-        return new GroupLockRegistry(coordination);
+    static RemovedLockProperty raftRemovedKeepLockRegistry() {
+        return new RemovedLockProperty("reactor-raft.integration.keep-lock-registry", "LockRegistry");
     }
 
     @Bean

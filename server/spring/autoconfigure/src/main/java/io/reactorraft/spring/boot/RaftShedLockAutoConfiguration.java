@@ -3,8 +3,7 @@ package io.reactorraft.spring.boot;
 import io.reactorraft.coordination.Coordination;
 import io.reactorraft.spring.boot.internal.host.FallbackBean;
 import io.reactorraft.spring.boot.internal.host.Library;
-import io.reactorraft.spring.boot.internal.shedlock.OnlyWrappingLockProviders;
-import io.reactorraft.spring.boot.internal.shedlock.ShedLockProperties;
+import io.reactorraft.spring.boot.internal.host.RemovedLockProperty;
 import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
 import net.javacrumbs.shedlock.core.LockProvider;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
@@ -12,18 +11,13 @@ import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingClass;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
-import org.springframework.boot.context.properties.EnableConfigurationProperties;
-import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
-import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
 
 /** Lets ShedLock keep its locks in the group, if the application has no other place for them. */
 @AutoConfiguration(after = RaftCoordinationAutoConfiguration.class)
 @ConditionalOnClass({Coordination.class, LockProvider.class})
 @ConditionalOnBean(Coordination.class)
-@EnableConfigurationProperties(ShedLockProperties.class)
 public class RaftShedLockAutoConfiguration {
 
     @Configuration(proxyBeanMethods = false)
@@ -31,14 +25,12 @@ public class RaftShedLockAutoConfiguration {
     static class Provider {
         @Bean
         static FallbackBean raftLockProviderFallback() {
-            return RaftLockProvider.asFallback("raftLockProvider", ShedLockProperties.KEEP_LOCK_PROVIDER);
+            return RaftLockProvider.asFallback("raftLockProvider");
         }
 
         @Bean
-        @ConditionalOnProperty(ShedLockProperties.KEEP_LOCK_PROVIDER)
-        @Conditional(OnlyWrappingLockProviders.class)
-        ExtensibleLockProvider raftLockProvider(ConfigurableApplicationContext context) {
-            return new RaftLockProvider(context);
+        static RemovedLockProperty raftRemovedKeepLockProvider() {
+            return new RemovedLockProperty("reactor-raft.shedlock.keep-lock-provider", "LockProvider");
         }
     }
 

@@ -52,7 +52,7 @@ class JobsAheadOfTimeTest {
             assertThat(files.getGeneratedFileContent(
                             GeneratedFiles.Kind.SOURCE,
                             "io/reactorraft/spring/boot/Application__ApplicationContextInitializer.java"))
-                    .contains("new FrozenChoices(true, \"STANDALONE\", true, false, \"\")");
+                    .contains("new FrozenChoices(true, \"STANDALONE\", true, false)");
         }
     }
 
@@ -69,9 +69,7 @@ class JobsAheadOfTimeTest {
         "FIXED, ssl.bundle=peers",
         "DISCOVERY, members=n1=a:1",
         "DISCOVERY, servers=a:1",
-        "DISCOVERY, enabled=false",
-        "FIXED, integration.keep-lock-registry=true",
-        "FIXED, shedlock.keep-lock-provider=true"
+        "DISCOVERY, enabled=false"
     })
     void aStartThatAsksForOtherBeansIsRefused(String form, String property) {
         builtFor(form, property)

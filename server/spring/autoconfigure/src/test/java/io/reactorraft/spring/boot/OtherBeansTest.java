@@ -6,9 +6,7 @@ import io.reactorraft.RaftConfig;
 import io.reactorraft.rsocket.RSocketTransport;
 import io.reactorraft.rsocket.RSocketTransportConfig;
 import io.reactorraft.spring.RaftLeadership;
-import io.reactorraft.spring.boot.internal.integration.GroupLockRegistry;
 import io.reactorraft.spring.boot.internal.integration.IntegrationProperties;
-import io.reactorraft.spring.boot.internal.shedlock.ShedLockProperties;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -16,6 +14,7 @@ import net.javacrumbs.shedlock.core.LockProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.AutoConfigureOrder;
@@ -75,18 +74,28 @@ class OtherBeansTest {
         assertThat(log).contains("[ownRegistry] serve as LockRegistry", "[ownProvider] serve as LockProvider");
     }
 
-    @Test
-    void propertiesKeepTheLocksOfTheStarter(CapturedOutput log) {
+    @ParameterizedTest
+    @CsvSource({
+        "reactor-raft.integration.keep-lock-registry=true, LockRegistry",
+        "reactor-raft.shedlock.keep-lock-provider=true, LockProvider",
+        "reactor-raft.shedlock.keepLockProvider=on, LockProvider"
+    })
+    void aRemovedPropertyThatKeptTheLocksOfTheStarterFailsTheStart(String property, String type) {
         application(LastLocks.class)
-                .withPropertyValues(
-                        IntegrationProperties.KEEP_LOCK_REGISTRY + "=true",
-                        ShedLockProperties.KEEP_LOCK_PROVIDER + "=true")
-                .run(context -> {
-                    assertThat(context).getBean(LockRegistry.class).isInstanceOf(GroupLockRegistry.class);
-                    assertThat(context).getBean(LockProvider.class).isInstanceOf(RaftLockProvider.class);
-                });
+                .withPropertyValues(property)
+                .run(context -> assertThat(context)
+                        .getFailure()
+                        .isInstanceOfSatisfying(
+                                InvalidRaftPropertyException.class,
+                                refusal -> assertThat(refusal.action()).contains("Exclude", type)));
+    }
 
-        assertThat(log).contains("bean 'raftLockRegistry' serves", "bean 'raftLockProvider' serves");
+    @Test
+    void aRemovedPropertyThatIsFalseChangesNothing() {
+        application(LastLocks.class)
+                .withPropertyValues("reactor-raft.shedlock.keep-lock-provider=false")
+                .run(context ->
+                        assertThat(context).getBeanNames(LockProvider.class).containsExactly("ownProvider"));
     }
 
     @AutoConfigureOrder(Integer.MAX_VALUE)

@@ -183,11 +183,6 @@ public final class Replica<C, R> implements StateMachine<C, R>, Wrapper {
     }
 
     @Override
-    public boolean isFirstStateMachine() {
-        return machine.isFirstStateMachine();
-    }
-
-    @Override
     public boolean needsOneThread() {
         return machine.needsOneThread();
     }

@@ -61,11 +61,6 @@ public abstract class ForwardingMachine<C, R> implements StateMachine<C, R>, Wra
     }
 
     @Override
-    public boolean isFirstStateMachine() {
-        return machine.isFirstStateMachine();
-    }
-
-    @Override
     public boolean needsOneThread() {
         return machine.needsOneThread();
     }

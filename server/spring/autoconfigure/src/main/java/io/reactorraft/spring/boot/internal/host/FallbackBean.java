@@ -23,10 +23,9 @@ import org.springframework.beans.factory.support.RootBeanDefinition;
  * @param offered the class of the bean, whose constructor is autowired
  * @param type what the library looks for
  * @param isWanted whether the application's beans leave room for this bean
- * @param keep the property with which the starter defines the bean in its own turn, as up to release 0.5; empty: there is none
  */
 public record FallbackBean(
-        String name, Class<?> offered, Class<?> type, Predicate<ConfigurableListableBeanFactory> isWanted, String keep)
+        String name, Class<?> offered, Class<?> type, Predicate<ConfigurableListableBeanFactory> isWanted)
         implements BeanDefinitionRegistryPostProcessor {
     private static final Logger LOG = LoggerFactory.getLogger(FallbackBean.class);
 
@@ -63,13 +62,8 @@ public record FallbackBean(
         List<String> names = namesOf(type, beans);
         if (names.contains(name)) {
             LOG.info("The starter's bean '{}' serves as {}", name, type.getSimpleName());
-        } else if (!keep.isEmpty()) {
-            LOG.info(
-                    "The application's beans {} serve as {}, and the starter adds none. Up to release 0.5, the starter's bean went before"
-                            + " those of some auto-configurations: {}=true keeps that order",
-                    names,
-                    type.getSimpleName(),
-                    keep);
+        } else {
+            LOG.info("The application's beans {} serve as {}, and the starter adds none", names, type.getSimpleName());
         }
     }
 }

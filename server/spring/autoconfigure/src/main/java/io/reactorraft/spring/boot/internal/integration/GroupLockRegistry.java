@@ -26,14 +26,13 @@ public final class GroupLockRegistry implements LockRegistry {
     }
 
     /** Defines a registry of this name if the application has none. */
-    public static FallbackBean asFallback(String name, String keep) {
+    public static FallbackBean asFallback(String name) {
         return new FallbackBean(
                 name,
                 GroupLockRegistry.class,
                 LockRegistry.class,
                 beans -> FallbackBean.namesOf(LockRegistry.class, beans).stream()
-                        .noneMatch(own -> FallbackBean.isCandidate(own, beans)),
-                keep);
+                        .noneMatch(own -> FallbackBean.isCandidate(own, beans)));
     }
 
     @Override

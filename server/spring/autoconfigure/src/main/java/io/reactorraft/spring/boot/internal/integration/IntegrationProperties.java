@@ -12,14 +12,9 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  *     leader election.
  * @param groupEvents Whether to publish OnGrantedEvent and OnRevokedEvent for the leadership of the group. By default,
  *     they are published only if no roles are configured.
- * @param keepLockRegistry Whether the starter's LockRegistry takes precedence over one from a later auto-configuration,
- *     as it did up to release 0.5.
  */
 @ConfigurationProperties("reactor-raft.integration")
 public record IntegrationProperties(
-        @DefaultValue List<String> roles,
-        @Nullable Boolean groupEvents,
-        @DefaultValue("false") boolean keepLockRegistry) {
+        @DefaultValue List<String> roles, @Nullable Boolean groupEvents) {
     public static final String GROUP_EVENTS = "reactor-raft.integration.group-events";
-    public static final String KEEP_LOCK_REGISTRY = "reactor-raft.integration.keep-lock-registry";
 }

@@ -2,35 +2,23 @@ package io.reactorraft.spring.boot.internal.shedlock;
 
 import io.reactorraft.spring.boot.internal.host.FallbackBean;
 import java.lang.reflect.Executable;
-import java.util.Objects;
 import java.util.stream.Stream;
 import net.javacrumbs.shedlock.core.LockProvider;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.annotation.AnnotatedBeanDefinition;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
-import org.springframework.context.annotation.ConditionContext;
-import org.springframework.context.annotation.ConfigurationCondition;
-import org.springframework.core.type.AnnotatedTypeMetadata;
 import org.springframework.core.type.MethodMetadata;
 import org.springframework.util.ClassUtils;
 
 /**
- * A condition that matches if the application has no {@link LockProvider}, or has a {@code @Primary} provider that
+ * Checks that the application has no {@link LockProvider}, or has a {@code @Primary} provider that
  * injects another provider. Beside any other provider the starter's would do harm: ShedLock 6 ignores {@code @Primary},
  * and fails each job if there are two providers.
  */
-public final class OnlyWrappingLockProviders implements ConfigurationCondition {
+public final class OnlyWrappingLockProviders {
 
-    @Override
-    public ConfigurationPhase getConfigurationPhase() {
-        return ConfigurationPhase.REGISTER_BEAN;
-    }
-
-    @Override
-    public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
-        return areAllIn(Objects.requireNonNull(context.getBeanFactory()));
-    }
+    private OnlyWrappingLockProviders() {}
 
     public static boolean areAllIn(ConfigurableListableBeanFactory beans) {
         return FallbackBean.namesOf(LockProvider.class, beans).stream()

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.coordination.Election;
 import io.reactorraft.coordination.Grant;
+import io.reactorraft.coordination.Leader;
 import java.util.Optional;
 import java.util.function.Function;
 import org.reactivestreams.Publisher;
@@ -45,5 +46,10 @@ public class Seat implements Election {
     @Override
     public Flux<Optional<String>> leader() {
         return Flux.just(Optional.of("n3"));
+    }
+
+    @Override
+    public Flux<Optional<Leader>> leaders() {
+        throw new UnsupportedOperationException("not used by these tests");
     }
 }

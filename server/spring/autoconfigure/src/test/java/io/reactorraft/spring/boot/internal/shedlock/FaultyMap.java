@@ -2,7 +2,10 @@ package io.reactorraft.spring.boot.internal.shedlock;
 
 import io.reactorraft.RaftException;
 import io.reactorraft.coordination.Entry;
+import io.reactorraft.coordination.MapChange;
+import io.reactorraft.coordination.OnDelete;
 import io.reactorraft.coordination.SharedMap;
+import io.reactorraft.coordination.Transaction;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Map;
@@ -124,5 +127,25 @@ final class FaultyMap<V> implements SharedMap<V> {
             entries.compute(key, (same, old) -> next == null ? null : new Entry<>(next, ++revisions));
         }
         return unchanged;
+    }
+
+    @Override
+    public Transaction<V> transaction() {
+        throw new UnsupportedOperationException("not used by these tests");
+    }
+
+    @Override
+    public Flux<Long> register(String key, V value) {
+        throw new UnsupportedOperationException("not used by these tests");
+    }
+
+    @Override
+    public Flux<Long> register(String key, V value, OnDelete onDelete) {
+        throw new UnsupportedOperationException("not used by these tests");
+    }
+
+    @Override
+    public Flux<MapChange<V>> changes() {
+        throw new UnsupportedOperationException("not used by these tests");
     }
 }

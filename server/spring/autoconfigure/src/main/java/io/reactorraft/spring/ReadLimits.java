@@ -1,0 +1,22 @@
+package io.reactorraft.spring;
+
+/** The limits on the nesting of stored JSON. The codecs read beyond Jackson's other default limits, so that no saved state is lost. */
+final class ReadLimits {
+
+    /** The deepest nesting that a codec reads. Parsers recurse, so the depth must be limited. */
+    static final int MAX_DEPTH = 1_000;
+
+    /** Deeper nesting may overflow the stack during decoding, so the codec test-decodes such a value when it encodes it. */
+    static final int SAFE_DEPTH = 100;
+
+    private ReadLimits() {}
+
+    static boolean isCausedBy(Throwable error, Class<? extends Throwable> type) {
+        for (Throwable each = error; each != null; each = each.getCause()) {
+            if (type.isInstance(each)) {
+                return true;
+            }
+        }
+        return false;
+    }
+}
