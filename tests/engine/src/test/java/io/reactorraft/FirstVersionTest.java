@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A new group begins a part in its first version, and a group that had an older member keeps its rollback. */
 class FirstVersionTest {
@@ -17,10 +17,12 @@ class FirstVersionTest {
     private static final Duration A_WHILE = Duration.ofSeconds(10);
 
     private final VirtualCluster cluster = new VirtualCluster(1, 3);
+    private int wanted = 2;
 
     @ParameterizedTest
-    @ValueSource(strings = {"n1", "n3"})
-    void aMajorityIsEnoughEvenIfAMemberFailsRightAfterTheBootstrap(String failing) {
+    @CsvSource({"n1, 2", "n3, 2", "n1, 5", "n3, 5"})
+    void aMajorityIsEnoughEvenIfAMemberFailsRightAfterTheBootstrap(String failing, int wantedVersion) {
+        wanted = wantedVersion;
         cluster.network.askPeers();
         ALL.forEach(id -> start(id, 5));
         while (ALL.stream().anyMatch(id -> cluster.node(id).status().lastIndex() == 0)) {
@@ -60,7 +62,7 @@ class FirstVersionTest {
 
             @Override
             public int wantedVersion() {
-                return 2;
+                return wanted;
             }
 
             @Override
