@@ -23,7 +23,7 @@ import reactor.core.publisher.Mono;
 public final class Permit {
 
     /** No key begins with a slash, so a range with this prefix answers only the store's revision. */
-    public static final ByteString NO_KEYS = ByteString.copyFromUtf8("/");
+    private static final ByteString NO_KEYS = ByteString.copyFromUtf8("/");
 
     private final PortAccess port;
     private final ClientCredentials credentials;

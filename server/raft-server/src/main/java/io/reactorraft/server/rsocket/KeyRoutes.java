@@ -90,21 +90,12 @@ record KeyRoutes(RequestGate gate, Duration timeout, Routes.Client client) {
     private Mono<ObjectNode> range(Request request) {
         Replica replica = gate.pass();
         request.only(Set.of("prefix", "after", "limit", "revision", "consistency"));
-        ByteString prefix = asksForTheRevision(request)
-                ? Permit.NO_KEYS
-                : request.permit().range(Operations.prefix(request.text("prefix")));
+        ByteString prefix = request.permit().range(Operations.prefix(request.text("prefix")));
         String last = request.text("after");
         ByteString after = last == null ? null : ByteString.copyFromUtf8(last);
         int limit = Operations.pageLimit(request.number("limit", 1));
         return paced(Operations.view(replica, at(request), timeout))
                 .map(view -> Documents.page(view.revision(), view.range(prefix, after, limit, MAX_PAGE_BYTES)));
-    }
-
-    /** The Java clients of 0.4 and 0.5 learn the revision from this very request, whose prefix no key has. */
-    private static boolean asksForTheRevision(Request request) {
-        return "/".equals(request.text("prefix"))
-                && Objects.equals(request.number("limit", 1), 1_000L)
-                && request.number("revision", 0) == null;
     }
 
     private Mono<ObjectNode> put(Request request) {

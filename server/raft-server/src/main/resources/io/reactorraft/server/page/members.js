@@ -96,7 +96,7 @@ function catchUp(each) {
 }
 
 export function show(status) {
-  renew(byId('catch-ups'), (status.catchUps ?? []).map(catchUp)); // behind a proxy, a member of 0.6 may answer
+  renew(byId('catch-ups'), status.catchUps.map(catchUp));
   renew(byId('member-rows'), status.members.map(member => row(member, status)));
   const line = element('p', {}, ...note(status));
   if (byId('members-note').innerText !== line.textContent) {

@@ -2,8 +2,6 @@
 
 import { ask } from './server.js';
 
-const UNRESTRICTED = { prefixes: [{ prefix: '', role: 'write' }] };
-
 const changes = new EventTarget();
 
 // The answer of /v1/access. It is null before the first answer, and while the page waits for a token.
@@ -20,14 +18,7 @@ function set(next) {
 }
 
 export async function update(timeout) {
-  try {
-    set(await (await ask('v1/access', { timeout })).json());
-  } catch (failure) {
-    if (failure.status !== 404) {
-      throw failure;
-    }
-    set(access ?? UNRESTRICTED); // behind a proxy, a member of 0.6 may answer, which knows no prefixes
-  }
+  set(await (await ask('v1/access', { timeout })).json());
 }
 
 export function forget() {

@@ -52,7 +52,7 @@ class PrefixesOverRSocketTest {
             forbidden kv.get {'key':'billing/absent','revision':2}
             done kv.range {'prefix':'orders/','after':'a'}
             done kv.range {'prefix':'reactor-raft/probe/'}
-            done kv.range {'prefix':'/','limit':1000}
+            invalid kv.range {'prefix':'/','limit':1000}
             forbidden kv.range {}
             forbidden kv.range {'prefix':'orders','revision':5}
             done watch {'prefix':'orders/','from':1}

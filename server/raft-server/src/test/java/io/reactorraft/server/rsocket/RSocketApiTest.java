@@ -207,10 +207,10 @@ class RSocketApiTest {
     }
 
     @Test
-    void theReleasedClientsStillLearnTheRevision() {
+    void aClientLearnsTheRevisionFromAnEmptyRange() {
         ask("kv.put", "{\"key\":\"a\",\"value\":\"MQ==\"}");
 
-        assertThat(ask("kv.range", "{\"prefix\":\"/\",\"limit\":1000}"))
+        assertThat(ask("kv.range", "{\"prefix\":\"reactor-raft/probe/\",\"limit\":1000}"))
                 .hasToString("{\"revision\":1,\"entries\":[],\"more\":false}");
     }
 

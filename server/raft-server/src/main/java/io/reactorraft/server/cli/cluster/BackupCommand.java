@@ -151,8 +151,7 @@ public final class BackupCommand extends ClientCommand {
 
     private BackupReader write(OutputStream output) throws IOException {
         String fresh = consistency.toLowerCase(Locale.ROOT);
-        // Servers of release 0.2 and before know no other, and refuse the parameter.
-        String path = "/v1/backup" + (fresh.equals(LINEARIZABLE) ? "" : "?consistency=" + KeyPath.encoded(fresh));
+        String path = "/v1/backup?consistency=" + KeyPath.encoded(fresh);
         InputStream in = new Endpoints(client).open(Endpoints.Request.get(path)).body();
         try (Watchdog watched = new Watchdog(in, client.timeout, () -> false)) {
             return watched.orStalled(() -> {

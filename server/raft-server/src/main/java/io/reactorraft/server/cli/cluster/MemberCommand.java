@@ -69,18 +69,10 @@ public final class MemberCommand extends Subcommand implements Runnable {
             throws IOException {
         String dataId = dataId(client, id);
         String path = "/v1/members/" + KeyPath.encoded(id);
-        Endpoints.Request whatever = new Endpoints.Request("DELETE", path, false);
-        if (dataId.isEmpty()) {
-            return show(client, whatever);
-        }
-        try {
-            return show(client, new Endpoints.Request("DELETE", path + "?dataId=" + dataId, true));
-        } catch (RequestFailedException failed) {
-            if (failed.isRefusalOf("dataId")) {
-                return show(client, whatever); // a server of an earlier version, which takes no data directory here
-            }
-            throw failed;
-        }
+        // Only the data directory makes a removal safe to repeat: the id may have been added again since.
+        return dataId.isEmpty()
+                ? show(client, new Endpoints.Request("DELETE", path, false))
+                : show(client, new Endpoints.Request("DELETE", path + "?dataId=" + dataId, true));
     }
 
     @Command(name = "promote", sortOptions = false, description = "Gives a learner its vote, once it has caught up.")

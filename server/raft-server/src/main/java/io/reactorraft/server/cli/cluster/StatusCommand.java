@@ -123,13 +123,8 @@ public final class StatusCommand extends ClientCommand {
         return all;
     }
 
-    /** Releases up to 0.5 tell no commit. */
     private static String version(@Nullable JsonNode status) {
-        if (status == null) {
-            return "-";
-        }
-        String number = status.path("version").asText("-");
-        return status.has("commit") ? number + " (" + status.path("commit").asText() + ")" : number;
+        return status == null ? "-" : status.path("version").asText() + " (" + status.path("commit").asText() + ")";
     }
 
     private static String table(JsonNode status, Map<String, JsonNode> others, List<String> alarms) {

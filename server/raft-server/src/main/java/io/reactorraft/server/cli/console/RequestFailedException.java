@@ -5,26 +5,23 @@ public final class RequestFailedException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
     private final int exitCode;
-    private final String field;
     private final String problem;
     private final boolean over;
 
     public RequestFailedException(int exitCode, String message) {
-        this(exitCode, message, "", "", false);
+        this(exitCode, message, "", false);
     }
 
     /**
      * What a member answered.
      *
      * @param problem the name of its kind; empty: none was told
-     * @param field what of the request is refused, where nothing was done before; empty: something may have been, or all of it
      * @param over whether it may have been done, and nobody goes on with it: others have asked for something else since
      */
-    public RequestFailedException(int exitCode, String message, String problem, String field, boolean over) {
+    public RequestFailedException(int exitCode, String message, String problem, boolean over) {
         super(message, null, false, false);
         this.exitCode = exitCode;
         this.problem = problem;
-        this.field = field;
         this.over = over;
     }
 
@@ -40,10 +37,5 @@ public final class RequestFailedException extends RuntimeException {
     /** The kind of problem that a member named; empty: none. */
     public String problem() {
         return problem;
-    }
-
-    /** Whether the first member that answered refused it because of this, and nothing was done. */
-    public boolean isRefusalOf(String name) {
-        return exitCode == ExitCode.REFUSED && field.equals(name);
     }
 }

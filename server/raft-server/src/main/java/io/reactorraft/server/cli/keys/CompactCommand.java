@@ -3,7 +3,6 @@ package io.reactorraft.server.cli.keys;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.reactorraft.server.api.Json;
 import io.reactorraft.server.cli.remote.ClientCommand;
-import io.reactorraft.server.cli.remote.EarlierRelease;
 import io.reactorraft.server.cli.remote.Endpoints;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
@@ -27,7 +26,7 @@ public final class CompactCommand extends ClientCommand {
     public Integer call() throws IOException {
         Endpoints.Request request =
                 new Endpoints.Request("POST", "/v1/compact" + (revision == null ? "" : "?revision=" + revision), true);
-        JsonNode answer = Json.parse(EarlierRelease.send(new Endpoints(client), request, "compact"));
+        JsonNode answer = ask(request);
         return show(
                 answer,
                 "compacted up to revision " + answer.path("compactedRevision").asLong());

@@ -8,7 +8,6 @@ import io.reactorraft.server.cli.console.ExitCode;
 import io.reactorraft.server.cli.console.RequestFailedException;
 import io.reactorraft.server.cli.options.FlagValues;
 import io.reactorraft.server.cli.remote.ClientCommand;
-import io.reactorraft.server.cli.remote.EarlierRelease;
 import io.reactorraft.server.cli.remote.Endpoints;
 import io.reactorraft.server.cli.remote.KeyPath;
 import io.reactorraft.server.cli.remote.UuidV7;
@@ -103,9 +102,7 @@ public final class DeleteCommand extends ClientCommand {
         }
         StringJoiner query = ifHeld.query();
         Endpoints.Request delete = new Endpoints.Request("DELETE", KeyPath.of(key) + query, headers, null, true);
-        JsonNode answer = query.length() == 0
-                ? ask(delete)
-                : Json.parse(EarlierRelease.send(new Endpoints(client), delete, "--if-held"));
+        JsonNode answer = ask(delete);
         boolean deleted = answer.path("deleted").asInt() > 0;
         show(answer, deleted ? "revision " + answer.path("revision").asLong() : "there was no such key");
         return deleted ? ExitCode.DONE : ExitCode.REFUSED;

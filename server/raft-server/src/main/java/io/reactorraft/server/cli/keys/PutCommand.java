@@ -8,7 +8,6 @@ import io.reactorraft.server.cli.console.ExitCode;
 import io.reactorraft.server.cli.console.RequestFailedException;
 import io.reactorraft.server.cli.options.FlagValues;
 import io.reactorraft.server.cli.remote.ClientCommand;
-import io.reactorraft.server.cli.remote.EarlierRelease;
 import io.reactorraft.server.cli.remote.Endpoints;
 import io.reactorraft.server.cli.remote.KeyPath;
 import io.reactorraft.server.cli.remote.UuidV7;
@@ -87,9 +86,7 @@ public final class PutCommand extends ClientCommand {
             query.add("ttl=" + ttl);
         }
         Endpoints.Request put = new Endpoints.Request("PUT", KeyPath.of(key) + query, headers, bytes(), true);
-        JsonNode answer = query.length() == 0
-                ? ask(put)
-                : Json.parse(EarlierRelease.send(new Endpoints(client), put, ttl == null ? "--if-held" : "--ttl"));
+        JsonNode answer = ask(put);
         return show(answer, "revision " + answer.path("revision").asLong());
     }
 

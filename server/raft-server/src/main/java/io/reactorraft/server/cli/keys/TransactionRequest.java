@@ -7,7 +7,6 @@ import io.reactorraft.server.api.Json;
 import io.reactorraft.server.api.TransactionDocument;
 import io.reactorraft.server.cli.console.ExitCode;
 import io.reactorraft.server.cli.console.RequestFailedException;
-import io.reactorraft.server.cli.remote.EarlierRelease;
 import io.reactorraft.server.cli.remote.Endpoints;
 import io.reactorraft.server.cli.remote.UuidV7;
 import java.io.IOException;
@@ -39,6 +38,6 @@ final class TransactionRequest {
         Map<String, String> headers =
                 Map.of("Content-Type", "application/json", "Idempotency-Key", UuidV7.orNext(idempotencyKey));
         Endpoints.Request request = new Endpoints.Request("POST", "/v1/transactions", headers, bytes, true);
-        return Json.parse(EarlierRelease.send(endpoints, request, "transactions"));
+        return Json.parse(endpoints.send(request).body());
     }
 }

@@ -5,7 +5,6 @@ import io.reactorraft.coordination.backend.RegisteredKey;
 import io.reactorraft.server.cli.console.ExitCode;
 import io.reactorraft.server.cli.console.RequestFailedException;
 import io.reactorraft.server.cli.options.ClientOptions;
-import io.reactorraft.server.cli.remote.EarlierRelease;
 import io.reactorraft.server.cli.remote.Endpoints;
 import io.reactorraft.server.cli.remote.KeyPath;
 import io.reactorraft.server.cli.remote.UuidV7;
@@ -80,7 +79,7 @@ final class HttpRegistration implements AutoCloseable {
         Map<String, String> headers = new HashMap<>(condition);
         headers.put("Idempotency-Key", UuidV7.orNext(null));
         byte[] answer =
-                EarlierRelease.send(members, new Endpoints.Request("PUT", path, headers, value, true), "register");
+                members.send(new Endpoints.Request("PUT", path, headers, value, true)).body();
         return LockSession.number(answer, "revision", "the endpoint");
     }
 

@@ -226,7 +226,7 @@ public final class Endpoints {
                     return answer;
                 }
                 byte[] why = body.bytes().apply(answer.body());
-                last = Failures.refusedBy(request, member, answer.statusCode(), why, unknown == null);
+                last = Failures.refusedBy(request, member, answer.statusCode(), why);
                 refusal = longer(refusal, MARGIN.plusNanos((System.nanoTime() - begun) * 5 / 4));
             } catch (RequestFailedException silent) {
                 last = silent;
@@ -396,7 +396,7 @@ public final class Endpoints {
             if (answer.statusCode() == 200) {
                 return Json.parse(answer.body());
             }
-            RequestFailedException said = Failures.refusedBy(get, member, answer.statusCode(), answer.body(), true);
+            RequestFailedException said = Failures.refusedBy(get, member, answer.statusCode(), answer.body());
             refused = said.exitCode() == ExitCode.REFUSED;
             silence = String.valueOf(said.getMessage());
             return null;

@@ -52,7 +52,7 @@ final class Failures {
     }
 
     /** Translates a member's error response. */
-    static RequestFailedException refusedBy(Request request, URI member, int status, byte[] body, boolean first) {
+    static RequestFailedException refusedBy(Request request, URI member, int status, byte[] body) {
         JsonNode problem;
         try {
             problem = Json.parse(body);
@@ -69,7 +69,7 @@ final class Failures {
                 + (status == 401 ? "; --token-file or --profile gives it" : "");
         int code = code(status, name, problem.path("applied").asText(request.changes() ? "" : "no"));
         boolean over = code == ExitCode.UNKNOWN && status < 500;
-        return new RequestFailedException(code, line, name, first ? field : "", over);
+        return new RequestFailedException(code, line, name, over);
     }
 
     private static int code(int status, String name, String applied) {

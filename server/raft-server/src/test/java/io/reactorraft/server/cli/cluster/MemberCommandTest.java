@@ -22,12 +22,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What {@code member} asks of servers of another version, and of those that do not answer. */
+/** What {@code member} asks of servers that refuse, or do not answer. */
 class MemberCommandTest {
     private static final String MEMBERS =
             "{\"members\":[{\"id\":\"n4\",\"address\":\"127.0.0.1:7004\",\"learner\":false,\"dataId\":\"0a1b\"}]}";
-    private static final String NOT_KNOWN = "{\"type\":\"urn:reactor-raft:problem:invalid\",\"applied\":\"no\","
-            + "\"field\":\"dataId\",\"detail\":\"the parameter 'dataId' is not known here\"}";
+    private static final String REFUSED = "{\"detail\":\"no\",\"applied\":\"no\"}";
     private static final String UNKNOWN = "{\"type\":\"urn:reactor-raft:problem:outcome-unknown\","
             + "\"applied\":\"unknown\",\"detail\":\"the change goes on by itself\"}";
     private static final String OVERTAKEN = "{\"type\":\"urn:reactor-raft:problem:refused\","
@@ -55,16 +54,9 @@ class MemberCommandTest {
     }
 
     @Test
-    void aServerThatTakesNoDataDirectoryIsAskedWithoutOne() {
-        int code = run(exchange -> tell(exchange, isWithDisk(exchange) ? 400 : 200, NOT_KNOWN), "remove", "n4");
-        assertThat(code).isEqualTo(ExitCode.DONE);
-        assertThat(asked).containsExactly("DELETE /v1/members/n4?dataId=0a1b", "DELETE /v1/members/n4");
-    }
-
-    @Test
     void aRemovalOfUnknownOutcomeIsNotRepeatedWithoutTheDataId() {
         int code = run(
-                exchange -> tell(exchange, asked.size() == 1 ? 504 : 400, asked.size() == 1 ? UNKNOWN : NOT_KNOWN),
+                exchange -> tell(exchange, asked.size() == 1 ? 504 : 409, asked.size() == 1 ? UNKNOWN : REFUSED),
                 "remove",
                 "n4");
         assertThat(code).isEqualTo(ExitCode.REFUSED);
@@ -72,8 +64,8 @@ class MemberCommandTest {
     }
 
     @Test
-    void aRefusalForAnyOtherReasonIsTold() {
-        int code = run(exchange -> tell(exchange, 409, "{\"detail\":\"no\",\"applied\":\"no\"}"), "remove", "n4");
+    void aRefusedRemovalIsNotRepeated() {
+        int code = run(exchange -> tell(exchange, 409, REFUSED), "remove", "n4");
         assertThat(code).isEqualTo(ExitCode.REFUSED);
         assertThat(asked).hasSize(1);
     }
@@ -126,10 +118,6 @@ class MemberCommandTest {
         assertThat(new WantedMembers(both.subList(1, 2), true).missing(listed))
                 .isEqualTo("n5 is no member yet, n4 is still a member");
         assertThat(new WantedMembers(List.of(), false).missing(listed)).isEmpty();
-    }
-
-    private static boolean isWithDisk(HttpExchange exchange) {
-        return exchange.getRequestURI().getQuery() != null;
     }
 
     /** One list after the other, and the last one from then on. */

@@ -65,16 +65,6 @@ class RefusedChangesTest {
                         .toString());
     }
 
-    @Test
-    void anEarlierReleaseIsNamedAsTheCause() {
-        replies.add(problem(404, "not-found", "", "there is no resource /v1/compact"));
-        assertFails(Ran.at(url, "compact"), 1, url + ": this member runs an earlier release");
-        replies.add(problem(400, "invalid", "ttl", "the parameter 'ttl' is not known here"));
-        assertFails(Ran.at(url, "put", "a", "1", "--ttl=1m"), 1, "does not know --ttl");
-        replies.add(problem(400, "invalid", "key", "a key must not be empty"));
-        assertFails(Ran.at(url, "put", "", "1", "--ttl=1m"), 1, "a key must not be empty");
-    }
-
     private static Reply page(String key, boolean more) {
         return new Reply(200, "{\"entries\":[{\"key\":\"" + key + "\",\"value\":\"\"}],\"more\":" + more + "}");
     }
