@@ -286,13 +286,6 @@ groups:
         annotations:
           summary: "No member of {{ $labels.cluster_id }} has reported a backup for {{ $value | humanizeDuration }}"
           action: Read the log of the backup job, or set one up.
-      - alert: RaftOlderMembersIgnorePrefixes
-        expr: raft_alarm{kind="older-members-ignore-prefixes"} == 1
-        labels:
-          severity: page
-        annotations:
-          summary: "{{ $labels.instance }} has tokens with prefixes, but older members keep their former tokens"
-          action: Upgrade the members that raft-server status names.
       - alert: RaftCertificateExpires
         expr: raft_certificate_expiry_seconds < 14 * 86400
         labels:

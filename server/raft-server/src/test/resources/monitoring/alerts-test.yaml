@@ -63,8 +63,6 @@ tests:
         values: 1x90
       - series: 'raft_alarm{job="raft",instance="a",group="default",kind="sessions-nearly-full"}'
         values: 1x90
-      - series: 'raft_alarm{job="raft",instance="a",group="default",kind="older-members-ignore-prefixes"}'
-        values: 1x90
       - series: 'raft_kv_bytes{job="raft",instance="a",group="default"}'
         values: 95x90
       - series: 'raft_kv_quota_bytes{job="raft",instance="a",group="default"}'
@@ -119,7 +117,6 @@ tests:
           - {labels: '{alertname="RaftStoreNearlyFull"}', value: 1}
           - {labels: '{alertname="RaftIdempotencyKeysNearlyFull"}', value: 1}
           - {labels: '{alertname="RaftSessionsOrLocksNearlyFull"}', value: 1}
-          - {labels: '{alertname="RaftOlderMembersIgnorePrefixes"}', value: 1}
           - {labels: '{alertname="RaftCertificateExpires"}', value: 1}
           - {labels: '{alertname="RaftRefusesPeers"}', value: 1}
           - {labels: '{alertname="RaftWritesAreRefused"}', value: 1}

@@ -1,7 +1,6 @@
 package io.reactorraft.server.member;
 
 import io.reactorraft.Member;
-import io.reactorraft.server.api.ServerAlarm;
 import io.reactorraft.server.backup.Predecessor;
 import io.reactorraft.spi.HostPort;
 import java.util.Map;
@@ -21,7 +20,8 @@ final class MemberTags {
     /** The two addresses have the ports that were bound. */
     static Map<String, String> of(ServerConfig config, HostPort http, @Nullable HostPort rsocket) {
         Map<String, String> tags = new TreeMap<>(Map.of("reactor-raft.exclusive", NOT_FOR_APPLICATIONS));
-        tags.put(ServerAlarm.KNOWS_PREFIXES, "true");
+        // Without this tag, a member of 0.7 raises an alarm that this member cannot read prefixes in its file of tokens.
+        tags.put("knows-prefixes", "true");
         HostPort httpAddress = config.httpAdvertise() == null ? http : config.httpAdvertise();
         if (!httpAddress.isWildcard()) {
             tags.put("http", (config.ports().security().clients() == null ? "http://" : "https://") + httpAddress);

@@ -1474,7 +1474,7 @@ components:
         kind:
           type: string
           description: >-
-            For instance `no-leader`, `disk-full`, `divergence` or `older-members-ignore-prefixes`. The manual's page on troubleshooting
+            For instance `no-leader`, `disk-full` or `divergence`. The manual's page on troubleshooting
             explains the kinds, and later versions add more.
         node: {$ref: '#/components/schemas/MemberId'}
         message: {type: string}

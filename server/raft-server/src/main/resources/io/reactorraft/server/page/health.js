@@ -20,7 +20,6 @@ const ADVICE = {
   'write-undone': ['A write that may have been acknowledged was undone', 'Check what depends on the skipped command. Then restart the member.'],
   'sessions-nearly-full': ['Soon no client gets a session', 'Find the client that opens sessions and does not end them, and stop it.'],
   'locks-nearly-full': ['Soon no client gets a lock', 'Find the client that takes locks and does not release them, and stop it.'],
-  'older-members-ignore-prefixes': ['Older members keep their former tokens', 'Upgrade the members that run release 0.6 or earlier. They refuse a file of tokens with prefixes.'],
   divergence: ['A replica differs from the others', 'If one member is named, keep a copy of its directory and replace it. If several are, replace none yet.'],
 };
 
