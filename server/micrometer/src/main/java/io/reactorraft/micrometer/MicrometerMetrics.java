@@ -38,7 +38,8 @@ public final class MicrometerMetrics implements RaftMetrics {
     static final int MAX_METERS = 10_000;
 
     private static final Logger LOG = LoggerFactory.getLogger(MicrometerMetrics.class);
-    private static final String SECONDS = ".seconds";
+    /** Gauges that the node records in milliseconds. They are published in seconds, as Prometheus expects. */
+    private static final Set<Metric> IN_MILLIS = EnumSet.of(Metric.STORE_UNSAVED_AGE, Metric.PEER_CLOCK_SKEW);
 
     /** Counters with the tag {@code peer}. */
     private static final Set<Metric> OF_PEERS = EnumSet.of(
@@ -80,7 +81,7 @@ public final class MicrometerMetrics implements RaftMetrics {
     /** The name under which a metric is registered. */
     static String name(Metric metric) {
         String name = "raft." + metric.name().toLowerCase(Locale.ROOT).replace('_', '.');
-        return metric == Metric.STORE_UNSAVED_AGE ? name + SECONDS : name;
+        return IN_MILLIS.contains(metric) ? name + ".seconds" : name;
     }
 
     @Override
@@ -122,9 +123,7 @@ public final class MicrometerMetrics implements RaftMetrics {
 
     private void remove(Key key) {
         meters.computeIfPresent(key, (same, meter) -> {
-            for (String name : List.of(name(key.metric), name(key.metric) + SECONDS)) {
-                registry.find(name).tags(key.tags()).meters().forEach(registry::remove);
-            }
+            registry.find(name(key.metric)).tags(key.tags()).meters().forEach(registry::remove);
             return null;
         });
     }
@@ -149,17 +148,11 @@ public final class MicrometerMetrics implements RaftMetrics {
             }
             case GAUGE -> {
                 AtomicLong latest = new AtomicLong();
-                double perUnit = key.metric == Metric.STORE_UNSAVED_AGE ? 1e3 : 1;
+                double perUnit = IN_MILLIS.contains(key.metric) ? 1e3 : 1;
                 Gauge.builder(name(key.metric), latest, value -> value.get() / perUnit)
                         .tags(all)
                         .strongReference(true)
                         .register(registry);
-                if (key.metric == Metric.PEER_CLOCK_SKEW) { // Prometheus wants seconds; the milliseconds are older
-                    Gauge.builder(name(key.metric) + SECONDS, latest, millis -> millis.get() / 1e3)
-                            .tags(all)
-                            .strongReference(true)
-                            .register(registry);
-                }
                 yield latest::set;
             }
         };

@@ -110,9 +110,9 @@ class MicrometerMetricsTest {
     }
 
     @Test
-    void clocksAreComparedInSecondsToo() {
+    void clocksAreComparedInSeconds() {
         metrics.record(Metric.PEER_CLOCK_SKEW, "default", "n2", -1_500);
-        assertThat(registry.get("raft.peer.clock.skew").gauge().value()).isEqualTo(-1_500);
+        assertThat(registry.find("raft.peer.clock.skew").gauge()).isNull();
         assertThat(registry.get("raft.peer.clock.skew.seconds")
                         .tag("peer", "n2")
                         .gauge()
@@ -155,7 +155,6 @@ class MicrometerMetricsTest {
                 .map(metric -> MicrometerMetrics.name(metric) + " "
                         + metric.kind().name().toLowerCase(java.util.Locale.ROOT))
                 .collect(Collectors.toCollection(TreeSet::new));
-        known.add("raft.peer.clock.skew.seconds gauge");
         assertThat(written).isEqualTo(known);
     }
 }

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The node's own measurements as meters, each under the name that {@code server/docs/operating/metrics.md} has for it, whoever
- * embeds the node. Some are also added up under a name with a tag, {@code raft.alarm} for instance. Counters begin at zero,
+ * embeds the node. Its alarms are also shown as rows of {@code raft.alarm}. Counters begin at zero,
  * so that their first event is an increase; any other meter is made when its first value comes. Afterwards recording takes a
  * look-up and no lock. Any thread.
  */
@@ -53,8 +53,6 @@ final class NodeMeters implements RaftMetrics {
                 meter(metric, GROUP, null);
             }
         }
-        Tags group = Tags.of("group", GROUP);
-        sum(Metric.SNAPSHOT_SEND_FAILURES, group, group);
     }
 
     /** There is such a peer: what may be counted of it begins at zero. */
@@ -80,27 +78,15 @@ final class NodeMeters implements RaftMetrics {
     private LongConsumer made(Key key) {
         Tags group = Tags.of("group", key.group());
         Tags tags = key.peer() == null ? group : group.and("peer", key.peer());
-        Tags ownTags = key.metric() == Metric.INBOX_DROPPED ? group : tags; // released without the peer
+        Tags ownTags = key.metric() == Metric.INBOX_DROPPED ? group : tags; // the server shows one sum for all peers
         LongConsumer own = OF_MEMBERS.contains(key.metric()) ? shown -> {} : named(key.metric(), ownTags);
-        LongConsumer sum = sum(key.metric(), group, tags);
-        return sum == null ? own : own.andThen(sum);
+        LongConsumer alarm = alarm(key.metric(), tags);
+        return alarm == null ? own : own.andThen(alarm);
     }
 
-    /** The meter that has several metrics under one name, told apart by a tag; null: none. All but {@code raft.alarm} are deprecated. */
-    private @Nullable LongConsumer sum(Metric metric, Tags group, Tags tags) {
+    /** The row of {@code raft.alarm} that shows this metric, or null if the metric is no alarm. */
+    private @Nullable LongConsumer alarm(Metric metric, Tags tags) {
         return switch (metric) {
-            case PROPOSALS_APPLIED -> counter("raft.proposals", tags.and("outcome", "applied"));
-            case PROPOSALS_REFUSED -> counter("raft.proposals", tags.and("outcome", "refused"));
-            case PROPOSALS_UNKNOWN -> counter("raft.proposals", tags.and("outcome", "unknown"));
-            case PEER_DROPPED_APPENDS -> counter("raft.peer.dropped", tags.and("lane", "appends"));
-            case PEER_DROPPED_CONTROL -> counter("raft.peer.dropped", tags.and("lane", "control"));
-            case PEER_DROPPED_SNAPSHOTS -> counter("raft.peer.dropped", tags.and("lane", "snapshots"));
-            case SNAPSHOT_SAVE_DURATION -> timer("raft.snapshot.duration", group.and("op", "save"));
-            case SNAPSHOT_SEND_DURATION -> timer("raft.snapshot.duration", group.and("op", "send"));
-            case SNAPSHOT_RESTORE_DURATION -> timer("raft.snapshot.duration", group.and("op", "restore"));
-            case SNAPSHOT_SAVE_FAILURES -> counter("raft.snapshot.failures", group.and("op", "save"));
-            case SNAPSHOT_SEND_FAILURES -> counter("raft.snapshot.failures", group.and("op", "send"));
-            case SNAPSHOT_RECEIVE_FAILURES -> counter("raft.snapshot.failures", group.and("op", "receive"));
             case APPLIER_HALTED -> latest("raft.alarm", tags.and("kind", "applier-halted"));
             case APPLY_SLOW -> latest("raft.alarm", tags.and("kind", "slow-apply"));
             case DISK_FULL -> latest("raft.alarm", tags.and("kind", "disk-full"));

@@ -70,12 +70,9 @@ public final class ServerMetrics implements AutoCloseable {
     private final Counter stalledBackups;
     private final AtomicLong lastBackupMillis = new AtomicLong();
     private final MultiGauge up = rows("raft.peer.up", "One where a connection to the peer stands, else zero");
-    private final MultiGauge skewMillis =
-            rows("raft.peer.clock.skew", "Deprecated, use raft_peer_clock_skew_seconds: the same in milliseconds");
     private final MultiGauge skewSeconds =
             rows("raft.peer.clock.skew.seconds", "Seconds that the peer's wall clock is ahead of ours");
     private final MultiGauge lag = rows("raft.peer.lag", "Entries that the peer's log is behind, as its leader knows");
-    private final MultiGauge lagEntries = rows("raft.peer.lag.entries", "Deprecated, use raft_peer_lag");
     private final MultiGauge tolerance =
             rows("raft.failure.tolerance", "Voters that may fail before the group stops, as its leader knows");
 
@@ -223,7 +220,6 @@ public final class ServerMetrics implements AutoCloseable {
         RaftStatus status = replica.node().status();
         Tags group = Tags.of("group", replica.node().groupId());
         List<MultiGauge.Row<?>> connections = new ArrayList<>();
-        List<MultiGauge.Row<?>> millis = new ArrayList<>();
         List<MultiGauge.Row<?>> seconds = new ArrayList<>();
         for (Peer peer : status.peers()) {
             String id = peer.member().id();
@@ -234,13 +230,11 @@ public final class ServerMetrics implements AutoCloseable {
                 connections.add(MultiGauge.Row.of(tags, contact != null && contact.reachable() ? 1 : 0));
                 Duration ahead = contact == null ? null : contact.clockSkew();
                 if (ahead != null) {
-                    millis.add(MultiGauge.Row.of(tags, ahead.toMillis()));
                     seconds.add(MultiGauge.Row.of(tags, ahead.toMillis() / 1e3));
                 }
             }
         }
         up.register(connections, true);
-        skewMillis.register(millis, true);
         skewSeconds.register(seconds, true);
         showProgress(status, group);
     }
@@ -264,7 +258,6 @@ public final class ServerMetrics implements AutoCloseable {
             tolerances.add(MultiGauge.Row.of(group, Math.max(0, active - (voters / 2 + 1))));
         }
         lag.register(lags, true);
-        lagEntries.register(lags, true);
         tolerance.register(tolerances, true);
     }
 

@@ -56,9 +56,9 @@ class MetricsRouteTest {
                             "raft_alarm{group=\"default\",kind=\"subscriber-blocks\"} 0.0",
                             "raft_alarm{group=\"default\",kind=\"two-groups\"} 0.0",
                             "raft_backup_stalled_total{group=\"default\"} 0.0",
-                            "raft_proposals_total{group=\"default\",outcome=\"applied\"} 3.0",
-                            "raft_proposals_total{group=\"default\",outcome=\"refused\"} 3.0",
-                            "raft_proposals_total{group=\"default\",outcome=\"unknown\"} 3.0",
+                            "raft_proposals_applied_total{group=\"default\"} 3.0",
+                            "raft_proposals_refused_total{group=\"default\"} 3.0",
+                            "raft_proposals_unknown_total{group=\"default\"} 3.0",
                             "raft_proposals_pending{group=\"default\"} 3.0",
                             "raft_inbox_dropped_total{group=\"default\"} 3.0",
                             "raft_proposal_duration_seconds_count{group=\"default\"} 1",
@@ -75,9 +75,9 @@ class MetricsRouteTest {
                             "raft_http_request_duration_seconds_count{group=\"default\",route=\"/v1/kv/{key}\",status=\"200\"} 1",
                             "raft_http_request_duration_seconds_count{group=\"default\",route=\"/v1/kv/{key}\",status=\"404\"} 1",
                             "raft_peer_up{group=\"default\",peer=\"n2\"} 0.0",
-                            "raft_peer_lag_entries{group=\"default\",peer=\"n2\"} 5.0",
-                            "raft_peer_dropped_total{group=\"default\",lane=\"appends\",peer=\"n2\"} 3.0",
-                            "raft_peer_dropped_total{group=\"default\",lane=\"control\",peer=\"n2\"} 3.0",
+                            "raft_peer_lag{group=\"default\",peer=\"n2\"} 5.0",
+                            "raft_peer_dropped_appends_total{group=\"default\",peer=\"n2\"} 3.0",
+                            "raft_peer_dropped_control_total{group=\"default\",peer=\"n2\"} 3.0",
                             "raft_peer_round_trip_seconds_count{group=\"default\",peer=\"n2\"} 1",
                             "raft_alarm{group=\"default\",kind=\"disk-stalled\"} 3.0");
             assertThat(metrics.body()).contains("jvm_memory_used_bytes{").contains("process_uptime_seconds ");
@@ -118,14 +118,14 @@ class MetricsRouteTest {
         try (HttpFixture http = new HttpFixture().running()) {
             assertThat(http.get("/metrics").body().lines())
                     .contains(
-                            "raft_proposals_total{group=\"default\",outcome=\"unknown\"} 0.0",
+                            "raft_proposals_unknown_total{group=\"default\"} 0.0",
                             "raft_inbox_dropped_total{group=\"default\"} 0.0",
-                            "raft_snapshot_failures_total{group=\"default\",op=\"save\"} 0.0",
-                            "raft_snapshot_failures_total{group=\"default\",op=\"send\"} 0.0",
-                            "raft_snapshot_failures_total{group=\"default\",op=\"receive\"} 0.0",
-                            "raft_peer_dropped_total{group=\"default\",lane=\"appends\",peer=\"n2\"} 0.0",
-                            "raft_peer_dropped_total{group=\"default\",lane=\"control\",peer=\"n2\"} 0.0",
-                            "raft_peer_dropped_total{group=\"default\",lane=\"snapshots\",peer=\"n2\"} 0.0");
+                            "raft_snapshot_save_failures_total{group=\"default\"} 0.0",
+                            "raft_snapshot_send_failures_total{group=\"default\",peer=\"n2\"} 0.0",
+                            "raft_snapshot_receive_failures_total{group=\"default\"} 0.0",
+                            "raft_peer_dropped_appends_total{group=\"default\",peer=\"n2\"} 0.0",
+                            "raft_peer_dropped_control_total{group=\"default\",peer=\"n2\"} 0.0",
+                            "raft_peer_dropped_snapshots_total{group=\"default\",peer=\"n2\"} 0.0");
         }
     }
 
@@ -136,7 +136,6 @@ class MetricsRouteTest {
             http.metrics.node().record(Metric.PEER_CLOCK_SKEW, "default", "n3", 70);
             http.node.contact(new Peer.Contact(true, Instant.EPOCH, null, null, null, Duration.ofMillis(-7)));
             assertThat(http.get("/metrics").body())
-                    .contains("raft_peer_clock_skew{group=\"default\",peer=\"n2\"} -7.0")
                     .contains("raft_peer_clock_skew_seconds{group=\"default\",peer=\"n2\"} -0.007")
                     .contains("raft_peer_up{group=\"default\",peer=\"n2\"}")
                     .doesNotContain("peer=\"n3\"");
@@ -146,10 +145,10 @@ class MetricsRouteTest {
     @Test
     void whoDoesNotLeadDoesNotGuess() {
         try (HttpFixture http = new HttpFixture().running()) {
-            assertThat(http.get("/metrics").body()).contains("raft_peer_lag_entries{");
+            assertThat(http.get("/metrics").body()).contains("raft_peer_lag{");
             http.node.leadership(4, Role.FOLLOWER, "n2");
             assertThat(http.get("/metrics").body())
-                    .doesNotContain("raft_peer_lag_entries{")
+                    .doesNotContain("raft_peer_lag{")
                     .doesNotContain("raft_failure_tolerance{");
         }
     }
