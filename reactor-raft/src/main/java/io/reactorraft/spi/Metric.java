@@ -40,7 +40,7 @@ public enum Metric {
     COMMIT_INDEX(Kind.GAUGE),
     /** The highest index that this node has applied. */
     APPLIED_INDEX(Kind.GAUGE),
-    /** 1 if this node has stopped applying entries because the state machine failed, otherwise 0. */
+    /** 1 if this node has stopped applying entries for any reason, otherwise 0. */
     APPLIER_HALTED(Kind.GAUGE),
     /** 1 if a running call to the state machine has exceeded the slow-apply threshold, otherwise 0. */
     APPLY_SLOW(Kind.GAUGE),

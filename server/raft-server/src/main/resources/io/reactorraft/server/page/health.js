@@ -4,7 +4,7 @@ const ADVICE = {
   'disk-full': ['The disk is full', 'Make room on it, or mend what the message names, before any restart. The member goes on by itself.'],
   'disk-stalled': ['The disk does not answer', 'Look at the disk and its system log. The member goes on once it answers.'],
   'applier-halted': ['Changes are no longer applied', 'Read its log, then restart it. If several members halted, replace none.'],
-  'outcome-differs': ['A member decides writes otherwise than the cluster', 'Keep a copy of its directory, and replace it. If several members differ, replace one at a time.'],
+  'outcome-differs': ['A member decides writes otherwise than the cluster', 'Keep a copy of its directory, and replace it. If several members differ, replace none yet.'],
   'slow-apply': ['Changes are applied slowly', 'Look for long pauses: memory, CPU, swap. The log shows what the thread does.'],
   'snapshots-fail': ['No snapshots are taken, so the log grows', 'Mend what the message names before the disk is full.'],
   'log-held': ['Another group keeps the log from shrinking', 'Start or delete the group that the message names.'],
