@@ -38,19 +38,13 @@ class SettingsTest {
                 "raft-1:70000|a port of 1 to 65535",
                 "raft-1:0|a port of 1 to 65535",
                 "10.0.0.256:9001|four numbers",
+                "raft-1:9001,10.0.0.256:9001|four numbers",
+                "raft_1.:9001,.svc:9001|a name is missing before a dot",
                 "raft-1:9001,raft-2:9001/v1|leave out any path",
                 ",|at least one server"
             })
     void aWrongAddressIsExplained(String address, String advice) {
         assertThatThrownBy(() -> RaftClient.builder(address)).hasMessageContaining(advice);
-    }
-
-    @Test
-    void aMistypedHostThatReleasedVersionsAcceptedLeavesTheOtherServersInUse() {
-        assertThat(RaftClient.builder("10.0.0.256:9001,raft_1.:9001,.svc:9001")
-                        .settings()
-                        .addresses())
-                .containsExactly(new HostPort("raft_1.", 9001));
     }
 
     @Test

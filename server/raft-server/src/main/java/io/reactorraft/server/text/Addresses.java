@@ -14,12 +14,6 @@ public final class Addresses {
         return HostPort.parse(plain(text));
     }
 
-    /** As {@link #parse}, but also takes a name such as {@code .svc}, with which servers up to release 0.6 have started. */
-    public static HostPort parseWithAnyName(String text) {
-        String plain = plain(text);
-        return plain.matches("[^\\s\"'${}<>@/\\\\:]+:[0-9]+") ? HostPort.split(plain) : HostPort.parse(plain);
-    }
-
     /** Returns the address without what surrounds it, or its colon, by accident. */
     public static String plain(String text) {
         return SettingText.plain(text).replaceAll(" *: *", ":");

@@ -1,16 +1,12 @@
 package io.reactorraft.client.internal.connection;
 
 import io.reactorraft.spi.HostPort;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Reads the addresses at which servers listen for RSocket clients, as people type them. */
 public final class ServerList {
-    private static final Logger LOG = LoggerFactory.getLogger(ServerList.class);
 
     private ServerList() {}
 
@@ -25,26 +21,16 @@ public final class ServerList {
         if (typed.isEmpty()) {
             throw new IllegalArgumentException("the client needs the address of at least one server, as HOST:PORT");
         }
-        boolean anyMayWork = typed.stream().anyMatch(text -> HostPort.objectionToDialling(text) == null);
-        List<HostPort> all = new ArrayList<>();
-        for (String text : typed) {
-            String objection = HostPort.objectionToDialling(text);
-            if (objection == null) {
-                all.add(HostPort.parse(text));
-            } else if (anyMayWork && hasMistypedHost(text)) {
-                // Releases up to 0.6 accepted a host such as 10.0.0.256, and used the other servers.
-                LOG.warn("The client leaves out '{}', an address that can never work: {}", text, objection);
-            } else {
-                boolean needsPort = text.contains("://") || !text.contains(":");
-                throw new IllegalArgumentException("the address '" + text + "' is not HOST:PORT: " + objection
-                        + (needsPort ? ". The port is that of the server's --rsocket-listen" : ""));
-            }
-        }
-        return all.stream().distinct().toList();
+        return typed.stream().map(ServerList::address).distinct().toList();
     }
 
-    /** Whether the host has only characters of a host, and the address would do with another host. */
-    private static boolean hasMistypedHost(String text) {
-        return HostPort.objectionToDialling(text.replaceFirst("^([\\w.-]+|\\[[0-9a-fA-F:.]+]):", "host:")) == null;
+    private static HostPort address(String text) {
+        String objection = HostPort.objectionToDialling(text);
+        if (objection != null) {
+            boolean needsPort = text.contains("://") || !text.contains(":");
+            throw new IllegalArgumentException("the address '" + text + "' is not HOST:PORT: " + objection
+                    + (needsPort ? ". The port is that of the server's --rsocket-listen" : ""));
+        }
+        return HostPort.parse(text);
     }
 }

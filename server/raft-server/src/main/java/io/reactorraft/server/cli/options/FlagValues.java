@@ -191,14 +191,6 @@ public final class FlagValues {
         }
     }
 
-    /** An address that others are told. Whether its host can ever work is judged once the data directory is known. */
-    public static final class Advertised implements ITypeConverter<HostPort> {
-        @Override
-        public HostPort convert(String text) {
-            return read(text, Addresses::parseWithAnyName);
-        }
-    }
-
     /** A time that may be zero. */
     public static final class TimeOrZero implements ITypeConverter<Duration> {
         @Override

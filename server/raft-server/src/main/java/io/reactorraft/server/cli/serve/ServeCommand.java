@@ -12,12 +12,10 @@ import io.reactorraft.server.cli.options.PrintedConfig;
 import io.reactorraft.server.member.Server;
 import io.reactorraft.server.member.ServerConfig;
 import io.reactorraft.server.text.SettingText;
-import io.reactorraft.spi.HostPort;
 import io.reactorraft.spi.RaftSchedulers;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
@@ -72,8 +70,6 @@ public final class ServeCommand extends Subcommand implements Callable<Integer> 
         if (!unknown.isEmpty()) {
             LOG.warn("These variables set nothing, for there are no such flags: {}", String.join(", ", unknown));
         }
-        warnIfImpossible("--http-advertise", options.httpAdvertise); // the node itself warns of its address for peers
-        warnIfImpossible("--rsocket-advertise", options.rsocketAdvertise);
         if (!config.clusterId().equals(SettingText.clean(options.clusterId))) {
             LOG.warn(
                     "{} keeps the cluster id '{}', under which an earlier version made it",
@@ -93,13 +89,6 @@ public final class ServeCommand extends Subcommand implements Callable<Integer> 
         MemberFile started = MemberFile.of(config.id(), config.clusterId(), config.initialCluster());
         Server server = new Server(config, RaftVersion.number());
         return guard.exitCode(run(server, () -> started.write(config.dataDir()), asked.asMono()));
-    }
-
-    private static void warnIfImpossible(String flag, @Nullable HostPort address) {
-        String objection = address == null ? null : HostPort.objectionTo(address.toString());
-        if (objection != null) {
-            LOG.warn("{} {} can never work: {}", flag, address, objection);
-        }
     }
 
     /**

@@ -46,7 +46,6 @@ public final class ServeOptions {
 
     @Option(
             names = "--peer-advertise",
-            converter = FlagValues.Advertised.class,
             paramLabel = "HOST:PORT",
             description = "Where its peers reach it. Default: where --initial-cluster says it is.")
     @Nullable
@@ -61,7 +60,6 @@ public final class ServeOptions {
 
     @Option(
             names = "--http-advertise",
-            converter = FlagValues.Advertised.class,
             paramLabel = "HOST:PORT",
             description = "Where clients reach it, told to all members. Default: where it listens.")
     @Nullable
@@ -88,7 +86,6 @@ public final class ServeOptions {
 
     @Option(
             names = "--rsocket-advertise",
-            converter = FlagValues.Advertised.class,
             paramLabel = "HOST:PORT",
             description =
                     "Where RSocket clients reach it, told to all members and their clients. Default: where it listens,"

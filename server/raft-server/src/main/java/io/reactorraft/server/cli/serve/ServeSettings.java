@@ -155,7 +155,7 @@ public final class ServeSettings {
 
     private List<String> seeds() {
         return parts(options.join).stream()
-                .map(part -> address("--join", part, "", identity.isKnown()))
+                .map(part -> address("--join", part, "", false))
                 .toList();
     }
 
@@ -209,12 +209,12 @@ public final class ServeSettings {
     /**
      * An address at which others can reach a member.
      *
-     * @param mayBeUnused whether the member may have run well with this address. Its node then only warns if the host can never work
+     * @param isStored whether the data directory has this address. The directory must open even if the host can never work
      */
-    private static String address(String flag, String text, String advice, boolean mayBeUnused) {
+    private static String address(String flag, String text, String advice, boolean isStored) {
         HostPort address;
         try {
-            address = mayBeUnused ? HostPort.split(Addresses.plain(text)) : Addresses.parse(text);
+            address = isStored ? HostPort.split(Addresses.plain(text)) : Addresses.parse(text);
         } catch (IllegalArgumentException wrong) {
             throw new IllegalArgumentException(flag + ": " + wrong.getMessage(), wrong);
         }
@@ -245,14 +245,10 @@ public final class ServeSettings {
                 "--rsocket-advertise needs --rsocket-listen: without it, the port is closed");
     }
 
-    /** A member that has run may have run well with a host that can never work. {@link ServeCommand} only warns of that. */
-    private void requireReachable(String flag, @Nullable HostPort address) {
-        if (address == null) {
-            return;
-        }
-        refuse(address.isUnreachable(), flag + " " + address + ": nobody can connect to that; give a host and a port");
-        String objection = HostPort.objectionTo(address.toString());
-        refuse(objection != null && !identity.isKnown(), flag + " " + address + " is not HOST:PORT: " + objection);
+    private static void requireReachable(String flag, @Nullable HostPort address) {
+        refuse(
+                address != null && address.isUnreachable(),
+                flag + " " + address + ": nobody can connect to that; give a host and a port");
     }
 
     public static void requireClusterId(String clusterId) {

@@ -63,24 +63,18 @@ class ServeSettingsTest {
     }
 
     @Test
-    void anAdvertisedHostThatCanNeverWorkIsRefusedUnlessTheMemberHasRun(@TempDir Path directory) {
-        CommandLine flags = FlagValues.readBy(new CommandLine(options));
-        flags.parseArgs(
-                "--id=n1",
-                "--data-dir=" + directory,
-                "--initial-cluster=n1=127.0.0.1:7001",
-                "--insecure=http,tokens",
-                "--http-advertise=.svc:8001");
-        assertThatIllegalArgumentException()
-                .isThrownBy(() -> ServeSettings.check(options, line -> {}))
-                .withMessageContaining("--http-advertise .svc:8001 is not HOST:PORT: a name is missing");
-
+    void aHostThatCanNeverWorkIsNeitherAdvertisedNorJoinedByAMemberThatHasRun(@TempDir Path directory) {
+        options.dataDir = directory;
+        options.join = ".svc:7001";
         new MemberFile("n1", options.clusterId, options.initialCluster).write(directory);
+        refused("true", "--join: '.svc:7001' is not HOST:PORT: a name is missing");
 
-        assertThat(ServeSettings.check(options, line -> {}).httpAdvertise()).hasToString(".svc:8001");
-        assertThatExceptionOfType(CommandLine.ParameterException.class)
-                .isThrownBy(() -> flags.parseArgs("--http-advertise=http://n1:8001"))
-                .withMessageContaining("leave out http://");
+        CommandLine flags = FlagValues.readBy(new CommandLine(options));
+        for (String flag : List.of("--peer-advertise", "--http-advertise", "--rsocket-advertise")) {
+            assertThatExceptionOfType(CommandLine.ParameterException.class)
+                    .isThrownBy(() -> flags.parseArgs(flag + "=.svc:8001"))
+                    .withMessageContainingAll(flag, "a name is missing");
+        }
     }
 
     @Test
