@@ -97,10 +97,8 @@ class CredentialsTest {
             for (byte[] saved : new byte[][] {
                 text.replace("\n", "\r\n").getBytes(StandardCharsets.UTF_8),
                 text.replace("\n", "\r").getBytes(StandardCharsets.UTF_8),
-                text.replace("\n", "\\n").getBytes(StandardCharsets.UTF_8),
                 text.replace("\n", "\n    ").getBytes(StandardCharsets.UTF_8),
                 ('\uFEFF' + text).getBytes(StandardCharsets.UTF_8),
-                ('\uFEFF' + text).getBytes(StandardCharsets.UTF_16LE),
                 ("Bag Attributes\n    friendlyName: Müller\nKey Attributes: <No Attributes>\n" + text + "the end")
                         .getBytes(StandardCharsets.ISO_8859_1),
                 text.strip().getBytes(StandardCharsets.UTF_8)
@@ -110,6 +108,16 @@ class CredentialsTest {
             }
             write(file, text);
         }
+    }
+
+    @Test
+    void anotherEncodingAndAStrayCharacterAreNamed() throws IOException {
+        String text = text(files.key());
+        Files.writeString(files.key(), text, StandardCharsets.UTF_16);
+        refuses("If it is UTF-16, save it as UTF-8");
+
+        Files.writeString(files.key(), text.replace("\n", "\\n"));
+        refuses(files.key() + " is not base64: it has the character U+005C");
     }
 
     @Test

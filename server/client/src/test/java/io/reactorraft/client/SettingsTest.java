@@ -14,13 +14,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Settings as people type and save them. */
 class SettingsTest {
 
     @Test
     void addressesMayHaveBlanksCommasAndRepeats() {
-        assertThat(RaftClient.builder(" raft-1:9001 ,\u00A0[::1]:9002,", "\uFEFFraft-1:9001")
+        assertThat(RaftClient.builder(" raft-1:9001 , [::1]:9002,", "raft-1:9001\r\n")
                         .settings()
                         .addresses())
                 .map(HostPort::toString)
@@ -33,6 +34,8 @@ class SettingsTest {
             value = {
                 "http://raft-1:8001|leave out http://",
                 "raft-1|add the port",
+                "\uFEFFraft-1:9001|U+FEFF",
+                "raft-1:9001,\u00A0raft-2:9001|U+00A0",
                 "::1:9001|in brackets",
                 "${RAFT}:9001|nothing was filled in",
                 "raft-1:70000|a port of 1 to 65535",
@@ -58,12 +61,30 @@ class SettingsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"UTF-8,''", "UTF-8,\uFEFF", "UTF-16LE,''", "UTF-16LE,\uFEFF", "UTF-16BE,''", "UTF-16BE,\uFEFF"})
-    void aTokenFileMayBeSavedByAnyEditor(String charset, String mark, @TempDir Path directory) throws IOException {
-        Path file = Files.writeString(
-                directory.resolve("token"), mark + " \"secret\"\u200B \r\nsecond line", Charset.forName(charset));
+    @ValueSource(strings = {"secret", "\uFEFFsecret\r\n", " \"secret\" \r\nsecond line", "'secret'\n"})
+    void aByteOrderMarkSpacesAndPlainQuotesAreNoPartOfAToken(String text, @TempDir Path directory) throws IOException {
+        Path file = Files.writeString(directory.resolve("token"), text);
 
         assertThat(ClientToken.of(file).make()).isEqualTo("secret");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "UTF-16,secret,save it as UTF-8",
+        "UTF-16LE,secret,save it as UTF-8",
+        "UTF-16BE,secret,save it as UTF-8",
+        "UTF-8,\u201Csecret\u201D,U+201C",
+        "UTF-8,secret\u200B,U+200B",
+        "UTF-8,secret\u00A0,U+00A0",
+        "UTF-8,\"secret,U+0022"
+    })
+    void aMistypedTokenIsRefusedWithItsCause(String charset, String text, String cause, @TempDir Path directory)
+            throws IOException {
+        Path file = Files.writeString(directory.resolve("token"), text, Charset.forName(charset));
+
+        assertThatThrownBy(ClientToken.of(file)::make)
+                .hasMessageContainingAll(file.toString(), cause)
+                .hasMessageNotContaining("secret");
     }
 
     @Test

@@ -2,7 +2,8 @@ package io.reactorraft.rsocket.internal.tls;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.nio.charset.Charset;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
@@ -30,8 +31,6 @@ public final class PemFile {
 
     private static final long MAX_BYTES = 16 << 20;
 
-    private static final String BYTE_ORDER_MARK = "\uFEFF";
-
     private static final Set<String> CERTIFICATES = Set.of("CERTIFICATE", "X509 CERTIFICATE", "TRUSTED CERTIFICATE");
 
     private static final String ENCRYPTED = "ENCRYPTED ";
@@ -40,6 +39,8 @@ public final class PemFile {
 
     /** Matches the header lines that may precede the data of a block. */
     private static final Pattern HEADER = Pattern.compile("(?m)^.*:.*$");
+
+    private static final Pattern NOT_BASE64 = Pattern.compile("[^A-Za-z0-9+/=]");
 
     private final Path file;
     private final List<Block> blocks;
@@ -67,7 +68,8 @@ public final class PemFile {
             at = to + end.length();
         }
         if (blocks.isEmpty()) {
-            throw new IOException(file + " is not a PEM file: it has no line '-----BEGIN …-----'");
+            throw new IOException(file + " is not a PEM file: it has no line '-----BEGIN …-----' in ASCII."
+                    + " If it is UTF-16, save it as UTF-8");
         }
         return new PemFile(file, blocks);
     }
@@ -80,9 +82,8 @@ public final class PemFile {
             if (Files.size(file) > MAX_BYTES) {
                 throw new IOException(file + " has more than " + (MAX_BYTES >> 20) + " MiB");
             }
-            byte[] bytes = Files.readAllBytes(file);
-            // A file created from an environment variable may contain a literal "\n" instead of line breaks.
-            return decoded(bytes).replace("\\n", "\n");
+            // The blocks are ASCII. The text around them may have any encoding, and Files.readString would refuse it.
+            return new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
         } catch (NoSuchFileException missing) {
             throw new IOException("there is no file " + file, missing);
         } catch (AccessDeniedException denied) {
@@ -90,16 +91,13 @@ public final class PemFile {
         }
     }
 
-    /** Decodes UTF-8, or UTF-16 with a byte-order mark, and removes the mark. */
-    static String decoded(byte[] bytes) {
-        return new String(bytes, charset(bytes)).replace(BYTE_ORDER_MARK, "");
-    }
-
-    private static Charset charset(byte[] bytes) {
-        boolean utf16 = bytes.length >= 2
-                && ((bytes[0] == (byte) 0xfe && bytes[1] == (byte) 0xff)
-                        || (bytes[0] == (byte) 0xff && bytes[1] == (byte) 0xfe));
-        return utf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8;
+    /** Decodes UTF-8, and removes a byte-order mark. */
+    static String decoded(byte[] bytes) throws CharacterCodingException {
+        return StandardCharsets.UTF_8
+                .newDecoder()
+                .decode(ByteBuffer.wrap(bytes))
+                .toString()
+                .replaceFirst("^\uFEFF", "");
     }
 
     /** Returns all certificates in file order, and fails if there are none. */
@@ -147,7 +145,7 @@ public final class PemFile {
                     "the private key in " + file + " is encrypted, and no file with its password is given;"
                             + " 'openssl pkey -in FILE -out NEW-FILE' decrypts it");
         }
-        String password = EncryptedKeys.password(passwordFile);
+        String password = password(passwordFile);
         try {
             boolean pkcs8 = block.label.startsWith(ENCRYPTED);
             byte[] der = pkcs8
@@ -161,6 +159,14 @@ public final class PemFile {
                     "the password in " + passwordFile + " does not open the private key in " + file + ": "
                             + wrong.getMessage(),
                     wrong);
+        }
+    }
+
+    private static String password(Path file) throws IOException {
+        try {
+            return EncryptedKeys.password(file);
+        } catch (CharacterCodingException otherEncoding) {
+            throw new IOException("the password in " + file + " is not UTF-8: save the file as UTF-8", otherEncoding);
         }
     }
 
@@ -192,9 +198,15 @@ public final class PemFile {
     }
 
     private byte[] der(Block block) throws IOException {
+        String data = HEADER.matcher(block.body).replaceAll("").replaceAll("\\s", "");
+        Matcher stray = NOT_BASE64.matcher(data);
+        if (stray.find()) {
+            int character = data.codePointAt(stray.start());
+            throw new IOException("the block " + block.label + " in " + file + " is not base64: it has the character "
+                    + "U+%04X, %s".formatted(character, Character.getName(character)));
+        }
         try {
-            return Base64.getDecoder()
-                    .decode(HEADER.matcher(block.body).replaceAll("").replaceAll("\\s", ""));
+            return Base64.getDecoder().decode(data);
         } catch (IllegalArgumentException damaged) {
             throw new IOException(
                     "the block " + block.label + " in " + file + " is not base64: " + damaged.getMessage(), damaged);

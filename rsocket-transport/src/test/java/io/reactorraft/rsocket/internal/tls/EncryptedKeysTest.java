@@ -59,10 +59,12 @@ class EncryptedKeysTest {
 
     /** As {@code >} of Windows PowerShell does. */
     @Test
-    void thePasswordMayBeSavedAsUtf16() throws IOException {
-        byte[] saved = "\uFEFFopen sesame\r\n".getBytes(StandardCharsets.UTF_16LE);
-        Path file = Files.write(directory.resolve("wide"), saved);
-        assertThat(EncryptedKeys.password(file)).isEqualTo("open sesame");
+    void aPasswordInUtf16IsRefusedByItsFile() throws IOException {
+        Path key = Files.writeString(directory.resolve("key.pem"), PKCS8);
+        Path file = Files.writeString(directory.resolve("wide"), "\uFEFFopen sesame\r\n", StandardCharsets.UTF_16LE);
+
+        assertThatThrownBy(() -> PemFile.read(key).keys(file))
+                .hasMessage("the password in " + file + " is not UTF-8: save the file as UTF-8");
     }
 
     @ParameterizedTest

@@ -2,8 +2,7 @@ package io.reactorraft.client.internal.connection;
 
 import io.reactorraft.rsocket.Reloaded;
 import java.io.IOException;
-import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
+import java.nio.charset.CharacterCodingException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -11,14 +10,15 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** The sources of the client's token. Sources are called on threads that may block. No message shows the token. */
 public final class ClientToken {
     public static final int MAX_FILE_BYTES = 8 << 10;
 
-    /** What editors and clipboards add around a token. */
-    private static final Pattern WRAPPING = Pattern.compile("^[\\s\\p{Z}\"'“”‘’]+|[\\s\\p{Z}\"'“”‘’]+$");
+    private static final Pattern QUOTED = Pattern.compile("([\"'])(.*)\\1");
+    private static final Pattern STRAY = Pattern.compile("[^!-~]|^[\"']|[\"']$");
 
     private ClientToken() {}
 
@@ -65,8 +65,9 @@ public final class ClientToken {
             if (Files.size(file) > MAX_FILE_BYTES) {
                 throw new IOException("it has more than " + MAX_FILE_BYTES + " bytes");
             }
-            byte[] bytes = Files.readAllBytes(file);
-            return new String(bytes, charset(bytes));
+            return Files.readString(file).replaceFirst("^\uFEFF", ""); // Java keeps a byte-order mark
+        } catch (CharacterCodingException otherEncoding) {
+            throw new IOException("the token file " + file + " is not UTF-8: save it as UTF-8", otherEncoding);
         } catch (NoSuchFileException missing) {
             throw new IOException("there is no token file " + file, missing);
         } catch (AccessDeniedException denied) {
@@ -76,24 +77,20 @@ public final class ClientToken {
         }
     }
 
-    /** A token is ASCII. So UTF-16 begins with its byte-order mark, or has a 0 among its first two bytes. */
-    private static Charset charset(byte[] bytes) {
-        if (bytes.length < 2) {
-            return StandardCharsets.UTF_8;
-        }
-        if (bytes[0] == 0 || bytes[0] == (byte) 0xFE) {
-            return StandardCharsets.UTF_16BE;
-        }
-        return bytes[1] == 0 || bytes[0] == (byte) 0xFF ? StandardCharsets.UTF_16LE : StandardCharsets.UTF_8;
-    }
-
     private static String clean(String pasted, String where) throws IOException {
-        String token = WRAPPING.matcher(pasted.replaceAll("\\p{Cf}", "")).replaceAll("");
+        Matcher quoted = QUOTED.matcher(pasted.strip());
+        String token = (quoted.matches() ? quoted.group(2) : pasted).strip();
         if (token.isEmpty()) {
             throw new IOException(where + " is empty, and no token");
         }
-        if (!token.chars().allMatch(c -> c > ' ' && c < 0x7F)) {
-            throw new IOException(where + " is no token: a token has only visible ASCII characters, and no spaces");
+        Matcher stray = STRAY.matcher(token);
+        if (stray.find()) {
+            int character = token.codePointAt(stray.start());
+            throw new IOException(where + " is no token: it has the character "
+                    + "U+%04X, %s".formatted(character, Character.getName(character))
+                    + (character == 0
+                            ? ", like UTF-16: save it as UTF-8"
+                            : ". A token has only visible ASCII characters, and no spaces"));
         }
         return token;
     }

@@ -14,7 +14,6 @@ public final class ServerList {
     public static List<HostPort> parse(Collection<String> texts) {
         List<String> typed = texts.stream()
                 .flatMap(text -> Stream.of(text.split(",", -1)))
-                .map(text -> text.replaceAll("\\p{Cf}", "").replaceAll("\\p{Z}", " "))
                 .map(text -> text.strip().replaceAll(" *: *", ":"))
                 .filter(text -> !text.isEmpty())
                 .toList();
