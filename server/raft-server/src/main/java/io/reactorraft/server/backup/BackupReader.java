@@ -38,7 +38,8 @@ public final class BackupReader {
         this.in = in;
         this.copy = copy;
         if (!Arrays.equals(bytes(BackupStream.MAGIC.length), BackupStream.MAGIC)) {
-            throw new BackupDamagedException(name, 0, "it does not begin as a backup does");
+            throw new BackupDamagedException(
+                    name, 0, "it does not begin as a backup does. If it is packed, and not with gzip, unpack it first");
         }
         ByteBuffer first = next();
         if (first == null) {

@@ -3,7 +3,6 @@ package io.reactorraft.server.backup;
 import io.reactorraft.coordination.store.proto.BackupHeader;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import java.util.zip.CRC32C;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -31,11 +30,6 @@ public final class BackupStream {
     static final int MAX_FRAME_BYTES = 16 << 20;
 
     private BackupStream() {}
-
-    /** Whether a file that begins with these bytes is a backup. */
-    public static boolean isBackup(byte[] head) {
-        return Arrays.equals(Arrays.copyOf(head, MAGIC.length), MAGIC);
-    }
 
     public static BackupHeader header(String clusterId, long revision, long nowMillis) {
         return BackupHeader.newBuilder()

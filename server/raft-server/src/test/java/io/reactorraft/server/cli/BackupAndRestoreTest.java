@@ -69,7 +69,7 @@ class BackupAndRestoreTest {
     }
 
     @Test
-    void aBackupIsReadThroughGzipAndAnotherFormatIsNamed() throws IOException {
+    void aBackupIsReadThroughGzipAndAnotherFormatIsRefused() throws IOException {
         run("put", "a", "1");
         Path plain = directory.resolve("store.backup");
         run("backup", "--to", plain.toString());
@@ -83,7 +83,7 @@ class BackupAndRestoreTest {
             assertThat(check(Arrays.copyOf(packed.toByteArray(), length)).err())
                     .contains("gzip, and is damaged: it breaks off");
         }
-        assertThat(check(HexFormat.of().parseHex("28b52ffd0000")).err()).contains("packed with zstd: unpack it first");
+        assertThat(check(HexFormat.of().parseHex("28b52ffd00000000")).err()).contains("not with gzip, unpack it first");
     }
 
     private Ran check(byte[] file) throws IOException {

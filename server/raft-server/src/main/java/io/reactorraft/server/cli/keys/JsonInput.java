@@ -12,14 +12,11 @@ import io.reactorraft.server.cli.console.ExitCode;
 import io.reactorraft.server.cli.console.RequestFailedException;
 import io.reactorraft.server.cli.options.FlagValues;
 import io.reactorraft.server.text.SettingText;
-import java.io.ByteArrayInputStream;
 import java.io.CharConversionException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.SequenceInputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -49,22 +46,12 @@ final class JsonInput implements AutoCloseable {
     private JsonInput(String name, String expected, InputStream content) throws IOException {
         this.name = name;
         this.expected = expected;
-        byte[] head = content.readNBytes(BinaryFiles.HEAD_BYTES);
-        String other = BinaryFiles.describe(head);
-        boolean hasEnded = head.length < BinaryFiles.HEAD_BYTES; // a terminal reports its end only once
-        if (other != null || hasEnded) {
+        try {
+            this.parser = MAPPER.createParser(content);
+        } catch (CharConversionException noKnownEncoding) {
             content.close();
+            throw notJson(Json.reason(noKnownEncoding));
         }
-        if (other != null) {
-            throw new RequestFailedException(ExitCode.REFUSED, name + " " + other + "; nothing was changed");
-        }
-        InputStream first = isOnlyAMark(head) ? InputStream.nullInputStream() : new ByteArrayInputStream(head);
-        this.parser = MAPPER.createParser(hasEnded ? first : new SequenceInputStream(first, content));
-    }
-
-    /** Windows saves an empty file as a byte-order mark, which is too short for the parser to recognize. */
-    private static boolean isOnlyAMark(byte[] content) {
-        return List.of("efbbbf", "fffe", "feff").contains(HexFormat.of().formatHex(content));
     }
 
     /**
@@ -143,9 +130,10 @@ final class JsonInput implements AutoCloseable {
         if (reason.startsWith("Unexpected end-of-input")) {
             return refused("ends in the middle of its JSON: it is cut off, or a bracket or a quote is missing");
         }
-        if (reason.startsWith("Invalid UTF-")) {
+        if (reason.startsWith("Invalid UTF-") || reason.startsWith("Illegal character ((CTRL-CHAR")) {
             return refused(
-                    "has a character in another encoding, or a typographic quote or blank: save the file as UTF-8, with plain quotes");
+                    "is packed or binary, or has a character in another encoding, or a typographic quote or blank:"
+                            + " save the file as UTF-8, with plain quotes");
         }
         return unexpected("is not JSON: " + reason.replaceFirst(FOR_PROGRAMMERS, ""));
     }

@@ -80,7 +80,7 @@ public final class RestoreCommand extends Subcommand implements Callable<Integer
     @Override
     public Integer call() throws IOException {
         Path directory = dataDir;
-        String member = id == null ? null : SettingText.plain(id);
+        String member = id == null ? null : SettingText.clean(id);
         String cluster = clusterId == null ? null : SettingText.clean(clusterId);
         if (check) {
             if (directory != null || member != null || cluster != null) {
@@ -145,7 +145,7 @@ public final class RestoreCommand extends Subcommand implements Callable<Integer
         }
         String name = isPiped ? "standard input" : from.toString();
         try (InputStream file = isPiped ? System.in : Files.newInputStream(from);
-                InputStream in = Compression.unpacked(name, file)) {
+                InputStream in = Compression.unpacked(file)) {
             BackupReader reader = new BackupReader(name, in);
             reader.into(store);
             return reader.header();

@@ -140,7 +140,7 @@ class ExportReaderTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "\r\n", "\uFEFF", "\uFEFF\r\n", "[]", "{'header':{'revision':1}}"})
+    @ValueSource(strings = {"", "\r\n", "\uFEFF\r\n", "[]", "{'header':{'revision':1}}"})
     void aFileWithoutKeysGetsAWarning(String json) throws IOException {
         assertThat(read(json)).isEmpty();
         assertThat(told()).contains("keys.json is empty");
@@ -160,14 +160,13 @@ class ExportReaderTest {
     }
 
     @Test
-    void aFileOfAnotherKindIsCalledByItsName() throws IOException {
-        assertRefused(bytes("RRBACKUP\0\0"), "is a backup");
-        assertRefused(gzip("RRBACKUP\0\0"), "is a backup");
-        assertRefused(gzip("[]"), "is packed with gzip");
-        assertRefused(HexFormat.of().parseHex("28b52ffd00"), "is packed with zstd");
-        assertRefused(HexFormat.of().parseHex("00000000000000000400000000000000edda0ced"), "snapshot of etcd");
-        assertRefused(gzip("meta.json" + "\0".repeat(248) + "ustar\0"), "snapshot of Consul");
-        assertRefused(bytes("keys.json" + "\0".repeat(248) + "ustar  \0"), "is a tar archive");
+    void aFileOfAnotherKindIsRefused() throws IOException {
+        assertRefused(bytes("RRBACKUP\0\0"), "is not JSON");
+        assertRefused("\uFEFF".getBytes(StandardCharsets.UTF_8), "0xfeff");
+        assertRefused(gzip("[]"), "is packed or binary");
+        assertRefused(HexFormat.of().parseHex("28b52ffd00"), "is not JSON");
+        assertRefused(HexFormat.of().parseHex("00000000000000000400000000000000edda0ced"), "is packed or binary");
+        assertRefused(HexFormat.of().parseHex("0000fffe00"), "is not JSON");
     }
 
     private void assertRefused(byte[] content, String cause) {
