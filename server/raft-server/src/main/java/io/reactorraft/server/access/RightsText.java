@@ -3,6 +3,7 @@ package io.reactorraft.server.access;
 import io.reactorraft.coordination.store.PathRule;
 import io.reactorraft.server.text.EnumNames;
 import io.reactorraft.server.text.SettingText;
+import java.text.Normalizer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -12,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reads the second word of a line of tokens: a role, or a list such as {@code read:config/orders/,write:services/orders/}.
  *
- * <p>The prefixes stand in this word because releases up to 0.6 refuse any second word but a role. They would take a later word for the
- * caller's name, and grant the role everywhere. Messages quote nothing of the line, since a misplaced word may be the token.
+ * <p>The prefixes stand in this word because all later words are the caller's name. Messages quote nothing of the line, since a
+ * misplaced word may be the token.
  */
 final class RightsText {
 
@@ -21,8 +22,6 @@ final class RightsText {
     static final int MAX_PREFIXES = 100;
 
     private static final String EXAMPLE = "as in read:config/orders/,write:services/orders/";
-    private static final Pattern COLON = Pattern.compile("[:\uFF1A]");
-    private static final Pattern COMMA = Pattern.compile("[,\uFF0C]");
     private static final Pattern FURTHER_ROLE = Pattern.compile("(?<![\\w:-])(read|write|admin):");
     private static final Pattern PART_OF_RIGHTS = Pattern.compile("^[:,]|^[^#]*(/|" + FURTHER_ROLE + ")");
 
@@ -40,8 +39,7 @@ final class RightsText {
      * @param warnings is told if the line is valid, but may grant more than its author meant
      */
     static Rights read(String word, String name, Consumer<String> warnings) {
-        boolean nameLooksLikeRights =
-                PART_OF_RIGHTS.matcher(SettingText.word(name)).find();
+        boolean nameLooksLikeRights = PART_OF_RIGHTS.matcher(appearance(name)).find();
         Role plain = role(word);
         if (plain != null) {
             if (nameLooksLikeRights) {
@@ -51,8 +49,8 @@ final class RightsText {
             }
             return Rights.everywhere(plain);
         }
-        String[] parts = COMMA.split(SettingText.clean(word), -1);
-        if (role(COLON.split(SettingText.clean(parts[0]), 2)[0]) == null) {
+        String[] parts = SettingText.clean(word).split(",", -1);
+        if (role(SettingText.clean(parts[0]).split(":", 2)[0]) == null) {
             throw new IllegalArgumentException(
                     "the second word must be a role, read, write or admin, or roles with prefixes, " + EXAMPLE);
         }
@@ -78,7 +76,7 @@ final class RightsText {
 
     /** A role alone is refused: the author of {@code read,write:orders/} may not mean to let the client read everything. */
     private static Rights.Grant grant(String place, String part) {
-        String[] halves = COLON.split(part, 2);
+        String[] halves = part.split(":", 2);
         Role role = role(halves[0]);
         if (role == null) {
             throw new IllegalArgumentException("each comma must be followed by a role and its prefix, " + EXAMPLE);
@@ -98,6 +96,11 @@ final class RightsText {
         return new Rights.Grant(role, prefix);
     }
 
+    /** The text as a reader sees it, so that a role in full-width characters is refused, and not taken for a name or a prefix. */
+    private static String appearance(String text) {
+        return SettingText.word(Normalizer.normalize(text, Normalizer.Form.NFKC));
+    }
+
     private static @Nullable String faultOf(String prefix) {
         if (prefix.isEmpty()) {
             return "is missing. Give each role a prefix, or * for all keys, " + EXAMPLE;
@@ -105,7 +108,7 @@ final class RightsText {
         if (prefix.contains("*")) {
             return "has a *, but a prefix is no pattern. It covers all that begins with it, " + EXAMPLE;
         }
-        if (FURTHER_ROLE.matcher(SettingText.word(prefix)).find()) {
+        if (FURTHER_ROLE.matcher(appearance(prefix)).find()) {
             return "has a further role in it. Separate the roles with commas, " + EXAMPLE;
         }
         String stray = SettingText.strayCharacter(prefix);

@@ -29,16 +29,10 @@ public final class Tokens {
     private static final String HASH = "sha256:";
     private static final String CERTIFICATE = "cert:";
 
-    private static final String QUOTES = "\"'`\u00AB\u00BB\u2018-\u201F";
-
-    /** What is shown may be in quotes, for names with blanks. A blank may be of any width. */
-    private static final Pattern LINE = Pattern.compile(
-            "(\"[^\"]+\"|[%1$s]cert:[^%1$s]+[%1$s]|\\S+)\\s+(\\S+)(?:\\s+(.+))?".formatted(QUOTES),
-            Pattern.UNICODE_CHARACTER_CLASS | Pattern.CASE_INSENSITIVE);
+    /** The first word may be in double quotes, for common names with blanks. */
+    private static final Pattern LINE = Pattern.compile("(\"[^\"]+\"|\\S+)\\s+(\\S+)(?:\\s+(.+))?");
 
     private static final Pattern COMMENT = Pattern.compile("(^|\\h+)#");
-    private static final Pattern INVISIBLE = Pattern.compile("\\p{Cf}");
-    private static final Pattern TYPOGRAPHIC_QUOTE = Pattern.compile("[\u00AB\u00BB\u2018-\u201F]");
 
     /** A header has bytes, which are read as Latin-1, and no control characters. */
     private static final Pattern NOT_IN_A_HEADER = Pattern.compile("[^\\t\\x20-\\x7E\\x80-\\xFF]");
@@ -75,19 +69,23 @@ public final class Tokens {
     }
 
     private void add(int number, String text) {
+        String hidden = SettingText.hiddenCharacter(text);
+        if (hidden != null) {
+            throw wrong(number, "the line has the character " + hidden);
+        }
         Matcher parts = LINE.matcher(text);
         if (!parts.matches()) {
             throw wrong(number, "the second word must be a role, read, write or admin");
         }
         Rights rights = rights(number, parts);
-        String written = parts.group(1).replace("\"", "");
-        String shown = cleaned(written);
+        String shown = parts.group(1).replace("\"", "").strip();
         String name = name(parts);
         if (shown.toLowerCase(Locale.ROOT).startsWith(CERTIFICATE)) { // else it would be a token that anybody can guess
             String commonName = SettingText.clean(shown.substring(CERTIFICATE.length()));
             if (commonName.isBlank()) {
                 throw wrong(number, "cert: is followed by the common name of a certificate");
             }
+            requireNoQuotes(number, "the common name", commonName);
             if (certificates.putIfAbsent(commonName, new Caller(name == null ? commonName : name, rights)) != null) {
                 throw wrong(number, "the certificate has a line already");
             }
@@ -96,6 +94,7 @@ public final class Tokens {
         if (shown.isEmpty()) {
             throw wrong(number, "the token is empty");
         }
+        requireNoQuotes(number, "the token", shown);
         requireSendable(number, shown);
         boolean hashed = shown.toLowerCase(Locale.ROOT).startsWith(HASH);
         byte[] hash = hashed ? hash(number, shown) : sha256(shown);
@@ -110,13 +109,9 @@ public final class Tokens {
         }
         Caller caller = name == null ? Caller.unnamed(rights, number, hash) : new Caller(name, rights);
         entries.add(new Entry(hash, caller));
-        // Earlier versions took single quotes for a part of the token, and clients may send them.
-        if (!hashed && !written.equals(shown)) {
-            entries.add(new Entry(sha256(written), caller));
-        }
     }
 
-    /** The name says whose sessions a token may use, so a comment is no part of it. Lines without prefixes keep the names that they had. */
+    /** The name says whose sessions a token may use, so a comment is no part of it. After a plain role it is: stored sessions have such owners. */
     private static @Nullable String name(Matcher parts) {
         String rest = parts.group(3);
         if (rest == null || RightsText.role(parts.group(2)) != null) {
@@ -134,14 +129,21 @@ public final class Tokens {
                     Objects.toString(name(parts), ""),
                     warning -> warnings.add(file + ":" + number + ": " + warning));
         } catch (IllegalArgumentException mistake) {
-            throw wrong(number, String.valueOf(mistake.getMessage()));
+            throw wrong(
+                    number,
+                    mistake.getMessage() + SettingText.remark(parts.group(2).replaceAll("[\"']", "")));
+        }
+    }
+
+    /** With its quotes, {@code 'cert:alice'} would be a token that anybody can guess. */
+    private void requireNoQuotes(int number, String what, String word) {
+        String quote = SettingText.strayCharacterAround(word);
+        if (quote != null) {
+            throw wrong(number, what + " must not begin or end with a quotation mark: " + quote);
         }
     }
 
     private void requireSendable(int number, String token) {
-        if (TYPOGRAPHIC_QUOTE.matcher(token).find()) {
-            throw wrong(number, "the token has a quotation mark without a partner");
-        }
         Matcher stray = NOT_IN_A_HEADER.matcher(token);
         if (stray.find()) {
             String character = SettingText.named(token.codePointAt(stray.start()));
@@ -149,13 +151,8 @@ public final class Tokens {
         }
     }
 
-    /** A token without the quotes and the invisible characters that come with it from a page or a message. */
-    public static String cleaned(String pasted) {
-        return SettingText.clean(INVISIBLE.matcher(pasted).replaceAll(""));
-    }
-
     private byte[] hash(int number, String shown) {
-        String digits = SettingText.clean(shown.substring(HASH.length()));
+        String digits = shown.substring(HASH.length()).strip();
         if (!digits.matches("[0-9a-fA-F]{64}")) {
             throw wrong(number, "sha256: is followed by 64 hexadecimal digits");
         }

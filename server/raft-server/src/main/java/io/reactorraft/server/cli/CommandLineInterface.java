@@ -68,10 +68,11 @@ public final class CommandLineInterface {
      * @param out where results go. Where it is a {@link java.io.FileOutputStream}, a write that fails is an exit code
      */
     public static int run(String[] arguments, Map<String, String> environment, OutputStream out, PrintStream err) {
-        return execute(JobCommand.withEndOfFlags(arguments), environment, out, new Messages(err));
+        return checkAndExecute(JobCommand.withEndOfFlags(arguments), environment, out, new Messages(err));
     }
 
-    private static int execute(String[] arguments, Map<String, String> environment, OutputStream out, PrintStream err) {
+    private static int checkAndExecute(
+            String[] arguments, Map<String, String> environment, OutputStream out, PrintStream err) {
         for (String each : arguments) {
             if (each.indexOf(UNREADABLE) >= 0 && !isUtf8()) {
                 err.println("raft-server: '" + each
@@ -79,7 +80,22 @@ public final class CommandLineInterface {
                 return ExitCode.USAGE;
             }
         }
-        Map<String, String> variables = LayeredDefaults.variables(environment);
+        Map<String, String> variables;
+        try {
+            variables = LayeredDefaults.variables(environment);
+        } catch (IllegalArgumentException mistyped) {
+            err.println("raft-server: the environment variable " + mistyped.getMessage());
+            return ExitCode.USAGE;
+        }
+        return execute(arguments, environment, variables, out, err);
+    }
+
+    private static int execute(
+            String[] arguments,
+            Map<String, String> environment,
+            Map<String, String> variables,
+            OutputStream out,
+            PrintStream err) {
         Results results = new Results(out);
         CommandLine root = root(Subcommands.neededFor(arguments), environment, out, results, err);
         boolean serves = arguments.length > 0 && SERVERS.contains(arguments[0]);

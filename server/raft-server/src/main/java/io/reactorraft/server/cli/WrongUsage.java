@@ -1,9 +1,9 @@
 package io.reactorraft.server.cli;
 
 import io.reactorraft.server.cli.options.LayeredDefaults;
-import io.reactorraft.server.cli.options.SettingLines;
 import io.reactorraft.server.text.SettingText;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -48,12 +48,15 @@ final class WrongUsage {
 
     /** The flag of the same letters; empty where there is none. */
     private static String meant(CommandSpec spec, String typed) {
-        String letters = SettingLines.letters(typed.replaceFirst("=.*", ""));
+        String letters = letters(typed.replaceFirst("=.*", ""));
         return spec.optionsMap().keySet().stream()
-                .filter(name ->
-                        name.startsWith("--") && SettingLines.letters(name).equals(letters))
+                .filter(name -> name.startsWith("--") && letters(name).equals(letters))
                 .findFirst()
                 .orElse("");
+    }
+
+    private static String letters(String name) {
+        return name.toLowerCase(Locale.ROOT).replaceAll("[-_]", "");
     }
 
     private static String hint(ParameterException refused, CommandSpec spec, List<String> arguments) {
@@ -61,12 +64,15 @@ final class WrongUsage {
                         && !unmatched.getUnmatched().isEmpty()
                 ? unmatched.getUnmatched().get(0)
                 : "";
-        String plain = SettingText.plain(odd);
+        String plain = SettingText.clean(odd);
         String meant = plain.startsWith("-") ? meant(spec, plain) : "";
         if (!meant.isEmpty()) {
             return plain.equals(odd)
                     ? ": write " + meant
                     : ": it has a character that only looks right, or is not seen; write " + meant;
+        }
+        if (!SettingText.remark(odd).isEmpty()) {
+            return SettingText.remark(odd);
         }
         if (spec.parent() == null && KNOWN_ELSEWHERE.containsKey(plain)) {
             return ": write " + KNOWN_ELSEWHERE.get(plain);

@@ -1,5 +1,6 @@
 package io.reactorraft.server.http;
 
+import io.reactorraft.server.text.SettingText;
 import io.reactorraft.spi.HostPort;
 import java.time.Duration;
 import java.util.LinkedHashSet;
@@ -23,7 +24,8 @@ public record HttpSettings(HostPort listen, Set<String> ownHosts, Duration reque
         Set<String> hosts = new LinkedHashSet<>(QuotedText.split(list, ','));
         for (String host : hosts) {
             if (!HostCheck.isName(host)) {
-                throw new IllegalArgumentException("--http-hosts: '" + host + "' is not the name of a host");
+                throw new IllegalArgumentException(
+                        "--http-hosts: '" + host + "' is not the name of a host" + SettingText.remark(host));
             }
         }
         return hosts;

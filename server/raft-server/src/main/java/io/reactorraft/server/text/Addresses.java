@@ -4,7 +4,7 @@ import io.reactorraft.spi.HostPort;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 
-/** Addresses in flags, variables and files, where the forms of {@link SettingText#plain} are allowed. */
+/** Addresses in flags, variables and files. */
 public final class Addresses {
 
     private Addresses() {}
@@ -14,7 +14,7 @@ public final class Addresses {
         return HostPort.parse(plain(text));
     }
 
-    /** Returns the address without what surrounds it, or its colon, by accident. */
+    /** Returns the address without the spaces around it and its colon. Refuses what {@link SettingText#plain} refuses. */
     public static String plain(String text) {
         return SettingText.plain(text).replaceAll(" *: *", ":");
     }

@@ -9,7 +9,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Durations as people write them: 500ms, 1.5s, 1m30s, 2 hours, or PT1M30S as ISO 8601 has it. */
+/** Durations as people write them: 500ms, 1.5s, 1m30s, or PT1M30S as ISO 8601 has it. */
 public final class Durations {
 
     private static final Pattern PART = Pattern.compile("([0-9]{1,9}(?:\\.[0-9]{1,9})?) *([a-z]+) *");
@@ -51,7 +51,7 @@ public final class Durations {
 
     /** A warning for a valid duration that may mean something else, or null. Elsewhere, a capital M alone stands for months. */
     public static @Nullable String warning(String text) {
-        Matcher months = LIKE_MONTHS.matcher(SettingText.plain(text));
+        Matcher months = LIKE_MONTHS.matcher(SettingText.clean(text));
         if (!months.matches()) {
             return null;
         }
@@ -97,19 +97,13 @@ public final class Durations {
         return Duration.ofNanos(nanos.min(BigDecimal.valueOf(Long.MAX_VALUE)).longValue()); // 292 years, refused above
     }
 
-    /** Plurals are read without their last letter. */
     private static @Nullable ChronoUnit unit(String name) {
-        ChronoUnit unit = singular(name);
-        return unit == null && name.endsWith("s") ? singular(name.substring(0, name.length() - 1)) : unit;
-    }
-
-    private static @Nullable ChronoUnit singular(String name) {
         return switch (name) {
-            case "ms", "milli", "millisecond" -> ChronoUnit.MILLIS;
-            case "s", "sec", "second" -> ChronoUnit.SECONDS;
-            case "m", "min", "minute" -> ChronoUnit.MINUTES;
-            case "h", "hr", "hour" -> ChronoUnit.HOURS;
-            case "d", "day" -> ChronoUnit.DAYS;
+            case "ms" -> ChronoUnit.MILLIS;
+            case "s" -> ChronoUnit.SECONDS;
+            case "m" -> ChronoUnit.MINUTES;
+            case "h" -> ChronoUnit.HOURS;
+            case "d" -> ChronoUnit.DAYS;
             default -> null;
         };
     }

@@ -1,47 +1,56 @@
 package io.reactorraft.server.text;
 
 import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The value of a setting, as people type it and as editors, shells and files of variables save it. Flags, variables, the
- * configuration file and changes of the cluster's settings are all read through this class, so they take the same forms.
+ * configuration file and changes of the cluster's settings are all read through this class, so they take the same forms. It
+ * removes spaces and plain quotes around a value, and repairs nothing else: any other character is named in a refusal.
  */
 public final class SettingText {
 
-    private static final String DOUBLE_QUOTES = "\"\u201C\u201D\u201E\u201F\u00AB\u00BB\u2033";
-    private static final String SINGLE_QUOTES = "'`\u2018\u2019\u201A\u201B\u2032";
+    private static final Pattern QUOTED = Pattern.compile("\"[^\"]*\"|'[^']*'");
 
-    /** ASCII's printable characters exist a second time in full width, in the same order. */
-    private static final int FIRST_FULL_WIDTH = 0xFF01;
+    /** The characters that cannot be seen, or cannot be told from a space. */
+    private static final String HIDDEN = "[\\p{C}\\p{Z}\\uFFFD&&[^ \\p{Co}]]";
 
-    private static final int LAST_FULL_WIDTH = 0xFF5E;
-    private static final int FULL_WIDTH_DISTANCE = FIRST_FULL_WIDTH - '!';
+    private static final String QUOTE = "[\"'`\\u00AB\\u00BB\\u2018-\\u201F\\u2032\\u2033]";
+    private static final String AT_AN_END = "\\A%1$s|%1$s\\z".formatted("[" + HIDDEN + QUOTE + "]");
+
+    /** All beyond ASCII but letters, and the letters of ASCII in full width. */
+    private static final String LOOKALIKE = "[^\\p{ASCII}\\p{L}\\p{M}]|[\\uFF01-\\uFF5E]";
+
+    private static final Pattern IN_A_LINE = Pattern.compile("(?!\t)" + HIDDEN);
+    private static final Pattern AROUND_A_PATH = Pattern.compile(AT_AN_END);
+    private static final Pattern IN_A_NAME = Pattern.compile(AT_AN_END + "|" + HIDDEN);
+    private static final Pattern IN_A_WORD = Pattern.compile(AT_AN_END + "|" + HIDDEN + "|" + LOOKALIKE);
 
     private SettingText() {}
 
-    /**
-     * The text without what surrounds it by accident: blanks, line ends, invisible characters, and one pair of quotes or more.
-     * What is inside stays as it is. For names.
-     */
+    /** The text without the spaces, line breaks and plain quotes around it. The quotes of a list's parts are not a pair. */
     public static String clean(String text) {
-        String cleaned = unquoted(trimmed(text));
-        return cleaned.equals(text) ? text : clean(cleaned);
+        String stripped = text.strip();
+        return QUOTED.matcher(stripped).matches() ? clean(stripped.substring(1, stripped.length() - 1)) : stripped;
     }
 
     /**
-     * As {@link #clean}, and with plain characters in place of full-width ones, typographic dashes and the digits of other
-     * scripts; invisible characters are left out. For numbers, addresses and words that we define.
+     * As {@link #clean}, for ids and addresses. Throws an {@link IllegalArgumentException} if a character is invisible or only looks
+     * like one of ASCII, because the text would name something other than it seems to.
      */
     public static String plain(String text) {
-        StringBuilder plain = new StringBuilder();
-        clean(text).codePoints().filter(c -> !isInvisible(c)).forEach(c -> plain.appendCodePoint(plain(c)));
-        return plain.toString();
+        String remark = remark(text);
+        if (!remark.isEmpty()) {
+            throw new IllegalArgumentException("'" + shown(text) + "' cannot be used" + remark);
+        }
+        return clean(text);
     }
 
-    /** As {@link #plain}, in lower case. For words of which only one spelling exists. */
+    /** As {@link #clean}, in lower case. For text that the caller compares with fixed words. */
     public static String word(String text) {
-        return plain(text).toLowerCase(Locale.ROOT);
+        return clean(text).toLowerCase(Locale.ROOT);
     }
 
     /** The text for a message: characters that nobody would see are written as escapes. */
@@ -54,7 +63,9 @@ public final class SettingText {
                 shown.append("\\n");
             } else if (c == '\t') {
                 shown.append("\\t");
-            } else if (Character.isISOControl(c) || isInvisible(c) || (c != ' ' && isBlank(c))) {
+            } else if (Character.isISOControl(c)
+                    || Character.getType(c) == Character.FORMAT
+                    || (c != ' ' && Character.isSpaceChar(c))) {
                 shown.append(String.format("\\u%04X", c));
             } else {
                 shown.appendCodePoint(c);
@@ -65,7 +76,13 @@ public final class SettingText {
 
     /** For a value that cannot be read: shows it, and says why. */
     public static IllegalArgumentException refused(String text, String why) {
-        return new IllegalArgumentException("'" + shown(text) + "' " + why);
+        return new IllegalArgumentException("'" + shown(text) + "' " + why + remark(text));
+    }
+
+    /** The end of a refusal. It names the first character that {@link #plain} refuses, and is empty if the text has none. */
+    public static String remark(String text) {
+        String odd = first(IN_A_WORD, clean(text));
+        return odd == null ? "" : ": it has the character " + odd;
     }
 
     /** As {@link #shown}, of no more than the first characters: for text of strangers, however long it is. */
@@ -82,19 +99,17 @@ public final class SettingText {
      * #clean} text, so a quote at either end has no partner.
      */
     public static @Nullable String strayCharacter(String name) {
-        for (int at = 0; at < name.length(); at = name.offsetByCodePoints(at, 1)) {
-            int c = name.codePointAt(at);
-            boolean end = at == 0 || at + Character.charCount(c) == name.length();
-            if (Character.isISOControl(c)
-                    || isInvisible(c)
-                    || !Character.isDefined(c)
-                    || c == 0xFFFD
-                    || (c != ' ' && isBlank(c))
-                    || (end && (DOUBLE_QUOTES + SINGLE_QUOTES).indexOf(c) >= 0)) {
-                return named(c);
-            }
-        }
-        return null;
+        return first(IN_A_NAME, name);
+    }
+
+    /** As {@link #strayCharacter}, but looks only at both ends. The name of a folder on the way may have any character. */
+    public static @Nullable String strayCharacterAround(String path) {
+        return first(AROUND_A_PATH, path);
+    }
+
+    /** The first character of a file's line that cannot be seen, or cannot be told from a space; null if there is none. */
+    public static @Nullable String hiddenCharacter(String line) {
+        return first(IN_A_LINE, line);
     }
 
     /** A character by its number and its name in Unicode. */
@@ -102,55 +117,8 @@ public final class SettingText {
         return String.format("U+%04X, %s", character, Character.getName(character));
     }
 
-    private static String trimmed(String text) {
-        int from = 0;
-        int to = text.length();
-        while (from < to && surrounds(text.codePointAt(from))) {
-            from += Character.charCount(text.codePointAt(from));
-        }
-        while (from < to && surrounds(text.codePointBefore(to))) {
-            to -= Character.charCount(text.codePointBefore(to));
-        }
-        return text.substring(from, to);
-    }
-
-    private static boolean surrounds(int c) {
-        return isBlank(c) || Character.isISOControl(c) || isInvisible(c);
-    }
-
-    /** Without the quotes around it; those of a list's parts are not a pair. */
-    private static String unquoted(String text) {
-        return isQuoted(text, DOUBLE_QUOTES) || isQuoted(text, SINGLE_QUOTES)
-                ? text.substring(1, text.length() - 1)
-                : text;
-    }
-
-    private static boolean isQuoted(String text, String quotes) {
-        int last = text.length() - 1;
-        return last > 0
-                && quotes.indexOf(text.charAt(0)) >= 0
-                && quotes.indexOf(text.charAt(last)) >= 0
-                && text.substring(1, last).chars().noneMatch(c -> quotes.indexOf(c) >= 0);
-    }
-
-    private static boolean isBlank(int c) {
-        return Character.isWhitespace(c) || Character.isSpaceChar(c);
-    }
-
-    private static boolean isInvisible(int c) {
-        return Character.getType(c) == Character.FORMAT;
-    }
-
-    private static int plain(int c) {
-        if (c >= FIRST_FULL_WIDTH && c <= LAST_FULL_WIDTH) {
-            return c - FULL_WIDTH_DISTANCE;
-        }
-        if (Character.isDigit(c)) {
-            return Character.forDigit(Character.digit(c, 10), 10);
-        }
-        if (Character.getType(c) == Character.DASH_PUNCTUATION || c == '\u2212') {
-            return '-';
-        }
-        return c == '\u3001' ? ',' : isBlank(c) ? ' ' : c;
+    private static @Nullable String first(Pattern characters, String text) {
+        Matcher found = characters.matcher(text);
+        return found.find() ? named(text.codePointAt(found.start())) : null;
     }
 }

@@ -31,14 +31,13 @@ class RightsTextTest {
     @ValueSource(
             strings = {
                 "s3cret read:config/Zo\u00EB/,write:services/",
-                "\uFEFF# teams\r\n\r\n  s3cret\tREAD:config/Zo\u00EB/,Write:services/\torders \r\n",
+                "# teams\r\n\r\n  s3cret\tREAD:config/Zo\u00EB/,Write:services/\torders \r\n",
                 "s3cret \"read:config/Zo\u00EB/,write:services/\" orders # see wiki/teams",
                 "s3cret 'read:config/Zo\u00EB/','write:services/' orders",
-                "s3cret\u00A0read:\u201Cconfig/Zo\u00EB/\u201D,write:'services/'\u200B orders",
-                "s3cret read\uFF1Aconfig/Zo\u00EB/\uFF0Cwrite\uFF1Aservices/ orders"
+                "s3cret read:\"config/Zo\u00EB/\",write:'services/' orders"
             })
     void prefixesAreReadAsTheyAreTypedAndSaved(String text) throws IOException {
-        for (Charset charset : List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16, StandardCharsets.UTF_16LE)) {
+        for (Charset charset : List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16)) {
             Tokens tokens = Tokens.read(Files.write(directory.resolve("tokens"), text.getBytes(charset)));
 
             assertThat(rights(tokens)).isEqualTo(OF_ORDERS);
@@ -67,6 +66,11 @@ class RightsTextTest {
                 "s3cret read:a//b | two slashes",
                 "s3cret read:'a/ | stray character",
                 "s3cret read:a\u200Bb/ | U+200B",
+                "s3cret read:\u201Ca/\u201D | U+201C",
+                "s3cret \u201Cread\u201D | U+201C",
+                "s3cret read\uFF1Aa/ | U+FF1A",
+                "s3cret read:a/\uFF0Cwrite\uFF1Ab/ | U+FF0C",
+                "s3cret read:a/ write\uFF1Ab | without blanks",
                 "s3cret admin:a/ | the role admin holds for the whole cluster",
                 "s3cret read=a/ | the second word must be a role",
                 "read:a/ s3cret | the second word must be a role"
@@ -80,7 +84,7 @@ class RightsTextTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"s3cret write orders/", "s3cret write :orders", "s3cret write orders read:config"})
-    void aLineOfEarlierReleasesKeepsItsMeaningWithAWarning(String line) throws IOException {
+    void aPlainRoleHoldsEverywhereAndANameThatLooksLikeAPrefixGetsAWarning(String line) throws IOException {
         Tokens tokens = read(line);
 
         assertThat(rights(tokens)).isEqualTo(Rights.everywhere(Role.WRITE));

@@ -65,16 +65,12 @@ class TokensTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "'s3cret' write Ann",
-                "`s3cret` write Ann",
-                "\u201Cs3cret\u201D write Ann",
-                "\u2018s3cret\u2019 write Ann",
-                "s3cret\u200B write Ann",
-                "s3\u00ADcret write Ann",
-                "s3cret\u00A0write\u00A0Ann\u200B",
-                "\u200B# pasted\n\u201Cs3cret write Ann\u201D"
+                "\"s3cret\" write Ann",
+                " s3cret\twrite  Ann ",
+                "'s3cret write Ann'",
+                "# \u201Cours\u201D\u00A0\ns3cret write Ann"
             })
-    void aTokenIsReadAsItIsPasted(String line) throws IOException {
+    void spacesAndDoubleQuotesAreNoPartOfAToken(String line) throws IOException {
         Caller caller = read(line).ofToken("s3cret");
 
         assertThat(caller).extracting(Caller::name, Caller::role).containsExactly("Ann", Role.WRITE);
@@ -90,23 +86,6 @@ class TokensTest {
     }
 
     @Test
-    void aClientThatSendsTheSingleQuotesStillComesIn() throws IOException {
-        assertThat(read("'s3cret' write").ofToken("'s3cret'")).isNotNull();
-    }
-
-    @Test
-    void quotesMakeNoTokenOfACertificateOrAHash() throws IOException {
-        String hash = "'" + Tokens.hashed("s3cret") + "'";
-        Tokens tokens = read("'cert:alice' admin\n\u201Ccert:Bob Miller\u201D read\n" + hash + " read");
-
-        assertThat(tokens.ofCertificate("alice")).isNotNull();
-        assertThat(tokens.ofCertificate("Bob Miller")).isNotNull();
-        assertThat(tokens.ofToken("s3cret")).isNotNull();
-        assertThat(tokens.ofToken("'cert:alice'")).isNull();
-        assertThat(tokens.ofToken(hash)).isNull();
-    }
-
-    @Test
     void aHashedLineAcceptsItsTokenButNotTheHash() throws IOException {
         Tokens tokens = read(Tokens.hashed("open sesame!") + " admin Ali");
 
@@ -119,7 +98,7 @@ class TokensTest {
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
-            quoteCharacter = '`',
+            quoteCharacter = '~',
             value = {
                 "s3cret | :1: the second word must be a role",
                 "read s3cret | :1: the second word must be a role",
@@ -127,14 +106,25 @@ class TokensTest {
                 "sha256:12 read | :1: sha256: is followed by 64",
                 "s3cret read;s3cret write | :2: the token has a line already",
                 "cert:s3cret read;cert:s3cret read | :2: the certificate has a line already",
-                "\u201Cs3cret read | :1: the token has a quotation mark without a partner",
+                "'s3cret' read | :1: the token must not begin or end with a quotation mark: U+0027",
+                "`s3cret` read | :1: the token must not begin or end with a quotation mark: U+0060",
+                "'cert:s3cret' admin | :1: the token must not begin or end with a quotation mark",
+                "'sha256:s3cret' admin | :1: the token must not begin or end with a quotation mark",
+                "\u201Cs3cret\u201D read | :1: the token must not begin or end with a quotation mark: U+201C",
+                "\u2018s3cret read Ann\u2019 | :1: the token must not begin or end with a quotation mark: U+2018",
+                "cert:\u201Cs3cret\u201D read | :1: the common name must not begin or end with a quotation mark: U+201C",
+                "s3cret\u200B read | :1: the line has the character U+200B",
+                "s3cret read Ann\u200B | :1: the line has the character U+200B",
+                "s3\u00ADcret read | :1: the line has the character U+00AD",
+                "s3cret\u00A0read | :1: the line has the character U+00A0",
+                "first read;\uFEFFs3cret read | :2: the line has the character U+FEFF",
                 "s3cret\u2013one read | :1: the token has a character that no client can send: U+2013",
                 "cert\uFF1As3cret read | :1: the token has a character that no client can send: U+FF1A",
-                "\u001B[1ms3cret\u001B[0m read | :1: the token has a character that no client can send: U+001B",
+                "s3cret\u001B[0m read | :1: the line has the character U+001B",
                 "# nobody | lets nobody in",
                 "s3cret read;\"\" admin | :2: the token is empty",
-                "'' admin | :1: the token is empty",
-                "\u200B admin | :1: the token is empty",
+                "'' admin | :1: the token must not begin",
+                "\u200B admin | :1: the line has the character U+200B",
                 "sha256:e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855 admin | :1: this is the hash of an empty",
                 "cert: admin | :1: cert: is followed by",
             })

@@ -89,7 +89,7 @@ class CommandLineInterfaceTest {
                 run(Map.of(), "put", "k", "--x"),
                 "put -- before a key or value that begins with a dash, as in 'raft-server put -- KEY VALUE'");
         refused(run(Map.of(), "get", "-x"), "put -- before a key");
-        refused(run(Map.of(), with("\u2013\u2013learner")), "write --learner");
+        refused(run(Map.of(), with("\u2013\u2013learner")), "U+2013, EN DASH");
         refused(run(Map.of(), with("--learner\r")), "write --learner");
         refused(run(Map.of(), with("--peerListen=a:1")), "write --peer-listen");
         refused(run(Map.of(), with("--join", "a:1,", "b:2")), "a list has no blanks between its parts");

@@ -23,7 +23,7 @@ class DurationsTest {
         "1h 30m,PT1H30M",
         "500 ms,PT0.5S",
         "1.5s,PT1.5S",
-        "2 Minutes,PT2M",
+        "2 M,PT2M",
         "1d,PT24H",
         "PT1S,PT1S",
         "pt1m30s,PT1M30S",
@@ -60,6 +60,7 @@ class DurationsTest {
                 "1s1s",
                 "1m30",
                 "1x",
+                "2 months",
                 "999999999h"
             })
     void anInvalidDurationIsRefusedAndQuoted(String text) {

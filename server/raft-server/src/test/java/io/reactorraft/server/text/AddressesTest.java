@@ -41,7 +41,7 @@ class AddressesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {" localhost:8001\r", "\"localhost:8001\"", "localhost : 8001", "localhost\uFF1A\uFF18001"})
+    @ValueSource(strings = {" localhost:8001\r", "\"localhost:8001\"", "localhost : 8001"})
     void readsWhatPeopleType(String text) {
         assertThat(Addresses.parse(text)).hasToString("localhost:8001");
     }

@@ -1,6 +1,7 @@
 package io.reactorraft.server.text;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -9,19 +10,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SettingTextTest {
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "prod",
-                "prod\r",
-                "prod\r\n",
-                " prod\t",
-                "\"prod\"",
-                "'prod '",
-                "\u201Cprod\u201D",
-                "\uFEFFprod",
-                "\u00A0prod\u200B",
-                "\"'prod'\" "
-            })
+    @ValueSource(strings = {"prod", "prod\r", "prod\r\n", " prod\t", "\"prod\"", "'prod '", "\"'prod'\" "})
     void whatSurroundsANameIsNoPartOfIt(String typed) {
         assertThat(SettingText.clean(typed)).isEqualTo("prod");
     }
@@ -35,12 +24,14 @@ class SettingTextTest {
     }
 
     @Test
-    void numbersAndWordsAreReadInAnyWidthAndScript() {
-        assertThat(SettingText.plain("\uFF16\uFF14\uFF2D\uFF49\uFF22")).isEqualTo("64MiB");
-        assertThat(SettingText.plain("\u0661\u0662s")).isEqualTo("12s");
-        assertThat(SettingText.plain("\u2013\u2013id")).isEqualTo("--id");
-        assertThat(SettingText.plain("127.0.0.1:\u200B7001")).isEqualTo("127.0.0.1:7001");
+    void anIdOrAddressMayHaveLettersOfAnyScriptButNothingThatOnlyLooksLikeAscii() {
+        assertThat(SettingText.plain(" 'müller.example:7001'\r")).isEqualTo("müller.example:7001");
         assertThat(SettingText.word(" JSON\r")).isEqualTo("json");
+        for (int odd : new int[] {0xFF16, 0xFF2D, 0x0661, 0x2013, 0x2212, 0x3001, 0x200B, 0x00A0}) {
+            assertThatIllegalArgumentException()
+                    .isThrownBy(() -> SettingText.plain("a" + Character.toString(odd) + "b"))
+                    .withMessageContaining(SettingText.named(odd));
+        }
     }
 
     @Test

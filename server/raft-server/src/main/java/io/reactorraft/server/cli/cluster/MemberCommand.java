@@ -13,6 +13,7 @@ import io.reactorraft.server.cli.options.FlagValues;
 import io.reactorraft.server.cli.remote.Endpoints;
 import io.reactorraft.server.cli.remote.KeyPath;
 import io.reactorraft.server.text.Addresses;
+import io.reactorraft.server.text.SettingText;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -148,7 +149,8 @@ public final class MemberCommand extends Subcommand implements Runnable {
         for (String each : FlagValues.list(String.join(" ", voters))) {
             int equals = each.indexOf('=');
             if (equals < 1) {
-                throw new RequestFailedException(ExitCode.USAGE, "'" + each + "' is not ID=HOST:PORT");
+                throw new RequestFailedException(
+                        ExitCode.USAGE, "'" + each + "' is not ID=HOST:PORT" + SettingText.remark(each));
             }
             target.add(member(each.substring(0, equals), each.substring(equals + 1), false));
         }
@@ -159,10 +161,14 @@ public final class MemberCommand extends Subcommand implements Runnable {
     }
 
     private static ObjectNode member(String id, String address, boolean learner) {
-        return Json.object()
-                .put("id", id)
-                .put("address", Addresses.plain(address))
-                .put("learner", learner);
+        try {
+            return Json.object()
+                    .put("id", SettingText.plain(id))
+                    .put("address", Addresses.plain(address))
+                    .put("learner", learner);
+        } catch (IllegalArgumentException mistyped) {
+            throw new RequestFailedException(ExitCode.USAGE, String.valueOf(mistyped.getMessage()));
+        }
     }
 
     /**

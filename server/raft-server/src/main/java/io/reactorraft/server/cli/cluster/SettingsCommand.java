@@ -49,17 +49,19 @@ public final class SettingsCommand extends ClientCommand {
         for (String change : changes) {
             int equals = change.indexOf('=');
             if (equals < 1) {
-                throw new RequestFailedException(ExitCode.USAGE, "'" + change + "' is not NAME=VALUE");
+                throw new RequestFailedException(
+                        ExitCode.USAGE, "'" + change + "' is not NAME=VALUE" + SettingText.remark(change));
             }
             set(body, change.substring(0, equals), change.substring(equals + 1));
         }
         return Endpoints.Request.json("PUT", "/v1/settings", body, true);
     }
 
-    /** Reads the value here, so that servers of an earlier version take the same forms. */
+    /** Reads the value here, because the API takes JSON's numbers and booleans, and not the forms of flags. */
     private void set(ObjectNode body, String typed, String value) {
+        String letters = accepted(() -> SettingText.plain(typed)).replaceAll("[-_]", "");
         String name = NAMES.stream()
-                .filter(each -> each.equalsIgnoreCase(SettingText.plain(typed).replaceAll("[-_]", "")))
+                .filter(each -> each.equalsIgnoreCase(letters))
                 .findFirst()
                 .orElse(typed);
         try {

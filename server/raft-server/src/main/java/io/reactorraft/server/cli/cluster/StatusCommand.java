@@ -124,7 +124,9 @@ public final class StatusCommand extends ClientCommand {
     }
 
     private static String version(@Nullable JsonNode status) {
-        return status == null ? "-" : status.path("version").asText() + " (" + status.path("commit").asText() + ")";
+        return status == null
+                ? "-"
+                : status.path("version").asText() + " (" + status.path("commit").asText() + ")";
     }
 
     private static String table(JsonNode status, Map<String, JsonNode> others, List<String> alarms) {

@@ -1,7 +1,6 @@
 package io.reactorraft.server.cli.keys;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.reactorraft.server.api.Json;
 import io.reactorraft.server.cli.remote.ClientCommand;
 import io.reactorraft.server.cli.remote.Endpoints;
 import java.io.IOException;

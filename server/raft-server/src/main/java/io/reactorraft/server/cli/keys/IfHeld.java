@@ -43,12 +43,14 @@ final class IfHeld {
     }
 
     private long fence() {
-        String digits = SettingText.plain(token);
+        String digits = SettingText.clean(token);
         if (!digits.matches("[1-9][0-9]{0,17}")) {
             throw new RequestFailedException(
                     ExitCode.USAGE,
                     "--if-held needs the fencing token in " + VARIABLE + ", which is "
-                            + (digits.isEmpty() ? "not set" : "'" + SettingText.shown(token) + "'")
+                            + (digits.isEmpty()
+                                    ? "not set"
+                                    : "'" + SettingText.shown(token) + "'" + SettingText.remark(token))
                             + "; 'raft-server lock' sets it for its command");
         }
         return Long.parseLong(digits);

@@ -78,8 +78,8 @@ final class HttpRegistration implements AutoCloseable {
         String path = KeyPath.of(key) + "?session=" + current.id();
         Map<String, String> headers = new HashMap<>(condition);
         headers.put("Idempotency-Key", UuidV7.orNext(null));
-        byte[] answer =
-                members.send(new Endpoints.Request("PUT", path, headers, value, true)).body();
+        byte[] answer = members.send(new Endpoints.Request("PUT", path, headers, value, true))
+                .body();
         return LockSession.number(answer, "revision", "the endpoint");
     }
 

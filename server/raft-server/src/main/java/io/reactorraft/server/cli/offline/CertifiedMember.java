@@ -26,12 +26,14 @@ record CertifiedMember(String id, HostPort address, List<String> names) {
     static CertifiedMember parse(String text, int defaultPort) {
         int equals = text.indexOf('=');
         if (equals < 1) {
-            throw new IllegalArgumentException("'" + SettingText.shown(text) + "' is not ID=HOST[:PORT][,NAME...]");
+            throw SettingText.refused(text, "is not ID=HOST[:PORT][,NAME...]");
         }
-        String id = SettingText.plain(text.substring(0, equals));
+        String id = SettingText.clean(text.substring(0, equals));
         ServeSettings.requireId("the id", id);
         requireName(id);
-        List<String> hosts = FlagValues.list(text.substring(equals + 1));
+        List<String> hosts = FlagValues.list(text.substring(equals + 1)).stream()
+                .map(SettingText::plain)
+                .toList();
         String first = hosts.get(0);
         boolean hasPort = first.matches("(\\[.*]|[^:]*):[0-9]+");
         String bare = first.matches("\\[.*]") ? first.substring(1, first.length() - 1) : first;

@@ -10,6 +10,7 @@ import io.reactorraft.server.cli.options.FlagValues;
 import io.reactorraft.server.cli.options.LayeredDefaults;
 import io.reactorraft.server.cli.options.SettingsFile;
 import io.reactorraft.server.cli.serve.ServeOptions;
+import io.reactorraft.server.cli.serve.ServeSettings;
 import io.reactorraft.server.text.EnumNames;
 import io.reactorraft.server.text.SettingText;
 import java.io.IOException;
@@ -219,12 +220,22 @@ final class CertsFolder {
                     String founders = values.get("initial-cluster");
                     if (founders != null) {
                         String id = values.getOrDefault("cluster-id", ServeOptions.DEFAULT_CLUSTER_ID);
-                        return new Cluster(SettingText.clean(id), FlagValues.list(founders));
+                        return cluster(settings, SettingText.clean(id), FlagValues.list(founders));
                     }
                 }
             }
         }
         throw new IOException("no member in " + folder + " has a " + SETTINGS + " that names the cluster's members");
+    }
+
+    /** A new member's settings repeat these names, so they must be names with which a member starts. */
+    private static Cluster cluster(Path settings, String id, List<String> founders) throws IOException {
+        try {
+            ServeSettings.requireClusterId(id);
+            return new Cluster(id, founders.stream().map(SettingText::plain).toList());
+        } catch (IllegalArgumentException mistyped) {
+            throw new IOException(settings + ": " + mistyped.getMessage(), mistyped);
+        }
     }
 
     private Path token(Role role) {

@@ -96,7 +96,7 @@ public final class FlagValues {
     }
 
     static TypeConversionException refused(String text, String why) {
-        return new TypeConversionException("'" + SettingText.shown(text) + "' " + why);
+        return new TypeConversionException(SettingText.refused(text, why).getMessage());
     }
 
     public static boolean isYes(String text) {
@@ -115,7 +115,7 @@ public final class FlagValues {
     }
 
     public static long wholeNumber(String text) {
-        String plain = SettingText.plain(text);
+        String plain = SettingText.clean(text);
         if (!plain.matches("[+-]?[0-9]{1,18}")) {
             throw refused(text, "is not a whole number, written with digits alone");
         }
@@ -130,11 +130,16 @@ public final class FlagValues {
         return (int) number;
     }
 
-    /** A file or folder. One that exists may have any name; for a new one the name is cleaned. */
+    /** A file or folder. One that exists may have any name; any other name is cleaned, and refused if its ends are still odd. */
     public static Path path(String text) {
         Path typed = pathOrNull(text);
         if (typed != null && Files.exists(typed)) {
             return typed;
+        }
+        String stray = SettingText.strayCharacterAround(SettingText.clean(text));
+        if (stray != null) {
+            throw new TypeConversionException(
+                    "'" + SettingText.shown(text) + "' begins or ends with the character " + stray);
         }
         Path clean = pathOrNull(SettingText.clean(text));
         if (clean == null) {
@@ -175,10 +180,10 @@ public final class FlagValues {
 
     /**
      * The parts of a list, which has commas or semicolons between them, or else blanks or line ends. An empty part, between two commas
-     * or behind the last, stays: what belongs there may have been forgotten.
+     * or behind the last, stays: what belongs there may have been forgotten. The caller checks the characters of each part.
      */
     public static List<String> list(String text) {
-        String tight = SettingText.plain(text).replaceAll(" *([=:]) *", "$1");
+        String tight = SettingText.clean(text).replaceAll("\\s", " ").replaceAll(" *([=:]) *", "$1");
         String separator = tight.matches(".*[,;].*") ? " *[,;] *" : " +";
         return Stream.of(tight.split(separator, -1)).map(SettingText::clean).toList();
     }
@@ -187,7 +192,7 @@ public final class FlagValues {
     public static final class Word implements ITypeConverter<String> {
         @Override
         public String convert(String text) {
-            return SettingText.plain(text);
+            return read(text, SettingText::plain);
         }
     }
 

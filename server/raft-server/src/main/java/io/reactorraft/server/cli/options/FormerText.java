@@ -20,6 +20,9 @@ public final class FormerText {
     private static final String OPTION = "--value";
     private static final Pattern VARIABLE = Pattern.compile("\\$\\{[^${}]+}");
 
+    /** Blanks, line ends, invisible characters, and plain and typographic quotes. */
+    private static final String AROUND = "[\\p{Z}\\p{Cc}\\p{Cf}\"'`\\u00AB\\u00BB\\u2018-\\u201F\\u2032\\u2033]*";
+
     private FormerText() {}
 
     /** The forms that it may have used. */
@@ -31,6 +34,11 @@ public final class FormerText {
             forms.add(filled);
         }
         return forms;
+    }
+
+    /** Whether a stored name is {@code name} with nothing but the characters around it that were typed or pasted by accident. */
+    public static boolean surrounds(String stored, String name) {
+        return stored.matches(AROUND + Pattern.quote(name) + AROUND);
     }
 
     /** The text with the value of each variable that is set in place of its {@code ${NAME}}. */

@@ -2,11 +2,13 @@ package io.reactorraft.server.cli.options;
 
 import io.reactorraft.server.text.SettingText;
 import java.nio.file.Path;
+import java.text.Normalizer;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.IDefaultValueProvider;
@@ -22,6 +24,11 @@ import picocli.CommandLine.TypeConversionException;
 public final class LayeredDefaults implements IDefaultValueProvider {
 
     static final String PREFIX = "RAFT_";
+
+    private static final Pattern LIKE_OURS = Pattern.compile("(?i)\\W*raft[_\\p{Pd}\\u2212]");
+
+    /** In a locale without UTF-8, Java replaces each byte of the mark. */
+    private static final Pattern BYTE_ORDER_MARK = Pattern.compile("^[\\uFEFF\\uFFFD]+");
 
     /** About the command line itself: not settings. */
     private static final Set<String> NOT_IN_A_FILE = Set.of("config", "profile", "print-config", "help", "version");
@@ -59,15 +66,20 @@ public final class LayeredDefaults implements IDefaultValueProvider {
     /**
      * Our variables under the names that we know them by. In a file of variables that an editor saved, a name may begin with a
      * byte-order mark; and people write names in small letters, or with the dashes of the flag.
+     *
+     * @throws IllegalArgumentException if a name only looks like one of ours. Ignoring it would put another value in force
      */
     public static Map<String, String> variables(Map<String, String> environment) {
         Map<String, String> ours = new HashMap<>();
         environment.forEach((name, value) -> {
-            String known = SettingText.plain(name.replace("\uFFFD", ""))
-                    .replace('-', '_')
-                    .toUpperCase(Locale.ROOT);
-            if (known.startsWith(PREFIX) && (known.equals(name) || !environment.containsKey(known))) {
-                ours.put(known, value);
+            String visible = Normalizer.normalize(name, Normalizer.Form.NFKC).replaceAll("\\p{Cf}", "");
+            if (LIKE_OURS.matcher(visible).lookingAt()) {
+                String known = SettingText.plain(BYTE_ORDER_MARK.matcher(name).replaceFirst(""))
+                        .replace('-', '_')
+                        .toUpperCase(Locale.ROOT);
+                if (known.startsWith(PREFIX) && (known.equals(name) || !environment.containsKey(known))) {
+                    ours.put(known, value);
+                }
             }
         });
         return ours;

@@ -8,11 +8,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.yaml.snakeyaml.DumperOptions;
 import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.Yaml;
+import org.yaml.snakeyaml.error.Mark;
 import org.yaml.snakeyaml.error.MarkedYAMLException;
 import org.yaml.snakeyaml.error.YAMLException;
 import org.yaml.snakeyaml.nodes.MappingNode;
@@ -41,6 +43,9 @@ public record SettingsFile(Path path, Map<String, String> values, Map<String, In
     /** Far more than all flags together need. */
     private static final int MAX_BYTES = 64 << 10;
 
+    private static final Pattern NO_SEPARATOR = Pattern.compile("[\"']?[\\w-]+[\"']? *(:[^ ]|=|\\uFF1A|\\uFF1D)");
+    private static final Pattern BARE_ADDRESS = Pattern.compile("[\\w-]+: +(\\*|\\[[^]]*]):");
+
     /**
      * Reads and checks the file.
      *
@@ -49,12 +54,13 @@ public record SettingsFile(Path path, Map<String, String> values, Map<String, In
      */
     public static SettingsFile read(Path path, Set<String> known) {
         SettingsFile file = new SettingsFile(path, new LinkedHashMap<>(), new LinkedHashMap<>());
-        Node root = file.parse(SettingLines.yaml(SavedText.read(path, MAX_BYTES), known));
+        String text = SavedText.read(path, MAX_BYTES);
+        Node root = file.parse(text);
         if (root == null) {
             return file; // nothing but comments
         }
         if (!(root instanceof MappingNode mapping)) {
-            throw file.wrong(root, "must be lines of name: value");
+            throw file.notYaml(text, root.getStartMark(), "must be lines of name: value");
         }
         for (NodeTuple tuple : mapping.getValue()) {
             file.add(tuple, known);
@@ -66,25 +72,47 @@ public record SettingsFile(Path path, Map<String, String> values, Map<String, In
         try {
             return new Yaml(new LoaderOptions()).compose(new StringReader(text));
         } catch (MarkedYAMLException notYaml) {
-            int line = notYaml.getProblemMark() == null
-                    ? 1
-                    : notYaml.getProblemMark().getLine() + 1;
-            throw new IllegalArgumentException(path + ":" + line + ": is not YAML: " + notYaml.getProblem(), notYaml);
+            throw notYaml(text, notYaml.getProblemMark(), "is not YAML: " + notYaml.getProblem());
         } catch (YAMLException notYaml) {
-            throw new IllegalArgumentException(path + ": is not YAML: " + notYaml.getMessage(), notYaml);
+            throw notYaml(text, null, "is not YAML: " + notYaml.getMessage());
         }
+    }
+
+    /** The parser often notices a mistyped line only in a later line, so the lines up to its mark are searched for the cause. */
+    private IllegalArgumentException notYaml(String text, @Nullable Mark mark, String problem) {
+        List<String> read = text.lines()
+                .limit(mark == null ? Long.MAX_VALUE : mark.getLine() + 1L)
+                .toList();
+        for (int at = 0; at < read.size(); at++) {
+            String mistake = mistakeIn(read.get(at).replaceFirst("(^| )#.*", ""));
+            if (mistake != null) {
+                return new IllegalArgumentException(path + ":" + (at + 1) + ": is not YAML: " + mistake);
+            }
+        }
+        return new IllegalArgumentException(path + (mark == null ? "" : ":" + (mark.getLine() + 1)) + ": " + problem);
+    }
+
+    private static @Nullable String mistakeIn(String line) {
+        String hidden = SettingText.hiddenCharacter(line);
+        if (hidden != null) {
+            return "it has the character " + hidden;
+        }
+        if (NO_SEPARATOR.matcher(line).lookingAt()) {
+            return "write name: value, with a plain colon and a space after the name";
+        }
+        return BARE_ADDRESS.matcher(line).lookingAt() ? "put an address that begins with [ or * in quotes" : null;
     }
 
     private void add(NodeTuple tuple, Set<String> known) {
         if (!(tuple.getKeyNode() instanceof ScalarNode key)) {
             throw wrong(tuple.getKeyNode(), "a name must be plain text");
         }
-        String name = SettingLines.known(key.getValue(), known);
-        if (name == null) {
+        String name = key.getValue();
+        if (!known.contains(name)) {
             throw wrong(
                     key,
-                    "unknown setting '" + SettingText.shown(key.getValue())
-                            + "'; names are those of the flags, without dashes in front");
+                    "unknown setting '" + SettingText.shown(name) + "'" + SettingText.remark(name)
+                            + "; names are those of the flags, without dashes in front");
         }
         if (values.containsKey(name)) {
             throw wrong(key, "'" + name + "' is set twice, first in line " + lines.get(name));

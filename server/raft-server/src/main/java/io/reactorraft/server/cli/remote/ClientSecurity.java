@@ -3,11 +3,11 @@ package io.reactorraft.server.cli.remote;
 import io.reactorraft.rsocket.CertificateNames;
 import io.reactorraft.rsocket.Credentials;
 import io.reactorraft.rsocket.TlsFailure;
-import io.reactorraft.server.access.Tokens;
 import io.reactorraft.server.cli.console.ExitCode;
 import io.reactorraft.server.cli.console.RequestFailedException;
 import io.reactorraft.server.cli.options.ClientOptions;
 import io.reactorraft.server.text.SavedText;
+import io.reactorraft.server.text.SettingText;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Path;
@@ -66,10 +66,12 @@ record ClientSecurity(@Nullable String authorization, SSLContext tls) {
     }
 
     private static String token(Path file) {
-        String token = Tokens.cleaned(
+        String token = SettingText.clean(
                 SavedText.read(file, MAX_TOKEN_BYTES).lines().findFirst().orElse(""));
-        if (token.isEmpty() || !token.chars().allMatch(c -> c > ' ' && c < 0x7F)) {
-            throw new IllegalArgumentException("--token-file " + file + ": the first line is no token");
+        String remark = SettingText.remark(token);
+        if (!remark.isEmpty() || !token.matches("[!-~]+")) {
+            throw new IllegalArgumentException("--token-file " + file + ": the first line is no token"
+                    + (remark.isEmpty() ? ": a token has only visible ASCII characters, and no spaces" : remark));
         }
         return token;
     }

@@ -122,7 +122,8 @@ public final class Endpoints {
     }
 
     private static URI member(String text, String usual) {
-        String wrong = "--endpoints: '" + SettingText.shown(text) + "' is not http://HOST:PORT or https://HOST:PORT";
+        String wrong = "--endpoints: '" + SettingText.shown(text) + "' is not http://HOST:PORT or https://HOST:PORT"
+                + SettingText.remark(text);
         try {
             URI uri = URI.create(text.contains("://") ? text : usual + text);
             boolean bare = uri.getPath().isEmpty() || uri.getPath().equals("/");

@@ -89,7 +89,8 @@ final class ExposureCheck {
         for (String part : FlagValues.list(text)) {
             Waiver waiver = EnumNames.find(Waiver.class, SettingText.word(part));
             if (waiver == null) {
-                throw new IllegalArgumentException(flag + ": '" + part + "' is not peer, http or tokens");
+                throw new IllegalArgumentException(
+                        flag + ": '" + part + "' is not peer, http or tokens" + SettingText.remark(part));
             }
             waivers.add(waiver);
         }

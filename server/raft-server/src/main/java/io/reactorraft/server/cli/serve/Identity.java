@@ -26,10 +26,10 @@ record Identity(
     /** Finds out; reads the directory, so it blocks. */
     static Identity of(Path typedDir, String typedId, String typedClusterId) {
         Set<String> ids = FormerText.of(typedId);
-        ids.add(SettingText.plain(typedId));
+        ids.add(SettingText.clean(typedId));
         Path dataDir = dataDir(typedDir, ids);
         MemberFile known = MemberFile.read(dataDir);
-        String id = known != null && ids.contains(known.id()) ? known.id() : SettingText.plain(typedId);
+        String id = known != null && ids.contains(known.id()) ? known.id() : SettingText.clean(typedId);
         return new Identity(dataDir, id, clusterId(dataDir, known, id, typedClusterId), known);
     }
 
@@ -69,8 +69,8 @@ record Identity(
 
     /** Whether a stored id is this one with something around it. A pair of quotes alone, which now means no id, was one. */
     private static boolean means(String stored, String clean) {
-        String cleaned = SettingText.clean(stored);
-        return cleaned.equals(clean) || (cleaned.isEmpty() && clean.equals(ServeOptions.DEFAULT_CLUSTER_ID));
+        return FormerText.surrounds(stored, clean)
+                || (FormerText.surrounds(stored, "") && clean.equals(ServeOptions.DEFAULT_CLUSTER_ID));
     }
 
     private static @Nullable String logged(Path dataDir) {

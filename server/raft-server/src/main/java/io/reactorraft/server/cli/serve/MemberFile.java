@@ -1,6 +1,7 @@
 package io.reactorraft.server.cli.serve;
 
 import io.reactorraft.Member;
+import io.reactorraft.server.text.SavedText;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
@@ -23,6 +24,8 @@ public record MemberFile(String id, String clusterId, String initialCluster) {
 
     public static final String NAME = "member";
 
+    private static final int MAX_BYTES = 1 << 20;
+
     /** Of a member whose cluster started with these members. */
     public static MemberFile of(String id, String clusterId, List<Member> members) {
         return new MemberFile(
@@ -34,19 +37,12 @@ public record MemberFile(String id, String clusterId, String initialCluster) {
     /** What the directory says; null where it has no such file, as an empty one. */
     static @Nullable MemberFile read(Path directory) {
         Path file = directory.resolve(NAME);
-        if (!Files.exists(file)) {
-            return null;
-        }
-        try {
-            return parse(file, Files.readString(file));
-        } catch (IOException unreadable) {
-            throw new IllegalArgumentException(file + " cannot be read (" + unreadable + ")", unreadable);
-        }
+        return Files.exists(file) ? parse(file, SavedText.read(file, MAX_BYTES)) : null;
     }
 
     /** A value may hold line ends, since earlier versions took any cluster id; so the names tell where each begins. */
     private static MemberFile parse(Path file, String text) {
-        String lines = text.startsWith("\uFEFF") ? text.substring(1) : text;
+        String lines = text;
         int end = lines.indexOf('\n');
         if (end > 0 && lines.charAt(end - 1) == '\r') {
             lines = lines.replace("\r\n", "\n"); // an editor changed all line ends: no id has one

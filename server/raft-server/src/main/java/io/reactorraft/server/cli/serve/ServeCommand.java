@@ -114,7 +114,7 @@ public final class ServeCommand extends Subcommand implements Callable<Integer> 
 
     private int ended(Ending ending) {
         if (ending == Ending.REMOVED) {
-            root.err.println("raft-server serve: " + SettingText.plain(options.id)
+            root.err.println("raft-server serve: " + SettingText.clean(options.id)
                     + " was removed from its cluster: its data directory is not to be used again");
             return ExitCode.HOPELESS;
         }

@@ -106,14 +106,15 @@ public final class ServeSettings {
     }
 
     private ServerConfig.@Nullable Force force(Consumer<String> report) {
-        String asked = SettingText.plain(options.forceNewCluster);
+        String asked = SettingText.clean(options.forceNewCluster);
         if (asked.isEmpty()) {
             return null;
         }
         int at = asked.lastIndexOf('@');
         refuse(
                 at < 1 || !INDEX.matcher(asked.substring(at + 1)).matches(),
-                "--force-new-cluster: '" + asked + "' is not ID@LASTINDEX, as 'raft-server wal inspect' shows them");
+                "--force-new-cluster: '" + asked + "' is not ID@LASTINDEX, as 'raft-server wal inspect' shows them"
+                        + SettingText.remark(asked));
         String id = asked.substring(0, at);
         requireId("--force-new-cluster:", id);
         return new ServerConfig.Force(id, Long.parseLong(asked.substring(at + 1)), report);
@@ -189,10 +190,10 @@ public final class ServeSettings {
             refuse(
                     part.isEmpty(),
                     "--initial-cluster: '' is not ID=HOST:PORT: nothing stands before or behind a comma");
-            refuse(equals < 1, "--initial-cluster: '" + part + "' is not ID=HOST:PORT");
+            refuse(equals < 1, "--initial-cluster: '" + part + "' is not ID=HOST:PORT" + SettingText.remark(part));
             String id = part.substring(0, equals);
             requireId("--initial-cluster:", id);
-            boolean isStored = known != null && known.initialCluster().contains(Addresses.plain(part));
+            boolean isStored = known != null && known.initialCluster().contains(part);
             String address =
                     address("--initial-cluster", part.substring(equals + 1), ": give a host and a port", isStored);
             for (Member other : members) {
@@ -214,7 +215,7 @@ public final class ServeSettings {
     private static String address(String flag, String text, String advice, boolean isStored) {
         HostPort address;
         try {
-            address = isStored ? HostPort.split(Addresses.plain(text)) : Addresses.parse(text);
+            address = isStored ? HostPort.split(SettingText.clean(text)) : Addresses.parse(text);
         } catch (IllegalArgumentException wrong) {
             throw new IllegalArgumentException(flag + ": " + wrong.getMessage(), wrong);
         }
@@ -276,7 +277,7 @@ public final class ServeSettings {
                 .filter(c -> c > 0x7F)
                 .mapToObj(c -> " of ASCII: " + SettingText.named(c))
                 .findFirst()
-                .orElse(id.contains("${") ? ": nothing was filled in for ${...}" : "");
+                .orElse(id.contains("${") ? ": nothing was filled in for ${...}" : SettingText.remark(id));
     }
 
     private static void refuse(boolean wrong, String why) {

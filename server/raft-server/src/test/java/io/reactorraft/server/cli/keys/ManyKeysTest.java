@@ -85,7 +85,7 @@ class ManyKeysTest {
 
     @Test
     void aDeadlineIsShownAndStaysOnlyIfItIsKept() throws IOException {
-        server.run("put", "l/a", "1", "--ttl", "365 days");
+        server.run("put", "l/a", "1", "--ttl", "365d");
         String deadline = entry("l/a").path("expiresAt").asText();
         assertThat(Instant.parse(deadline)).isAfter(Instant.now().plus(Duration.ofDays(364)));
         server.run("put", "l/a", "2", "--ttl", "keep");

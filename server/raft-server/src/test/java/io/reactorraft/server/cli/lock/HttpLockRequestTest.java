@@ -123,7 +123,7 @@ class HttpLockRequestTest {
 
     @Test
     void theReleaseIsRepeatedWithoutReadingTheTokenAgain(@TempDir Path folder) throws IOException {
-        Path token = Files.writeString(folder.resolve("token"), "\u201Csecret\u201D\u200B\r\n");
+        Path token = Files.writeString(folder.resolve("token"), "\uFEFF\"secret\"\r\n");
         options.tokenFile = token;
         takes.add(GRANTED);
         ends.addAll(List.of(NO_LEADER, CUT_OFF));

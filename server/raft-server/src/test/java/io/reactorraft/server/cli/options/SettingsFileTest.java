@@ -9,6 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -42,43 +43,65 @@ class SettingsFileTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"UTF-8", "UTF-16", "UTF-16LE", "UTF-16BE"})
-    void anyEncodingOfUnicodeWillDo(String charset) throws IOException {
-        for (String mark : List.of("", "\uFEFF")) {
-            Files.write(file, (mark + "id: größe\r\nheartbeat: 1s\r\n").getBytes(Charset.forName(charset)));
-            assertThat(SettingsFile.read(file, KNOWN).values())
-                    .containsEntry("id", "größe")
-                    .containsEntry("heartbeat", "1s");
+    @CsvSource({"UTF-8,''", "UTF-8,\uFEFF", "UTF-16LE,\uFEFF", "UTF-16BE,\uFEFF"})
+    void aFileMayBeSavedByAnyEditor(String charset, String mark) throws IOException {
+        for (String end : List.of("\n", "\r\n", "\r")) {
+            Files.writeString(file, mark + "id: größe" + end + "heartbeat: 1s", Charset.forName(charset));
+            SettingsFile settings = SettingsFile.read(file, KNOWN);
+            assertThat(settings.values()).isEqualTo(Map.of("id", "größe", "heartbeat", "1s"));
+            assertThat(settings.lines()).containsEntry("heartbeat", 2);
         }
     }
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "heartbeat: [::1]:80",
-                "heartbeat = [::1]:80 # ours",
-                "HeartBeat:[::1]:80",
-                "--heart-beat: '[::1]:80'",
-                "RAFT_HEARTBEAT=[::1]:80",
-                "\"heartbeat\": \"[::1]:80\"",
-                "heartbeat\uFF1A[::1]:80",
-                "heartbeat:\u00A0[::1]:80\r"
+    @ValueSource(strings = {"UTF-16LE", "UTF-16BE"})
+    void utf16NeedsItsByteOrderMark(String charset) throws IOException {
+        Files.writeString(file, "id: n1\n", Charset.forName(charset));
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> SettingsFile.read(file, KNOWN))
+                .withMessageContainingAll(file.toString(), "UTF-16 without a byte-order mark");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            ignoreLeadingAndTrailingWhitespace = false,
+            value = {
+                "heartbeat:1s|a plain colon and a space",
+                "heartbeat = 1s|a plain colon and a space",
+                "RAFT_HEARTBEAT=1s|a plain colon and a space",
+                "heartbeat\uFF1A1s|a plain colon and a space",
+                "heartbeat:\u00A01s|U+00A0",
+                "\u200Bheartbeat: 1s|U+200B",
+                "\u201Cheartbeat\u201D: 1s|U+201C",
+                "\theartbeat: 1s|(TAB)",
+                "heartbeat: [::1]:80|in quotes",
+                "heartbeat: *:80|in quotes",
+                "heartBeat: 1s|unknown setting 'heartBeat'",
+                "--heartbeat: 1s|unknown setting '--heartbeat'"
             })
-    void aLineIsReadAsItIsMeant(String line) throws IOException {
-        assertThat(read("# ours\n" + line + "\n").values()).containsEntry("heartbeat", "[::1]:80");
-        assertThat(read("id: n1\r" + line).lines()).containsEntry("heartbeat", 2);
+    void aMistypedLineIsNamedWhereverItStands(String line, String cause) {
+        for (String before : List.of("# ours\n", "id: 'n1'\n")) {
+            for (String after : List.of("", "\nmembers: a\n")) {
+                assertThatIllegalArgumentException()
+                        .as(before + line + after)
+                        .isThrownBy(() -> read(before + line + after))
+                        .withMessageContainingAll(file + ":2: ", cause);
+            }
+        }
     }
 
     @Test
-    void severalAddressesNeedNoQuotes() throws IOException {
-        assertThat(read("heartbeat: [::1]:7001, b:7001,[::2]:7001 # ours\n").values())
-                .containsEntry("heartbeat", "[::1]:7001, b:7001,[::2]:7001");
+    void aCommentMayHaveAnyCharacterAndAnAddressMayHaveQuotes() throws IOException {
+        assertThat(read("# \u201Cours\u201D\u00A0\nheartbeat: '[::1]:7001, b:7001' # \u200B\n")
+                        .values())
+                .containsEntry("heartbeat", "[::1]:7001, b:7001");
     }
 
     @Test
     void membersMayBeAMapping() throws IOException {
         Set<String> known = Set.of("initial-cluster");
-        Files.writeString(file, "initial-cluster:\n\tn1: a:1\n\tn2: b:2\n");
+        Files.writeString(file, "initial-cluster:\n  n1: a:1\n  n2: b:2\n");
         assertThat(SettingsFile.read(file, known).values()).containsEntry("initial-cluster", "n1=a:1,n2=b:2");
         Files.writeString(file, "initial-cluster:\n- n1: a:1\n- n2=b:2\n");
         assertThat(SettingsFile.read(file, known).values()).containsEntry("initial-cluster", "n1=a:1,n2=b:2");
