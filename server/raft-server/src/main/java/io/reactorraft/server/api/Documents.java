@@ -79,7 +79,7 @@ public final class Documents {
                 : entry.put("session", lifetime.session());
     }
 
-    /** A plain put or delete has the fields that it had in earlier releases, and no others. */
+    /** The fields {@code cause} and {@code more} are left out where they have their usual values. */
     public static ObjectNode change(WatchEvent.Changed event) {
         Change change = event.change();
         ObjectNode body = entry(change.key(), change.value(), change.revision());

@@ -73,8 +73,8 @@ public record Replica(
      * Completes if all members know the commands of the Java client, which came with version 2 of the coordination.
      *
      * @param what the feature that the client has asked for, in the plural
-     * @param ifSilent the problem while a member has not reported its release. The client waits at {@link ProblemType#NOT_READY}, and
-     *     works without the commands at {@link ProblemType#UPGRADE_NEEDED}
+     * @param ifSilent the problem while a member has not reported its release. The client waits at {@link ProblemType#NOT_READY}. At
+     *     {@link ProblemType#UPGRADE_NEEDED}, a client of 0.7 works without the commands
      */
     public Mono<Void> requireClientCommands(String what, ProblemType ifSilent, Duration timeout) {
         if (rulesVersion() >= 2) {
@@ -88,7 +88,7 @@ public record Replica(
                 .then();
     }
 
-    /** Completes once all members know transactions, lifetimes and compaction. After that, a rollback to 0.5 is impossible. */
+    /** Completes once all members know transactions, lifetimes and compaction. */
     Mono<Void> requireTransactions(Duration timeout) {
         if (rulesVersion() >= 5) {
             return Mono.empty();

@@ -65,8 +65,7 @@ record ListRoutes(RequestGate gate) {
         Mono<Page<HeldName>> page = lists.names(
                         exchange.permit()::sees, kind, prefix, query.one("after", ""), limit(query), consistency(query))
                 .doOnNext(found -> {
-                    if (found.total() == 0
-                            && prefix.startsWith("/")) { // an earlier release may have granted such a name
+                    if (found.total() == 0 && prefix.startsWith("/")) { // old data may hold such a name
                         throw Problem.invalid("prefix", "a name must not " + PathRule.faultOfBeginning(prefix));
                     }
                 });

@@ -147,7 +147,7 @@ record LockRoutes(RequestGate gate, PortAccess portAccess) {
         ClientSessions sessions = gate.pass().sessions();
         Query query = exchange.parameters("session", "request", "wait");
         Request request = request(exchange, query, kind, path);
-        // A release skips this check, because an older member may have granted the name.
+        // A release skips this check, because old data may hold a lock with an invalid name.
         Problem.checked("name", () -> LockNames.check(request.name()));
         exchange.permit().require(Role.WRITE, request.name()); // a release needs only the session
         Duration wait = Problem.checked("wait", () -> Durations.parseOrZero(query.one("wait", "0s")));

@@ -39,10 +39,7 @@ final class Request extends Fields {
         return new Request(data(data, written), written, call.permit());
     }
 
-    /**
-     * The first released version took JSON alone, whatever the connection was set up for. No document in CBOR begins with this
-     * character.
-     */
+    /** A request in JSON is accepted on every connection. No document in CBOR begins with this character. */
     private static boolean isJson(byte[] data) {
         return data.length > 0 && data[0] == '{';
     }

@@ -247,7 +247,7 @@ class LockRoutesTest {
     }
 
     @Test
-    void aLockThatAnOlderMemberGrantedUnderAnUncleanNameIsReleased() {
+    void aLockThatOldDataHoldsUnderAnInvalidNameIsReleased() {
         long one = open("one");
         http.node
                 .clientSessions()

@@ -55,7 +55,7 @@ public final class LockCommand extends JobCommand {
 
     @Override
     public Integer call() throws InterruptedException {
-        accepted(() -> LockNames.check(name)); // members of earlier versions accept any name
+        accepted(() -> LockNames.check(name)); // a wrong name is wrong usage, and needs no session
         try (HttpLockRequest request = new HttpLockRequest(client, name, this::tell)) {
             return run(() -> acquire(request), command, least == null ? Duration.ZERO : least);
         }

@@ -15,7 +15,7 @@ public final class KeyPath {
         return "/v1/kv/" + encoded(key);
     }
 
-    /** The parameter for a prefix. Members of earlier releases accept any prefix, so it is checked here, too. */
+    /** The parameter for a prefix. An invalid prefix is refused before any member is asked. */
     public static String prefix(String prefix) {
         try {
             Key.prefix(prefix);

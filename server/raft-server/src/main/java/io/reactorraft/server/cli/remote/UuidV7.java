@@ -20,7 +20,7 @@ public final class UuidV7 {
         return new UUID(high, low);
     }
 
-    /** The idempotency key that was given, else a new one. Checked here because earlier servers take two texts for one key. */
+    /** The idempotency key that was given, else a new one. An invalid key is refused here, with the name of its flag. */
     public static String orNext(@Nullable String given) {
         if (given == null) {
             return next().toString();

@@ -40,7 +40,7 @@ public record MemberFile(String id, String clusterId, String initialCluster) {
         return Files.exists(file) ? parse(file, SavedText.read(file, MAX_BYTES)) : null;
     }
 
-    /** A value may hold line ends, since earlier versions took any cluster id; so the names tell where each begins. */
+    /** A value may hold line ends, since a stored cluster id may have any character; so the names tell where each begins. */
     private static MemberFile parse(Path file, String text) {
         String lines = text;
         int end = lines.indexOf('\n');
