@@ -123,11 +123,6 @@ public final class Access {
         return tokens != null;
     }
 
-    /** Whether the file of tokens has prefixes at this moment. */
-    public boolean usesPrefixes() {
-        return tokens != null && tokens.now().hasPrefixes();
-    }
-
     boolean keepsSessionsApart() {
         return ownSessions;
     }

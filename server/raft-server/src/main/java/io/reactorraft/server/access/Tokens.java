@@ -42,7 +42,6 @@ public final class Tokens {
     private final Map<String, Caller> certificates = new HashMap<>();
     private final List<Integer> weakLines = new ArrayList<>();
     private final List<String> warnings = new ArrayList<>();
-    private boolean hasPrefixes;
 
     @SuppressWarnings("ArrayRecordComponent") // never compared as a record
     private record Entry(byte[] hash, Caller caller) {}
@@ -122,7 +121,6 @@ public final class Tokens {
     }
 
     private Rights rights(int number, Matcher parts) {
-        hasPrefixes |= RightsText.role(parts.group(2)) == null;
         try {
             return RightsText.read(
                     parts.group(2),
@@ -184,11 +182,6 @@ public final class Tokens {
 
     boolean knowsCertificates() {
         return !certificates.isEmpty();
-    }
-
-    /** Whether a line has prefixes, so that releases up to 0.6 refuse the file. */
-    boolean hasPrefixes() {
-        return hasPrefixes;
     }
 
     /** Says which lines may grant more than their author meant. */

@@ -16,7 +16,6 @@ import io.reactorraft.coordination.store.proto.Result;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
@@ -25,15 +24,13 @@ import reactor.core.publisher.Mono;
  * The objects that the routes work with: a node, the store that it replicates, and the locks beside it.
  *
  * @param store whatever does not say that any thread may ask it is asked through {@link RaftNode#read}
- * @param usesPrefixes whether this member's file of tokens has prefixes
  */
 public record Replica(
         RaftNode<Command, Result> node,
         KeyValueStore store,
         Watches watches,
         ClientSessions sessions,
-        String clusterId,
-        BooleanSupplier usesPrefixes) {
+        String clusterId) {
 
     /** The name of the part that holds sessions and locks. Its version also decides which commands the store accepts. */
     public static final String PART = "coordination";

@@ -129,7 +129,7 @@ public final class Server {
                     node.set(created);
                     ClientSessions sessions = locks.clientSessions(created);
                     return created.start().then(Mono.fromSupplier(() -> {
-                        run(new Replica(created, store, watches, sessions, config.clusterId(), access::usesPrefixes));
+                        run(new Replica(created, store, watches, sessions, config.clusterId()));
                         return new Ready(config.id(), opened.address(), config.peerListen());
                     }));
                 });

@@ -41,7 +41,6 @@ class RightsTextTest {
             Tokens tokens = Tokens.read(Files.write(directory.resolve("tokens"), text.getBytes(charset)));
 
             assertThat(rights(tokens)).isEqualTo(OF_ORDERS);
-            assertThat(tokens.hasPrefixes()).isTrue();
             assertThat(tokens.warnings()).isEmpty();
         }
     }
@@ -88,7 +87,6 @@ class RightsTextTest {
         Tokens tokens = read(line);
 
         assertThat(rights(tokens)).isEqualTo(Rights.everywhere(Role.WRITE));
-        assertThat(tokens.hasPrefixes()).isFalse();
         assertThat(tokens.warnings()).singleElement().asString().contains(":1: the role write holds for all keys");
     }
 

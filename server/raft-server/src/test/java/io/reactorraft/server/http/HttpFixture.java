@@ -98,7 +98,7 @@ final class HttpFixture implements AutoCloseable {
 
     /** The same, while the node still gets what the group has. */
     HttpFixture behind() {
-        Replica replica = new Replica(node, store, watches, sessions, "test", () -> false);
+        Replica replica = new Replica(node, store, watches, sessions, "test");
         metrics.show(replica);
         gate.open(replica);
         return this;

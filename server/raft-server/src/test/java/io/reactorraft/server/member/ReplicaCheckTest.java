@@ -83,8 +83,8 @@ class ReplicaCheckTest {
     void theLeaderAsksAgainIfOnlyTheLocksHaveChanged() {
         Running leader = start();
         Watches unused = new Watches(new KeyValueStore(), VirtualTimeScheduler.create(), ClientBytes.ofProcess());
-        ReplicaCheck check = new ReplicaCheck(
-                new Replica(leader.node, leader.store, unused, leader.sessions, "test", () -> false), leader.locks);
+        ReplicaCheck check =
+                new ReplicaCheck(new Replica(leader.node, leader.store, unused, leader.sessions, "test"), leader.locks);
         check.ask().block(SOON);
         long first = leader.askedAtIndex();
 

@@ -108,7 +108,7 @@ class CoordinationRoutesTest {
         face = requireNonNull(
                 RSocketApi.open(new HostPort("127.0.0.1", 0), gate, "1.2.3", SOON, access.portAccess("rsocket"), 2)
                         .block(SOON));
-        gate.open(new Replica(node, store, watches, sessions, "test", () -> false));
+        gate.open(new Replica(node, store, watches, sessions, "test"));
         client = requireNonNull(RSocketConnector.connectWith(TcpClientTransport.create(
                         face.address().host(), face.address().port()))
                 .block(SOON));

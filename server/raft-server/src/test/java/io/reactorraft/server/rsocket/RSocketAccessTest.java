@@ -80,7 +80,7 @@ class RSocketAccessTest {
                 RSocketApi.open(new HostPort("127.0.0.1", 0), gate, "1.2.3", SOON, access.portAccess("rsocket"))
                         .block(SOON));
         FakeNode node = new FakeNode(store);
-        gate.open(new Replica(node, store, watches, node.clientSessions(), "test", () -> false));
+        gate.open(new Replica(node, store, watches, node.clientSessions(), "test"));
     }
 
     @AfterEach

@@ -72,7 +72,7 @@ class RSocketApiTest {
             .block(SOON));
 
     RSocketApiTest() {
-        gate.open(new Replica(node, store, watches, node.clientSessions(), "test", () -> false));
+        gate.open(new Replica(node, store, watches, node.clientSessions(), "test"));
     }
 
     @AfterEach

@@ -88,7 +88,7 @@ class RSocketClientsTest {
                     .block(SOON));
 
     RSocketClientsTest() {
-        gate.open(new Replica(node, store, watches, node.clientSessions(), "test", () -> false));
+        gate.open(new Replica(node, store, watches, node.clientSessions(), "test"));
     }
 
     @AfterEach
