@@ -42,7 +42,7 @@ class TimeAheadTest {
         UUID key = new UUID(NOW.toEpochMilli() << 16 | 7 << 12, 1);
         Command put = Commands.put(Key.of("a"), ByteString.EMPTY, Commands.always());
         Watches watches = new Watches(store, Schedulers.parallel(), ClientBytes.ofProcess());
-        Replica replica = new Replica(asked, store, watches, node.clientSessions(), "test", () -> false);
+        Replica replica = new Replica(asked, store, watches, node.clientSessions(), "test");
         Operations.change(replica, Commands.once(IdempotencyKey.bytes(key), put), SOON)
                 .as(StepVerifier::create)
                 .expectErrorMatches(refused -> refused instanceof Problem problem
