@@ -3,45 +3,48 @@ package io.reactorraft.integration;
 import static io.reactorraft.integration.ServerCluster.SOON;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.reactorraft.Codec;
-import io.reactorraft.RaftException;
 import io.reactorraft.client.Change;
 import io.reactorraft.client.KeyValue;
 import io.reactorraft.client.Keys;
 import io.reactorraft.client.RaftClient;
 import io.reactorraft.client.Written;
 import io.reactorraft.coordination.Firing;
-import io.reactorraft.coordination.Grant;
 import io.reactorraft.coordination.Job;
 import io.reactorraft.coordination.Schedule;
+import io.reactorraft.harness.Campaigns;
+import io.reactorraft.harness.Java;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 import reactor.core.publisher.Mono;
 
-/** The Java client does with released servers what they can, names what needs an upgrade, and gains the rest without a restart. */
+/**
+ * The Java clients of the latest release and of this build work with the servers of both builds. They write, watch and hold a lock while
+ * the servers are upgraded and one server is rolled back.
+ */
 @Tag("campaign")
 class ClientOfReleasedServersTest {
+    private static final int SOME = 20;
     private static final Job JOB = Job.of("poll", Schedule.fixedRate(Duration.ofMillis(500), Duration.ZERO));
+
+    private final Released released = Released.latest();
 
     @TempDir
     Path directory;
 
     private final List<Firing> firings = new CopyOnWriteArrayList<>();
 
-    @ParameterizedTest
-    @MethodSource("io.reactorraft.integration.Released#mixed()")
-    void whatTheReleaseOffersWorksAndTheRestBeginsWithTheLastUpgradedMember(Released released) throws Exception {
-        try (ServersForClients servers = new ServersForClients(directory, 2)) {
+    @Test
+    void clientsOfBothBuildsLoseNothingInAnUpgradeWithARollback() throws IOException {
+        try (ServersForClients servers = new ServersForClients(directory, Campaigns.areFull() ? 3 : 2)) {
+            MemberProcesses members = servers.members();
             servers.startAll(released.server());
             RaftClient client = client(servers);
             try {
@@ -49,13 +52,51 @@ class ClientOfReleasedServersTest {
                 client.coordination()
                         .schedule(JOB, firing -> Mono.fromRunnable(() -> firings.add(firing)))
                         .subscribe();
-                if (released.hasClient()) {
-                    useTheRest(servers, client);
-                } else {
-                    needsUpgrade(client.keys(Codec.utf8()).range("").then(), "range");
-                    needsUpgrade(lock(client), "locks");
+                try (ClientLoad old = ClientLoad.start("released", released.clientClassPath(), servers, directory);
+                        ClientLoad present = ClientLoad.start("present", Java.classPath(), servers, directory)) {
+                    List<ClientLoad> loads = List.of(old, present);
+                    assertAllWork(members, client, loads);
+
+                    exchange(servers, "n1", QuickStart.jar());
+                    assertAllWork(members, client, loads);
+                    exchange(servers, "n1", released.server());
+                    assertAllWork(members, client, loads);
+                    for (String id : members.ids()) {
+                        exchange(servers, id, QuickStart.jar());
+                        assertAllWork(members, client, loads);
+                    }
+
+                    assertThat(old.version()).isNotEqualTo(present.version());
+                    old.stopAndAssertNothingIsLost();
+                    present.stopAndAssertNothingIsLost();
                 }
-                upgrade(servers, client, released);
+            } finally {
+                client.close().block(SOON);
+            }
+        }
+    }
+
+    /** A leader of the release changes the rules only on request, so the client has to ask: for version 3, and then for version 5. */
+    @Test
+    void retriesAndTransactionsWorkWithReleasedServersAtVersion2() throws IOException {
+        List<String> server = released.server();
+        try (RecordedCluster cluster = RecordedCluster.atRules(2, directory)) {
+            MemberProcesses members = cluster.members();
+            cluster.start(members.ids(), server);
+            assertThat(LockRules.version(members)).isEqualTo(2);
+            RaftClient client = cluster.client("n1");
+            try {
+                client.coordination()
+                        .schedule(Job.of("retried", RecordedJobs.ONCE).retries(1, Duration.ZERO), firing -> {
+                            firings.add(firing);
+                            return Mono.error(new IllegalStateException("each attempt fails"));
+                        })
+                        .subscribe();
+                members.await("a second attempt", () -> firings.stream().anyMatch(firing -> firing.attempt() == 2));
+
+                Keys<String> keys = client.keys(Codec.utf8());
+                keys.transaction().put("a", "1").put("b", "2").commit().block(SOON);
+                assertThat(keys.get("b").map(KeyValue::value).block(SOON)).isEqualTo("2");
             } finally {
                 client.close().block(SOON);
             }
@@ -82,101 +123,26 @@ class ClientOfReleasedServersTest {
                 .isNotNull();
     }
 
-    private void upgrade(ServersForClients servers, RaftClient client, Released released) throws Exception {
-        Keys<String> keys = client.keys(Codec.utf8());
-        long before = requireNonNull(keys.put("a", "released").block(SOON));
-        CompletableFuture<List<Change<String>>> watch =
-                keys.watch("a", before).take(3).collectList().toFuture();
-
-        restart(servers, "n1", QuickStart.jar());
-        keys.put("a", "mixed").block(SOON);
-        servers.members().awaitLeading("n1");
-        if (released.hasClient()) {
-            useTheRest(servers, client);
-        } else {
-            assertTheRestWaitsForTheLastMember(servers);
-            // The waiting job has left nothing in the log that closes the way back.
-            restart(servers, "n1", released.server());
-            assertThat(servers.members().get("n1", "/v1/kv?prefix=a").path("entries"))
-                    .hasSize(1);
-            restart(servers, "n1", QuickStart.jar());
-        }
-
-        restart(servers, "n2", QuickStart.jar());
-        keys.put("a", "upgraded").block(SOON);
-
-        assertThat(watch.get(SOON.toSeconds(), TimeUnit.SECONDS))
-                .containsExactly(
-                        new Change<>("a", "released", before),
-                        new Change<>("a", "mixed", before + 1),
-                        new Change<>("a", "upgraded", before + 2));
-        useTheRest(servers, client);
-    }
-
-    private void assertTheRestWaitsForTheLastMember(ServersForClients servers) {
-        assertThat(servers.meter("n1", "raft_kv_writers{")).isZero();
-        RaftClient ofTheUpgraded =
-                servers.client(List.of("n1")).requestTimeout(SOON).build();
-        try {
-            assertThatThrownBy(() -> lock(ofTheUpgraded).block(SOON)).hasMessageContainingAll("earlier release", "n2");
-            assertThatThrownBy(() -> ofTheUpgraded
-                            .coordination()
-                            .admin()
-                            .runNow(JOB.id())
-                            .block(SOON))
-                    .hasMessageContainingAll("earlier release", "n2");
-        } finally {
-            ofTheUpgraded.close().block(SOON);
-        }
-        assertThat(firings).isEmpty();
-    }
-
-    /** Uses locks, ranges, jobs and numbered writes, and changes no key. */
-    private void useTheRest(ServersForClients servers, RaftClient client) {
-        MemberProcesses members = servers.members();
-        Keys<String> keys = client.keys(Codec.utf8());
+    private void assertAllWork(MemberProcesses members, RaftClient client, List<ClientLoad> loads) {
         int before = firings.size();
-        members.await(
-                "locks",
-                () -> lock(client)
-                        .hasElement()
-                        .onErrorReturn(RaftException.Rejected.class, false)
-                        .blockOptional(SOON)
-                        .orElseThrow());
-        assertThat(keys.range("").collectList().block(SOON))
-                .isEqualTo(keys.get("a").flux().collectList().block(SOON));
-        members.await("runs of the job", () -> firings.size() >= before + 3);
+        loads.forEach(load -> load.awaitMore(SOME));
+        Keys<String> keys = client.keys(Codec.utf8());
+        keys.transaction()
+                .put("b/1", "run " + before)
+                .put("b/2", "run " + before)
+                .commit()
+                .block(SOON);
+        assertThat(keys.range("b/").map(KeyValue::value).collectList().block(SOON))
+                .containsExactly("run " + before, "run " + before);
+        members.await("a run of the job", () -> firings.size() > before);
         assertThat(firings.stream().map(Firing::scheduledTime)).isSorted().doesNotHaveDuplicates();
-        assertANewClientNumbersItsWrites(servers);
     }
 
-    private static void assertANewClientNumbersItsWrites(ServersForClients servers) {
-        servers.members().get("n1", "/v1/kv"); // after this read, n1 counts all earlier writers
-        double before = servers.meter("n1", "raft_kv_writers{");
-        RaftClient client = client(servers);
-        try {
-            servers.members().await("numbered writes", new Seldom(() -> {
-                client.keys(Codec.utf8()).delete("none").block(SOON);
-                return servers.meter("n1", "raft_kv_writers{") > before;
-            }));
-        } finally {
-            client.close().block(SOON);
-        }
-    }
-
-    private static void restart(ServersForClients servers, String id, List<String> server) {
+    /** Restarts the member with this server, and lets it lead. */
+    private static void exchange(ServersForClients servers, String id, List<String> server) {
         servers.members().stop(id);
         servers.start(id, server);
         servers.members().awaitReady(id);
-    }
-
-    private static Mono<Grant> lock(RaftClient client) {
-        return client.coordination().lock("stock").hold(Mono::just);
-    }
-
-    private static void needsUpgrade(Mono<?> request, String what) {
-        assertThatThrownBy(() -> request.block(SOON))
-                .isInstanceOf(RaftException.Rejected.class)
-                .hasMessageContainingAll(what, "upgrade");
+        servers.members().awaitLeading(id);
     }
 }

@@ -17,15 +17,12 @@ import java.net.URISyntaxException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /** A watch that is cut after each event loses and doubles nothing, also in the middle of a transaction. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -105,14 +102,9 @@ class CutWatchTest {
         assertThat(cutter.cuts() - before).isGreaterThanOrEqualTo(CHANGES.size());
     }
 
-    static Stream<Released> withClient() {
-        return Released.mixed(Released::hasClient);
-    }
-
     @Tag("campaign")
-    @ParameterizedTest
-    @MethodSource("withClient")
-    void aReleasedClientGetsEachChange(Released released, @TempDir Path logs) throws URISyntaxException {
+    @Test
+    void aReleasedClientGetsEachChange(@TempDir Path logs) throws URISyntaxException {
         int before = cutter.cuts();
         Path application = Path.of(Watcher.class
                 .getProtectionDomain()
@@ -120,7 +112,7 @@ class CutWatchTest {
                 .getLocation()
                 .toURI());
         List<String> command = Java.quick()
-                .with("-cp", released.clientClassPath() + File.pathSeparator + application)
+                .with("-cp", Released.latest().clientClassPath() + File.pathSeparator + application)
                 .command(Watcher.class.getName(), cutter.address(), PREFIX, Integer.toString(CHANGES.size()));
         try (ServerProcess watcher = ServerProcess.run(logs, "watcher", command)) {
             assertThat(watcher.awaitExit(SOON)).as(watcher::everything).isZero();

@@ -8,6 +8,9 @@ import java.util.stream.IntStream;
 
 /** How the versions of the coordination's rules differ for a client of HTTP. Each check needs a new session. */
 final class LockRules {
+    /** The version to which this build moves every cluster, once all members answer. */
+    static final int LATEST = 5;
+
     /** Ranges of request numbers that the session of a client may have. */
     private static final int MAX_RANGES = 1_000;
 

@@ -15,17 +15,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * A cluster of a release with locks is upgraded member by member, and one member goes back meanwhile. Locks and waiters stay. The release's
- * version of the coordination's rules holds until the last member is upgraded, and the states of the members never differ.
+ * A cluster of the latest release is upgraded member by member, and one member is rolled back meanwhile. Locks and waiters stay, and the
+ * states of the members never differ.
  */
 @FullCampaign
 class MixedLocksTest {
@@ -56,17 +53,12 @@ class MixedLocksTest {
         members.close();
     }
 
-    static Stream<Released> withSecondRules() {
-        return Released.mixed(Released::hasClient);
-    }
-
-    @ParameterizedTest
-    @MethodSource("withSecondRules")
-    void locksAndRulesStay(Released release) {
-        List<String> released = release.server();
+    @Test
+    void locksAndRulesStay() {
+        List<String> released = Released.latest().server();
         members.ids().forEach(id -> start(id, released));
         members.ids().forEach(members::awaitReady);
-        LockRules.awaitVersion(members, 2);
+        LockRules.awaitVersion(members, LockRules.LATEST);
         LockClient holder = lastingSession();
         LockClient waiter = lastingSession();
         long fence = holder.take(KEPT, 1);
@@ -91,73 +83,12 @@ class MixedLocksTest {
         sameState();
     }
 
-    /** Only 0.3 knows version 1 alone. In the sample, {@link ReleasedRulesTest} has the change of the rules. */
-    @Test
-    void locksStayAndTheRulesChangeWithTheLastMember() {
-        List<String> released = Released.named("0.3").server();
-        members.ids().forEach(id -> start(id, released));
-        members.ids().forEach(members::awaitReady);
-        LockClient holder = lastingSession();
-        LockClient waiter = lastingSession();
-        long fence = holder.take(KEPT, 1);
-        waiter.queue(KEPT, 1);
-        JsonNode kept = members.get("n1", "/v1/locks/" + KEPT);
-        assertFirstRules("n1");
-
-        exchange("n1", QuickStart.jar(), kept);
-        assertFirstRules("n1");
-        assertFirstRules("n2");
-        assertSilenceIsNotNoted();
-        exchange("n2", QuickStart.jar(), kept);
-        exchange("n1", released, kept);
-        assertFirstRules("n2");
-        exchange("n1", QuickStart.jar(), kept);
-
-        long beforeTheLimits = appliedIndex();
-        LockClient withGaps = lastingSession();
-        LockRules.takeBeyondTheLimitOfGaps(withGaps);
-        LockClient withLongNames = lastingSession();
-        LockRules.takeBeyondTheQuota(withLongNames);
-        assertAllReportOneHash(beforeTheLimits);
-        sameState();
-        assertThat(LockRules.version(members)).isEqualTo(1);
-
-        exchange("n3", QuickStart.jar(), kept);
-        LockRules.awaitVersion(members, 2);
-        LockRules.endBeyondTheQuota(withLongNames);
-        LockRules.releaseBeyondTheLimitOfGaps(withGaps);
-        assertSecondRules("n1");
-        awaitNotedSilence();
-
-        holder.release(KEPT, 1);
-        assertThat(waiter.take(KEPT, 1)).isGreaterThan(fence);
-        sameState();
-    }
-
-    private void assertFirstRules(String id) {
-        LockClient client = LockClient.open(members, id);
-        LockRules.assertFirst(client);
-        assertThat(sameState().session(client.session()).orElseThrow().getCaller())
-                .isZero();
-        client.end();
-    }
-
     private void assertSecondRules(String id) {
         LockClient client = LockClient.open(members, id);
         LockRules.assertSecond(client);
         assertThat(sameState().session(client.session()).orElseThrow().getCaller())
                 .isNotZero();
         client.end();
-    }
-
-    /** An upgraded member leads, and proposes to note the silence after half of the session's time. */
-    private void assertSilenceIsNotNoted() {
-        long silent = LockClient.open(members, "n1", "6s").session();
-        members.await("end of a silent session", new Seldom(() -> {
-            Optional<StoredSession> stored = sameState().session(silent);
-            stored.ifPresent(session -> assertThat(session.getSilentMillis()).isZero());
-            return stored.isEmpty();
-        }));
     }
 
     /** On a slow machine a session may end between two looks. Then another session is tried. */

@@ -2,23 +2,19 @@ package io.reactorraft.integration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.reactorraft.RaftVersion;
-import io.reactorraft.harness.Campaigns;
+import io.reactorraft.harness.FullCampaign;
 import io.reactorraft.testkit.FreePorts;
 import java.io.IOException;
-import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Servers of a release and of this build form one cluster under load. A cluster without locks gains them with the last restart of its
- * upgrade, and says until then who holds them up. Leaders of this build append checks, which released members pass over.
+ * A cluster of the latest release is upgraded member by member under load, and one member is rolled back meanwhile. Each build leads the
+ * other, and no acknowledged write is lost.
  */
 @Tag("campaign")
 class MixedMembersTest {
@@ -28,60 +24,109 @@ class MixedMembersTest {
     /** The load pauses after each write, so these take at least twice as long as a leader lets commands wait for their check. */
     private static final int BEYOND_A_CHECK = 200;
 
+    private final Released released = Released.latest();
+
     @TempDir
     Path directory;
 
-    @ParameterizedTest
-    @MethodSource("io.reactorraft.integration.Released#mixed()")
-    void aClusterIsUpgradedMemberByMemberAndOneGoesBackMeanwhile(Released released)
-            throws InterruptedException, IOException {
-        List<String> present = QuickStart.jar();
+    /** In a sample, {@link ClientOfReleasedServersTest} upgrades a new cluster. */
+    @Test
+    @FullCampaign
+    void aNewClusterIsUpgradedAndOneMemberGoesBackMeanwhile() throws InterruptedException, IOException {
         List<Integer> ports = FreePorts.find(6);
         try (MemberProcesses members =
                         new MemberProcesses(directory, "mixed", ports.subList(0, 3), ports.subList(3, 6));
                 WritesOnce load = start(members, released.server())) {
-            load.awaitMore(SOME);
-            exchange(members, load, "n1", present);
-            exchange(members, load, "n2", present);
-            if (!released.hasLocks()) {
-                assertLocksWaitForTheLastMember(members);
-            }
-            assertEachMemberShowsItsVersion(members, released);
-            // The way back leads over a snapshot and a log that the present build wrote.
-            members.json("n1", "POST", "/v1/snapshot", "");
-            load.awaitMore(BEYOND_A_CHECK);
-            members.stop("n1");
-            assertThat(StoppedLog.of(members, "mixed", "n1").checksAfterSnapshot())
-                    .isNotEmpty();
-            start(members, load, "n1", released.server());
-            exchange(members, load, "n1", present);
-            // The member that has never been upgraded leads between two upgraded ones.
-            for (String id : List.of("n3", "n2")) {
-                members.awaitLeading(id);
-                load.awaitMore(SOME);
-            }
-            members.ids().forEach(load::assertAllSoFarOn);
-            members.stop("n3");
-            assertThat(StoppedLog.of(members, "mixed", "n3").checkingLeaders()).containsOnly("n1", "n2");
-            start(members, load, "n3", present);
-            assertLocksWork(members);
-            load.awaitMore(SOME);
-            int written = load.stop();
-            members.ids().forEach(load::assertAllOn);
-            assertThat(written).isGreaterThan(SOME);
+            upgrade(members, "mixed", load);
         }
     }
 
-    /** A lone member may gain newer rules at once, so it returns only to the releases that have today's rules. */
-    static Stream<Released> forALoneMember() {
-        return Released.mixed(Released::hasTransactions);
+    /** The first upgraded leader moves the cluster to the latest rules. The release knows them, so the rollback still works. */
+    @Test
+    void aClusterAtVersion2OfTheRulesIsUpgradedAndOneMemberGoesBackMeanwhile()
+            throws InterruptedException, IOException {
+        List<String> server = released.server();
+        try (RecordedCluster cluster = RecordedCluster.atRules(2, directory);
+                WritesOnce load = start(cluster.members(), server)) {
+            MemberProcesses members = cluster.members();
+            load.awaitMore(SOME);
+            assertThat(LockRules.version(members)).isEqualTo(2);
+
+            upgrade(members, "released", load);
+
+            for (String id : members.ids()) {
+                assertThat(members.get(
+                                        id,
+                                        "/v1/kv?limit=1000&revision="
+                                                + cluster.recorded("kv").path("revision"))
+                                .path("entries"))
+                        .as("the recorded keys on %s", id)
+                        .isEqualTo(cluster.recorded("kv").path("entries"));
+            }
+        }
+    }
+
+    private void upgrade(MemberProcesses members, String clusterId, WritesOnce load)
+            throws InterruptedException, IOException {
+        List<String> present = QuickStart.jar();
+        LockClient holder = LockClient.open(members, "n3");
+        long fence = holder.take("stock", 1);
+        load.awaitMore(SOME);
+
+        exchange(members, load, "n1", present);
+        LockRules.awaitVersion(members, LockRules.LATEST);
+        exchange(members, load, "n2", present);
+        assertEachMemberShowsItsVersion(members, released);
+
+        // The rollback leads over a snapshot and a log that the present build wrote.
+        members.json("n1", "POST", "/v1/snapshot", "");
+        load.awaitMore(BEYOND_A_CHECK);
+        members.stop("n1");
+        assertThat(StoppedLog.of(members, clusterId, "n1").checksAfterSnapshot())
+                .isNotEmpty();
+        start(members, load, "n1", released.server());
+        exchange(members, load, "n1", present);
+
+        // The member that has never been upgraded leads between two upgraded ones.
+        for (String id : List.of("n3", "n2")) {
+            members.awaitLeading(id);
+            load.awaitMore(SOME);
+        }
+        members.ids().forEach(load::assertAllSoFarOn);
+        holder.heartbeat();
+        members.stop("n3");
+        assertThat(StoppedLog.of(members, clusterId, "n3").checkingLeaders())
+                .as("the leaders with whose outcomes the release has agreed")
+                .contains("n1", "n2");
+        start(members, load, "n3", present);
+
+        load.stop();
+        for (String id : members.ids()) {
+            load.assertAllOn(id);
+            assertThat(members.get(id, "/v1/locks/stock").path("fence").asLong())
+                    .isEqualTo(fence);
+        }
+    }
+
+    /** A leader of the release changes the rules only on request, so an upgraded follower has to ask. */
+    @Test
+    @FullCampaign
+    void anUpgradedFollowerGetsATransactionFromAReleasedLeaderAtVersion2() throws IOException {
+        List<String> server = released.server();
+        try (RecordedCluster cluster = RecordedCluster.atRules(2, directory)) {
+            MemberProcesses members = cluster.members();
+            cluster.start(List.of("n2", "n3"), server);
+            cluster.start(List.of("n1"));
+
+            new KeyClient(members, "n1").apply(KeyClient.Write.transaction("", "{'put':'a','text':'1'}"));
+
+            assertThat(new KeyClient(members, "n2").read("a").body()).isEqualTo("1");
+        }
     }
 
     /** The member is alone, so no leader can send it what it fails to read. */
-    @ParameterizedTest
-    @MethodSource("forALoneMember")
-    void aReleaseLoadsTheSnapshotOfThisBuildAndReplaysALogWithChecks(Released released)
-            throws InterruptedException, IOException {
+    @Test
+    void aReleaseLoadsTheSnapshotOfThisBuildAndReplaysALogWithChecks() throws InterruptedException, IOException {
         List<Integer> ports = FreePorts.find(2);
         try (MemberProcesses members =
                         new MemberProcesses(directory, "alone", ports.subList(0, 1), ports.subList(1, 2));
@@ -123,15 +168,9 @@ class MixedMembersTest {
         return table.lines().anyMatch(row -> row.startsWith(id + " ") && row.contains("  " + version));
     }
 
-    /** Members of the releases before locks do not say whether they have a state machine, so they are the hard case. */
-    static Stream<Released> forTheFirstWrite() {
-        return Released.mixed(released -> Campaigns.areFull() || !released.hasLocks());
-    }
-
-    @ParameterizedTest
-    @MethodSource("forTheFirstWrite")
-    void theFirstWriteOfAllMayComeWhileAnUpgradedMemberLeadsReleasedOnes(Released released)
-            throws InterruptedException {
+    @Test
+    @FullCampaign
+    void theFirstWriteOfAllMayComeWhileAnUpgradedMemberLeadsReleasedOnes() throws InterruptedException {
         List<Integer> ports = FreePorts.find(6);
         try (MemberProcesses members =
                 new MemberProcesses(directory, "quiet", ports.subList(0, 3), ports.subList(3, 6))) {
@@ -147,24 +186,6 @@ class MixedMembersTest {
                 members.ids().forEach(load::assertAllOn);
             }
         }
-    }
-
-    private static void assertLocksWaitForTheLastMember(MemberProcesses members) {
-        HttpResponse<String> early =
-                FinalAnswer.awaitRefusal(members, "reached: n3", () -> members.send("n1", "POST", "/v1/sessions", ""));
-        assertThat(early.statusCode()).as(early.body()).isEqualTo(503);
-        assertThat(early.body()).contains("n3", "\"applied\":\"no\"");
-        LockRules.awaitHeldUpBy(members, "n3");
-        assertThat(LockRules.version(members)).isZero();
-    }
-
-    private static void assertLocksWork(MemberProcesses members) {
-        long session = LockClient.open(members, "n3").session();
-        assertThat(new LockClient(members, "n2", session).take("stock", 1)).isGreaterThan(session);
-        members.await("status with locks that nobody holds up", () -> {
-            JsonNode part = LockRules.part(members);
-            return part.path("version").asInt() > 0 && part.path("heldUpBy").isEmpty();
-        });
     }
 
     private static WritesOnce start(MemberProcesses members, List<String> server) {

@@ -17,17 +17,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * A group with discovery is rolled from the build of a release to this build, as a Deployment does it: a new instance becomes ready, and
+ * A group with discovery is rolled from the latest release to this build, as a Deployment does it: a new instance becomes ready, and
  * then an old instance stops. All instances write meanwhile. No directory outlasts the rollout, so only the members hand the state on.
- * The shared map refuses transactions and lifetimes until the last instance of a release without them has left.
+ * Transactions and lifetimes work under the leaders of both builds.
  */
 @Tag("campaign")
 class MixedRolloutTest {
@@ -60,28 +58,22 @@ class MixedRolloutTest {
         started.forEach(instance -> instance.process().close());
     }
 
-    static Stream<Released> withDiscovery() {
-        return Released.mixed(Released::hasDiscovery);
-    }
-
-    @ParameterizedTest
-    @MethodSource("withDiscovery")
-    void aMixedRolloutKeepsOneGroupAndLosesNoAcknowledgedWrite(Released released) throws Exception {
+    @Test
+    void aMixedRolloutKeepsOneGroupAndLosesNoAcknowledgedWrite() throws Exception {
         for (int i = 0; i < REPLICAS; i++) {
-            start(released.jar());
+            start(Released.latest().jar());
         }
         awaitWritesOfAll();
-        String whileMixed = released.hasTransactions() ? SUCCESS : "earlier release";
         for (Instance old : running()) {
             Instance present = start(ServerProcess.JAR);
             awaitWritesOfAll();
             // Each build leads the other, and each old instance has to hand leadership over.
             order(old, "lead", "leads");
-            assertNewRequests(present, whileMixed);
+            assertNewRequests(present);
             awaitWritesOfAll();
             stop(old);
             order(present, "lead", "leads");
-            assertNewRequests(present, started.size() < 2 * REPLICAS ? whileMixed : SUCCESS);
+            assertNewRequests(present);
             awaitWritesOfAll();
         }
         for (Instance present : running()) {
@@ -138,11 +130,11 @@ class MixedRolloutTest {
                 () -> !instance.said(answer).isEmpty());
     }
 
-    private void assertNewRequests(Instance instance, String outcome) throws IOException {
+    private void assertNewRequests(Instance instance) throws IOException {
         int before = instance.said("tried").size();
         publish(instance.folder().resolve("try"), List.of());
         await("tries of " + instance.address(), () -> instance.said("tried").size() == before + NEW_REQUESTS);
-        assertThat(instance.said("tried").stream().skip(before)).allMatch(said -> said.contains(outcome), outcome);
+        assertThat(instance.said("tried").stream().skip(before)).containsOnly(SUCCESS);
     }
 
     private void awaitWritesOfAll() {

@@ -14,21 +14,21 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 import reactor.core.publisher.Flux;
 import reactor.util.retry.Retry;
 
-/** A member of a release and a member of this build send each other the snapshot of a state machine on disk. Then this build rolls back. */
+/** A member of the latest release and a member of this build send each other the snapshot of a state machine on disk. A rollback follows. */
 @Tag("slow")
 class MixedStoresTest {
     private static final int FOUNDER = 0;
     private static final int NEWCOMER = 1;
     private static final int ALL_WRITES = FIRST_WRITES + 5;
+
+    private final Released released = Released.latest();
 
     @TempDir
     Path directory;
@@ -39,20 +39,15 @@ class MixedStoresTest {
     private final NumbersInAFile machine = new NumbersInAFile();
     private final List<RaftNode<Long, Long>> nodes = new ArrayList<>();
 
-    static Stream<Released> releases() {
-        return Released.mixed(Released::hasHostsAndStores);
-    }
-
     @AfterEach
     void stopAll() {
         stopThisBuild();
         processes.forEach(ServerProcess::close);
     }
 
-    @ParameterizedTest
-    @MethodSource("releases")
-    void thisBuildGetsASnapshotFromAReleaseWhichThenOpensItsDirectory(Released released) {
-        awaitState(start(released, FOUNDER), FIRST_WRITES, 0);
+    @Test
+    void thisBuildGetsASnapshotFromAReleaseWhichThenOpensItsDirectory() {
+        awaitState(startRelease(FOUNDER), FIRST_WRITES, 0);
 
         RaftNode<Long, Long> newcomer = startThisBuild(NEWCOMER);
         awaitTwoVoters(newcomer);
@@ -60,16 +55,15 @@ class MixedStoresTest {
         assertThat(newcomer.read(machine::state).retry().block(SOON)).isEqualTo(state(ALL_WRITES, 1));
 
         stopThisBuild();
-        awaitState(start(released, NEWCOMER), ALL_WRITES, 0);
+        awaitState(startRelease(NEWCOMER), ALL_WRITES, 0);
     }
 
-    @ParameterizedTest
-    @MethodSource("releases")
-    void thisBuildStreamsASnapshotToAReleaseWhichThenOpensItsDirectory(Released released) {
+    @Test
+    void thisBuildStreamsASnapshotToAReleaseWhichThenOpensItsDirectory() {
         RaftNode<Long, Long> founder = startThisBuild(FOUNDER);
         NumbersInAFile.writeAndCompact(founder);
 
-        ServerProcess newcomer = start(released, NEWCOMER);
+        ServerProcess newcomer = startRelease(NEWCOMER);
         awaitTwoVoters(founder);
         assertThat(machine.log.snapshotMark("default").getThinFormat())
                 .as("the sender has no full snapshot")
@@ -78,7 +72,7 @@ class MixedStoresTest {
         awaitState(newcomer, ALL_WRITES, 1);
 
         stopThisBuild();
-        awaitState(start(released, FOUNDER), ALL_WRITES, 0);
+        awaitState(startRelease(FOUNDER), ALL_WRITES, 0);
     }
 
     private RaftNode<Long, Long> startThisBuild(int member) {
@@ -97,7 +91,7 @@ class MixedStoresTest {
                 .block(SOON);
     }
 
-    private ServerProcess start(Released released, int member) {
+    private ServerProcess startRelease(int member) {
         List<String> command = Java.quick()
                 .openedToLog()
                 .with(

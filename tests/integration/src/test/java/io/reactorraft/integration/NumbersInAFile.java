@@ -24,7 +24,7 @@ import reactor.core.publisher.Mono;
  * Keeps its commands in one file, which is enough for a test without crashes. The numbers are padded, so that they fill segments of the
  * log and many chunks of a snapshot.
  *
- * <p>{@link #main} runs on the libraries of a release, so this class may use only the API of 0.6.
+ * <p>{@link #main} runs on the libraries of a release, so this class may use only the API of that release.
  */
 final class NumbersInAFile implements DiskStateMachine<Long, Long> {
     static final int FIRST_WRITES = 200;

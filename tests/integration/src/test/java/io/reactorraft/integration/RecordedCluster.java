@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.reactorraft.client.RaftClient;
+import io.reactorraft.harness.ZippedFolder;
 import io.rsocket.Payload;
 import io.rsocket.RSocket;
 import io.rsocket.RSocketErrorException;
@@ -22,7 +23,7 @@ import reactor.core.publisher.Mono;
 import reactor.util.retry.Retry;
 
 /**
- * Present servers on a copy of the directories that a release has left behind. The directories name their members' addresses, so only one
+ * Servers on a copy of the directories that a release has left behind. The directories name their members' addresses, so only one
  * such cluster at a time runs on a machine.
  */
 final class RecordedCluster implements AutoCloseable {
@@ -34,15 +35,32 @@ final class RecordedCluster implements AutoCloseable {
     private static final List<Integer> RSOCKET_PORTS = List.of(19_721, 19_722, 19_723);
 
     private final Released released;
+    private final Path record;
     private final MemberProcesses members;
     private final ServerSocket lock;
 
     /** Waits for the ports, and starts no member. */
     RecordedCluster(Released released, Path directory) throws IOException {
-        ZippedFolder.extract(released.file("data.zip"), directory);
+        this(released, released.file(""), directory);
+    }
+
+    private RecordedCluster(Released released, Path record, Path directory) throws IOException {
+        ZippedFolder.extract(record.resolve("data.zip"), directory);
         this.released = released;
+        this.record = record;
         this.members = new MemberProcesses(directory, "released", PEER_PORTS, HTTP_PORTS);
         this.lock = awaitLock();
+    }
+
+    /** A cluster that 0.4 founded, and that 0.7 has continued and left at version 2 or 4 of the coordination's rules. */
+    static RecordedCluster atRules(int version, Path directory) throws IOException {
+        Released released = Released.named("0.7");
+        return new RecordedCluster(released, released.file("rules-" + version), directory);
+    }
+
+    /** What the release answered before it stopped, such as {@code kv} or {@code locks}. */
+    JsonNode recorded(String document) {
+        return MemberProcesses.read(record.resolve(document + ".json"));
     }
 
     private static ServerSocket awaitLock() {
@@ -61,13 +79,16 @@ final class RecordedCluster implements AutoCloseable {
         return members;
     }
 
-    /** Starts these members with the flags of the recording, and waits until they are ready. */
+    /** Starts these members with this build, and waits until they are ready. */
     void start(List<String> ids) {
+        start(ids, QuickStart.jar());
+    }
+
+    /** The same with any build. The members get the flags of the recording. */
+    void start(List<String> ids, List<String> server) {
         for (String id : ids) {
             members.start(
-                    id,
-                    QuickStart.jar(),
-                    released.hasClient() ? List.of("--rsocket-listen", rsocketAddress(id)) : List.of());
+                    id, server, released.hasClient() ? List.of("--rsocket-listen", rsocketAddress(id)) : List.of());
         }
         ids.forEach(members::awaitReady);
     }

@@ -9,11 +9,9 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /**
- * A line of {@code tests/released/releases.txt}: what was recorded of the release, and what its servers can do.
+ * A line of {@code tests/released/releases.txt}: what was recorded of the release, and what that data can hold.
  *
  * @param name as the docs have it, for instance 0.4
  */
@@ -36,21 +34,14 @@ record Released(String name, String commit) {
         return all().stream().filter(each -> each.name.equals(name)).findFirst().orElseThrow();
     }
 
-    /** The releases whose builds this tier has. A sample also has 0.5, for the tests of what waits for the last member of 0.5. */
-    static List<Released> built() {
-        return all().stream()
-                .filter(each -> mixed().contains(each) || each.name.equals("0.5"))
-                .toList();
+    /** The only release whose members and clients work with this build. Every tier has its build. */
+    static Released latest() {
+        return all().get(all().size() - 1);
     }
 
-    /** The releases with which this tier mixes members: the oldest and the latest in a sample, and else all. */
-    static List<Released> mixed() {
-        List<Released> all = all();
-        return Campaigns.areFull() ? all : List.of(all.get(0), all.get(all.size() - 1));
-    }
-
-    static Stream<Released> mixed(Predicate<Released> fits) {
-        return mixed().stream().filter(fits);
+    /** The latest release whose members this build refuses. Only the full tier has its build. */
+    static Released refused() {
+        return all().get(all().size() - 2);
     }
 
     /** Parts and locks came with one release. */
@@ -60,15 +51,6 @@ record Released(String name, String commit) {
 
     /** Jobs, numbered writes and version 2 of the coordination's rules came with the Java client. */
     boolean hasClient() {
-        return isAtLeast("0.4");
-    }
-
-    /** Whether the release has the coordination, but knows only version 1 of its rules. */
-    boolean hasFirstRulesOfLocks() {
-        return hasLocks() && !isAtLeast("0.4");
-    }
-
-    boolean hasDiscovery() {
         return isAtLeast("0.4");
     }
 
@@ -87,17 +69,14 @@ record Released(String name, String commit) {
         return isAtLeast("0.6");
     }
 
-    /** Whether its snapshots say which commands took effect. */
-    boolean hasStreams() {
-        return isAtLeast("0.6");
+    /** Groups that rejoin on a host came with format 3 of the log. */
+    boolean hasRejoins() {
+        return isAtLeast("0.7");
     }
 
-    /** The version of the coordination's rules in the recorded directories. The release has a client. */
-    int recordedRules() {
-        if (hasTransactions()) {
-            return 5;
-        }
-        return isAtLeast("0.5") ? 3 : 2;
+    /** Retries of jobs came with version 3 of the coordination's rules. */
+    boolean hasRetries() {
+        return isAtLeast("0.5");
     }
 
     private boolean isAtLeast(String other) {
@@ -110,7 +89,9 @@ record Released(String name, String commit) {
 
     /** The jar of its server. If nobody has built the jar, the test fails in CI, and is skipped elsewhere. */
     Path jar() {
-        assertThat(built()).as("the releases whose builds this tier has").contains(this);
+        assertThat(Campaigns.areFull() ? List.of(refused(), latest()) : List.of(latest()))
+                .as("the releases whose builds this tier has")
+                .contains(this);
         return ReleasedBuild.jar(FOLDER.resolve("target").resolve(commit), System.getenv());
     }
 

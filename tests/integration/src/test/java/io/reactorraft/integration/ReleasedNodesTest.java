@@ -13,6 +13,7 @@ import io.reactorraft.SavedState;
 import io.reactorraft.coordination.Coordination;
 import io.reactorraft.coordination.Entry;
 import io.reactorraft.coordination.SharedMap;
+import io.reactorraft.harness.ZippedFolder;
 import io.reactorraft.spi.LogStore;
 import io.reactorraft.spi.StartRefusedException;
 import io.reactorraft.testkit.FreePorts;
@@ -31,7 +32,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import reactor.test.StepVerifier;
 
 /**
- * Nodes of this build open what embedded nodes of a release have left behind. {@code tests/released/RecordNodes.java} wrote the files. Each
+ * Nodes of this build open what embedded nodes of a release have left behind. The programs in {@code tests/released} wrote the files. Each
  * group has one member, so nobody dials the recorded addresses.
  */
 @Tag("campaign")
@@ -74,6 +75,38 @@ class ReleasedNodesTest {
                     .verify(SOON);
             host.reuse("deleted").block(SOON);
             assertThat(startAndAddOne(host.group("deleted", new Sum()).build())).isEqualTo(1);
+        } finally {
+            host.stop().block(SOON);
+        }
+    }
+
+    static Stream<Released> withRejoins() {
+        return Released.all().stream().filter(Released::hasRejoins);
+    }
+
+    /** The group knows the member by the data id of its rejoin, which only format 3 of the log holds. */
+    @ParameterizedTest
+    @MethodSource("withRejoins")
+    void aGroupThatHasRejoinedKeepsItsDataIdAndItsState(Released released) throws IOException {
+        ZippedFolder.extract(released.file("rejoined.zip"), directory);
+        JsonNode then = MemberProcesses.read(released.file("rejoined.json"));
+        assertThat(then.findValuesAsText("dataId")).hasSize(2).doesNotHaveDuplicates();
+        RaftHost host = RaftHost.builder("n2")
+                .clusterId(CLUSTER)
+                .members("n2=127.0.0.1:19709")
+                .listen(address)
+                .dataDir(directory)
+                .build();
+        try {
+            assertThat(host.groups().block(SOON)).containsExactly("kept", "rejoined");
+            for (Map.Entry<String, JsonNode> group : then.properties()) {
+                RaftNode<Long, Long> node =
+                        host.group(group.getKey(), new Sum()).build();
+                assertThat(startAndAddOne(node))
+                        .isEqualTo(group.getValue().required("sum").asLong() + 1);
+                assertThat(node.membership().dataId("n2"))
+                        .isEqualTo(group.getValue().required("dataId").asText());
+            }
         } finally {
             host.stop().block(SOON);
         }

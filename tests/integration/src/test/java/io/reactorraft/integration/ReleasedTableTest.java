@@ -69,8 +69,11 @@ class ReleasedTableTest {
 
             assertThat(requireNonNull(began).origin()).isEqualTo(origin);
             assertTheNotesAreKept(then.path("notes"), coordination);
-            assertThat(node.status().parts().get(0).version())
-                    .isEqualTo(then.path("version").asInt());
+            TooSlow.await(
+                    "the latest rules",
+                    SOON,
+                    List.of(),
+                    () -> node.status().parts().get(0).version() == LockRules.LATEST);
             assertTheJobsAreKept(then.path("jobs"), coordination);
             assertNoFiringRunsAgain(coordination);
         } finally {

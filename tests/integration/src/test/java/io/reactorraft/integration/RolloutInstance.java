@@ -18,7 +18,7 @@ import reactor.core.scheduler.Schedulers;
 import reactor.util.retry.Retry;
 
 /**
- * An application with a discovery, in a process of its own. It also runs on the classes of releases, so it uses only their public types.
+ * An application with a discovery, in a process of its own. It also runs on the classes of a release, so it uses only their public types.
  * Its arguments are its address, the file with the list of all addresses, and its own folder.
  *
  * <p>It prints {@code group ID} for each group that it joins, and {@code wrote KEY} for each acknowledged write to a shared map. Files in
@@ -26,7 +26,7 @@ import reactor.util.retry.Retry;
  *
  * <pre>
  *   lead   take leadership over, and print "leads"
- *   try    on this build: try a transaction, a time to live and a registration, and print "tried OUTCOME" for each
+ *   try    try a transaction, a time to live and a registration, and print "tried OUTCOME" for each
  *   quiet  stop writing, and print "quiet"
  *   stop   after "quiet": print "holds KEY" for each key in this file that the map holds, and leave the group in order
  * </pre>
@@ -85,7 +85,6 @@ final class RolloutInstance {
         System.exit(0);
     }
 
-    /** Java links a call when the call first runs, so a release does not miss these methods. */
     private static void tryNewRequests(SharedMap<String> map) {
         List<Mono<?>> requests = List.of(
                 map.transaction().put("a", "v").put("b", "v").commit(),

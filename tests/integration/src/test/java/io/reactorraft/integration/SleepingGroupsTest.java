@@ -7,32 +7,33 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.reactorraft.Applied;
 import io.reactorraft.RaftHost;
 import io.reactorraft.RaftNode;
-import io.reactorraft.RaftNodeBuilder;
-import io.reactorraft.coordination.store.KeyValueStore;
+import io.reactorraft.harness.Java;
 import io.reactorraft.spi.Metric;
 import io.reactorraft.testkit.FreePorts;
+import java.io.File;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
 
-/** Sleeping groups with default settings, real sockets, and a real member of release 0.6. */
+/** A sleeping group with default settings and real sockets, in which one member runs on a host of the latest release. */
 @Tag("slow")
 class SleepingGroupsTest {
-    private static final String CLUSTER = "sleep";
-    private static final String OF_SERVERS = "default";
-    private static final String OF_HOSTS = "of-hosts";
+    private static final String GROUP = "sum";
+    private static final String ASLEEP = "asleep";
 
-    private final Released released = Released.named("0.6");
+    private final String members = "n1=127.0.0.1:%d,n2=127.0.0.1:%d,n3=127.0.0.1:%d"
+            .formatted(FreePorts.find(3).toArray());
     private final List<RaftHost> hosts = new ArrayList<>();
     private final Set<String> asleep = ConcurrentHashMap.newKeySet();
-    private final Set<String> haveSlept = ConcurrentHashMap.newKeySet();
 
     @TempDir
     Path directory;
@@ -43,85 +44,99 @@ class SleepingGroupsTest {
     }
 
     @Test
-    void aGroupSleepsOnceItsLastMemberIsUpgradedAndWakesForARollback() {
-        List<Integer> ports = FreePorts.find(6);
-        try (MemberProcesses members =
-                new MemberProcesses(directory, CLUSTER, ports.subList(0, 3), ports.subList(3, 6))) {
-            members.start("n3", released.server());
-            List<RaftNode<Long, Long>> ofHosts = new ArrayList<>();
-            List<RaftNode<?, ?>> mixed = new ArrayList<>();
-            for (String id : List.of("n1", "n2")) {
-                RaftHost host = host(members, id);
-                mixed.add(started(ofServers(host).leaderPriority(1)));
-                ofHosts.add(started(host.group(OF_HOSTS, new Sum())
-                        .members("n1=" + members.peerAddress("n1"), "n2=" + members.peerAddress("n2"))));
+    void aGroupSleepsUnderTheLeadersOfBothBuildsAndWakesForAnUpgradeAndARollback() {
+        try (ServerProcess released = startReleased()) {
+            RaftNode<Long, Long> first = start("n1");
+            start("n2");
+            released.awaitOut("sum 0"::equals, SOON);
+            for (String leader : List.of("n1", "n3")) {
+                Mono.defer(() -> first.transferLeadership(leader))
+                        .retryWhen(patiently())
+                        .block(SOON);
+                awaitSleep("n1", "n2");
+                RealNodes.await("that n3 sleeps", () -> released.lastOutLine().equals(ASLEEP));
+                assertAWriteNeedsNoElection(first);
             }
-            members.awaitReady("n3");
-            members.json("n3", "PUT", "/v1/kv/a", "value");
-            mixed.get(0).transferLeadership("n1").retryWhen(patiently()).block(SOON);
+        }
 
-            awaitSleep(OF_HOSTS, "n1", "n2");
-            RaftNode<Long, Long> sleeper = ofHosts.get(0);
-            long term = sleeper.status().leadership().term();
-            long takenNanos = sleeper.status().takenNanos();
-            RealNodes.await("a newer status", () -> sleeper.status().takenNanos() != takenNanos);
-            assertThat(sleeper.propose(1L).map(Applied::term).block(SOON)).isEqualTo(term);
-            awaitSleep(OF_HOSTS, "n1", "n2");
-            assertThat(haveSlept).noneMatch(node -> node.endsWith(OF_SERVERS));
+        RaftNode<Long, Long> upgraded = start("n3");
+        upgraded.ready().block(SOON);
+        awaitSleep("n1", "n2", "n3");
+        assertAWriteNeedsNoElection(upgraded);
+        hosts.remove(2).stop().block(SOON);
 
-            members.stop("n3");
-            RaftHost upgraded = host(members, "n3");
-            started(ofServers(upgraded));
-            awaitSleep(OF_SERVERS, "n1", "n2", "n3");
-
-            upgraded.stop().block(SOON);
-            members.start("n3", released.server());
-            members.awaitReady("n3");
-            members.json("n3", "PUT", "/v1/kv/b", "value");
-            assertThat(members.get("n3", "/v1/kv").path("entries").findValuesAsText("key"))
-                    .containsExactly("a", "b");
-            assertThat(asleep).noneMatch(node -> node.endsWith(OF_SERVERS));
+        try (ServerProcess released = startReleased()) {
+            assertThat(released.awaitOut(line -> line.startsWith("sum "), SOON)).isEqualTo("sum 3");
+            RealNodes.await("that n3 sleeps", () -> released.lastOutLine().equals(ASLEEP));
         }
     }
 
-    private void awaitSleep(String group, String... ids) {
-        RealNodes.await(
-                "that " + group + " sleeps",
-                () -> List.of(ids).stream().allMatch(id -> asleep.contains(id + "/" + group)));
+    private static void assertAWriteNeedsNoElection(RaftNode<Long, Long> sleeper) {
+        long term = sleeper.status().leadership().term();
+        long takenNanos = sleeper.status().takenNanos();
+        RealNodes.await("a newer status", () -> sleeper.status().takenNanos() != takenNanos);
+        assertThat(sleeper.propose(1L).map(Applied::term).block(SOON)).isEqualTo(term);
     }
 
-    private RaftHost host(MemberProcesses members, String id) {
-        RaftHost host = RaftHost.builder(id)
-                .clusterId(CLUSTER)
-                .dataDir(members.dataDir(id))
-                .address(members.peerAddress(id))
-                .members(members.initialCluster().split(",", -1))
-                .metrics((metric, group, peer, value) -> {
-                    if (metric == Metric.ASLEEP) {
-                        note(id + "/" + group, value == 1);
-                    }
-                })
-                .build();
+    private void awaitSleep(String... ids) {
+        RealNodes.await("that the group sleeps", () -> asleep.containsAll(List.of(ids)));
+    }
+
+    private RaftNode<Long, Long> start(String id) {
+        RaftHost host = Host.of(id, directory.resolve(id), members, isAsleep -> {
+            if (isAsleep) {
+                asleep.add(id);
+            } else {
+                asleep.remove(id);
+            }
+        });
         hosts.add(host);
-        return host;
-    }
-
-    private void note(String node, boolean isAsleep) {
-        if (isAsleep) {
-            haveSlept.add(node);
-            asleep.add(node);
-        } else {
-            asleep.remove(node);
-        }
-    }
-
-    private RaftNodeBuilder<?, ?> ofServers(RaftHost host) {
-        return ReleasedParts.add(released, host.group(OF_SERVERS, new KeyValueStore()));
-    }
-
-    private static <C, R> RaftNode<C, R> started(RaftNodeBuilder<C, R> builder) {
-        RaftNode<C, R> node = builder.build();
+        RaftNode<Long, Long> node = host.group(GROUP, new Sum()).build();
         node.start().block(SOON);
         return node;
+    }
+
+    private ServerProcess startReleased() {
+        List<String> command = Java.quick()
+                .openedToLog()
+                .with("-cp", Released.latest().jar() + File.pathSeparator + "target/test-classes")
+                .command(Host.class.getName(), directory.resolve("n3").toString(), members);
+        return ServerProcess.run(directory.resolve("logs"), "n3", command);
+    }
+
+    /** The host n3, on the classes of a release. It prints the sum once, and each change between sleep and work. */
+    static final class Host {
+        private Host() {}
+
+        static RaftHost of(String id, Path data, String members, Consumer<Boolean> isAsleep) {
+            return RaftHost.builder(id)
+                    .clusterId("sleep")
+                    .dataDir(data)
+                    .members(members.split(",", -1))
+                    .metrics((metric, group, peer, value) -> {
+                        if (metric == Metric.ASLEEP) {
+                            isAsleep.accept(value == 1);
+                        }
+                    })
+                    .build();
+        }
+
+        /** The arguments are the data directory and the members. */
+        public static void main(String[] arguments) {
+            Sum sum = new Sum();
+            RaftNode<Long, Long> node = of(
+                            "n3",
+                            Path.of(arguments[0]),
+                            arguments[1],
+                            isAsleep -> System.out.println(isAsleep ? ASLEEP : "awake"))
+                    .group(GROUP, sum)
+                    .build();
+            System.out.println("sum "
+                    + node.start()
+                            .then(node.ready())
+                            .then(node.read(sum::value).retry())
+                            .block());
+            node.closed().block();
+        }
     }
 }

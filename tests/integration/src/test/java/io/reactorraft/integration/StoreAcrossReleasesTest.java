@@ -12,6 +12,7 @@ import io.reactorraft.DiskStateMachine;
 import io.reactorraft.RaftConfig;
 import io.reactorraft.RaftNode;
 import io.reactorraft.RaftNodeBuilder;
+import io.reactorraft.coordination.Coordination;
 import io.reactorraft.coordination.store.KeyValueStore;
 import io.reactorraft.coordination.store.proto.Command;
 import io.reactorraft.coordination.store.proto.Result;
@@ -30,9 +31,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -42,12 +42,13 @@ class StoreAcrossReleasesTest {
     private static final String ID = "n1";
     private static final String CLUSTER = "stores";
 
+    private final Released released = Released.latest();
+
     @TempDir
     Path directory;
 
-    @ParameterizedTest
-    @MethodSource("io.reactorraft.integration.Released#mixed()")
-    void aReleaseRefusesAThinSnapshotAndOpensAFullOne(Released released) {
+    @Test
+    void aReleaseRefusesAThinSnapshotAndOpensAFullOne() {
         List<Integer> ports = FreePorts.find(2);
         try (MemberProcesses members =
                 new MemberProcesses(directory, CLUSTER, ports.subList(0, 1), ports.subList(1, 2))) {
@@ -58,7 +59,7 @@ class StoreAcrossReleasesTest {
             members.json(ID, "PUT", "/v1/kv/b", "value");
             members.stop(ID);
 
-            runOnDisk(members, released, (node, log) -> {
+            runOnDisk(members, (node, log) -> {
                 members.await("a thin snapshot", () -> {
                     node.propose(put("c")).block(SOON);
                     return log.snapshotMark("default").getThinFormat() > 0;
@@ -66,12 +67,10 @@ class StoreAcrossReleasesTest {
             });
             members.start(ID, released.server());
             assertThat(members.process(ID).awaitExit(SOON)).isNotZero();
-            assertThat(members.process(ID).everything())
-                    .contains(released.hasHostsAndStores() ? "DiskStateMachine" : "version " + Integer.MAX_VALUE);
+            assertThat(members.process(ID).everything()).contains("DiskStateMachine");
 
             runOnDisk(
                     members,
-                    released,
                     (node, log) -> node.snapshot().then(node.propose(put("d"))).block(SOON));
             members.start(ID, released.server());
             members.awaitReady(ID);
@@ -90,8 +89,7 @@ class StoreAcrossReleasesTest {
         return command.build();
     }
 
-    private static void runOnDisk(
-            MemberProcesses members, Released released, BiConsumer<RaftNode<Command, ?>, LogStore> work) {
+    private static void runOnDisk(MemberProcesses members, BiConsumer<RaftNode<Command, ?>, LogStore> work) {
         LogStore log = new ChronicleLogStore();
         RaftNodeBuilder<Command, ?> builder = RaftNode.builder(ID, new KeysInAFile())
                 .clusterId(CLUSTER)
@@ -101,7 +99,8 @@ class StoreAcrossReleasesTest {
                         .withSnapshotLogBytes(16 << 10))
                 .logStore(log)
                 .dataDir(members.dataDir(ID));
-        RaftNode<Command, ?> node = ReleasedParts.add(released, builder).build();
+        RaftNode<Command, ?> node =
+                builder.part("coordination", Coordination.state()).build();
         try {
             node.start().then(node.ready()).block(SOON);
             work.accept(node, log);

@@ -6,26 +6,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.RaftNode;
 import io.reactorraft.RaftNodeBuilder;
+import io.reactorraft.coordination.Coordination;
 import io.reactorraft.coordination.store.KeyValueStore;
 import io.reactorraft.coordination.store.proto.Command;
-import io.reactorraft.harness.Campaigns;
 import io.reactorraft.stream.GapException;
 import io.reactorraft.stream.Position;
 import io.reactorraft.testkit.FreePorts;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 import reactor.core.publisher.Flux;
 import reactor.test.StepVerifier;
 
-/**
- * Snapshots say which commands took effect, from 0.6 on. An earlier release loads them all the same, and its own snapshots do not say it.
- */
+/** A stream of committed commands crosses the snapshots of other releases, if those say which commands took effect. */
 @Tag("campaign")
 class StreamsAcrossReleasesTest {
     private static final String ID = "n1";
@@ -34,36 +31,24 @@ class StreamsAcrossReleasesTest {
     @TempDir
     Path directory;
 
-    /** A sample takes the last such release alone. */
-    static Stream<Released> withoutStreams() {
-        return Campaigns.areFull()
-                ? Released.mixed(released -> !released.hasStreams())
-                : Stream.of(Released.named("0.5"));
-    }
-
-    static Stream<Released> withStreams() {
-        return Released.mixed(Released::hasStreams);
-    }
-
-    @ParameterizedTest
-    @MethodSource("withStreams")
-    void aMemberGoesForwardAndBackAndStreamsCrossTheSnapshotsOfBothBuilds(Released released) {
+    @Test
+    void aMemberGoesForwardAndBackAndStreamsCrossTheSnapshotsOfBothBuilds() {
         List<Integer> ports = FreePorts.find(2);
         try (MemberProcesses members =
                 new MemberProcesses(directory, CLUSTER, ports.subList(0, 1), ports.subList(1, 2))) {
-            writeAroundASnapshot(members, released, "a", "b");
+            writeAroundASnapshot(members, "a", "b");
             Position[] beginning = new Position[1];
-            runPresent(members, released, node -> {
+            runPresent(members, CLUSTER, node -> {
                 beginning[0] = requireNonNull(node.readAt(() -> 0).block(SOON))
                         .position()
                         .at(0);
                 node.snapshot().block(SOON);
             });
 
-            writeAroundASnapshot(members, released, "c", "d");
+            writeAroundASnapshot(members, "c", "d");
             runPresent(
                     members,
-                    released,
+                    CLUSTER,
                     node -> StepVerifier.create(keys(node, beginning[0]))
                             .expectNext("a", "b", "c", "d")
                             .thenCancel()
@@ -71,65 +56,63 @@ class StreamsAcrossReleasesTest {
         }
     }
 
-    @ParameterizedTest
-    @MethodSource("withoutStreams")
-    void aMemberGoesForwardAndBackAndStreamsBeginBehindTheSnapshotsOfTheRelease(Released released) {
-        List<Integer> ports = FreePorts.find(2);
-        try (MemberProcesses members =
-                new MemberProcesses(directory, CLUSTER, ports.subList(0, 1), ports.subList(1, 2))) {
-            long first = writeAroundASnapshot(members, released, "a", "b");
-            Position[] behindFirst = new Position[1];
-            runPresent(members, released, node -> {
-                behindFirst[0] = requireNonNull(node.readAt(() -> 0).block(SOON))
+    /** Snapshots up to 0.5 do not say which commands took effect. The recorded member n1 has one, with the late keys behind it. */
+    @Test
+    void streamsBeginBehindASnapshotOfRelease05() throws IOException {
+        try (RecordedCluster cluster = new RecordedCluster(Released.named("0.5"), directory)) {
+            MemberProcesses members = cluster.members();
+            long snapshot = StoppedLog.of(members, "released", ID).snapshotIndex();
+            cluster.start(List.of("n2", "n3"));
+            Consumer<RaftNode<Command, ?>> beginsBehindTheSnapshot = node -> {
+                Position behind = requireNonNull(
+                                node.readAt(() -> 0).retryWhen(Trio.patiently()).block(SOON))
                         .position()
-                        .at(first);
-                assertBeginsAt(node, behindFirst[0], "b");
-                node.snapshot().block(SOON);
-            });
-            // The new snapshot has replaced the release's. Only its record of effects can tell that "b" took effect.
-            runPresent(members, released, node -> assertBeginsAt(node, behindFirst[0], "b"));
+                        .at(snapshot);
+                assertThat(keys(node, behind)
+                                .filter(key -> key.matches("(early|late)/.*"))
+                                .blockFirst(SOON))
+                        .isEqualTo("late/10");
+                assertCompacted(node, behind.at(snapshot - 1));
+            };
 
-            long second = writeAroundASnapshot(members, released, "c", "d");
-            runPresent(members, released, node -> {
-                assertCompacted(node, behindFirst[0]);
-                assertBeginsAt(node, behindFirst[0].at(second), "d");
-            });
+            runPresent(
+                    members,
+                    "released",
+                    beginsBehindTheSnapshot.andThen(node -> node.snapshot().block(SOON)));
+
+            // The new snapshot has replaced the release's. Only its record of effects can tell that the late keys took
+            // effect.
+            runPresent(members, "released", beginsBehindTheSnapshot);
         }
     }
 
-    /** Runs the release, which must have all earlier keys. Answers the index of its snapshot. */
-    private static long writeAroundASnapshot(MemberProcesses members, Released released, String before, String after) {
-        members.start(ID, released.server());
+    /** Runs the release, which must have all earlier keys. */
+    private static void writeAroundASnapshot(MemberProcesses members, String before, String after) {
+        members.start(ID, Released.latest().server());
         members.awaitReady(ID);
         members.json(ID, "PUT", "/v1/kv/" + before, "value");
-        long index = members.json(ID, "POST", "/v1/snapshot", "").path("index").asLong();
+        members.json(ID, "POST", "/v1/snapshot", "");
         members.json(ID, "PUT", "/v1/kv/" + after, "value");
         assertThat(members.get(ID, "/v1/kv").path("entries").findValuesAsText("key"))
                 .startsWith("a", "b")
                 .endsWith(before, after);
         members.stop(ID);
         assertThat(members.process(ID).everything()).doesNotContain(" ERROR ");
-        return index;
     }
 
-    private static void runPresent(MemberProcesses members, Released released, Consumer<RaftNode<Command, ?>> work) {
+    private static void runPresent(MemberProcesses members, String clusterId, Consumer<RaftNode<Command, ?>> work) {
         RaftNodeBuilder<Command, ?> builder = RaftNode.builder(ID, new KeyValueStore())
-                .clusterId(CLUSTER)
-                .members(members.initialCluster())
+                .clusterId(clusterId)
+                .members(members.initialCluster().split(",", -1))
                 .dataDir(members.dataDir(ID));
-        RaftNode<Command, ?> node = ReleasedParts.add(released, builder).build();
+        RaftNode<Command, ?> node =
+                builder.part("coordination", Coordination.state()).build();
         try {
             node.start().then(node.ready()).block(SOON);
             work.accept(node);
         } finally {
             node.stop().block(SOON);
         }
-    }
-
-    /** A stream from the position has this key first, and a stream from one entry earlier is told of a gap. */
-    private static void assertBeginsAt(RaftNode<Command, ?> node, Position position, String key) {
-        assertThat(keys(node, position).blockFirst(SOON)).isEqualTo(key);
-        assertCompacted(node, position.at(position.index() - 1));
     }
 
     private static void assertCompacted(RaftNode<Command, ?> node, Position position) {

@@ -28,7 +28,6 @@ import reactor.test.StepVerifier;
 class TeamsTest {
 
     private static final Path PAGE = Path.of("../../server/docs/operating/teams.md");
-    private static final String ALARM = "raft_alarm{group=\"default\",kind=\"older-members-ignore-prefixes\"}";
 
     @TempDir
     Path directory;
@@ -37,7 +36,7 @@ class TeamsTest {
     void theClientsWorkWithinTheirPrefixes() throws IOException {
         try (ServersForClients servers = new ServersForClients(directory, 1)) {
             writeTokensOfThePage();
-            start(servers, "n1", QuickStart.jar());
+            start(servers, "n1");
             servers.members().awaitReady("n1");
             servers.members().json("n1", "PUT", "/v1/kv/config/orders/rate", "7");
             RaftClient client = servers.client(List.of("n1"))
@@ -106,45 +105,6 @@ class TeamsTest {
         assertThat(shop.admin().jobs().map(jobs -> jobs.total()).block(SOON)).isOne();
     }
 
-    @Test
-    void anOlderMemberRefusesPrefixesAndAnAlarmNamesItUntilItIsUpgraded() throws IOException {
-        List<String> released = Released.named("0.6").server();
-        try (ServersForClients servers = new ServersForClients(directory, 2)) {
-            MemberProcesses members = servers.members();
-            Files.writeString(tokens(), "TOKEN-OF-OPERATORS admin\n");
-            start(servers, "n1", QuickStart.jar());
-            start(servers, "n2", released);
-            members.ids().forEach(members::awaitReady);
-            assertThat(servers.meter("n1", ALARM)).isZero();
-
-            writeTokensOfThePage();
-            members.await(
-                    "the alarm",
-                    () -> members.get("n1", "/v1/status")
-                            .path("alarms")
-                            .toString()
-                            .contains("release 0.6 or earlier: n2."));
-            members.await(
-                    "the refusal", () -> members.process("n2").everything().contains("the second word must be a role"));
-            assertThat(servers.meter("n1", ALARM)).isOne();
-            assertThat(statusForOrders(members, "n1")).isEqualTo(403);
-            assertThat(statusForOrders(members, "n2")).isEqualTo(401);
-
-            members.stop("n2");
-            start(servers, "n2", QuickStart.jar());
-            members.awaitReady("n2");
-            members.await("the end of the alarm", () -> servers.sum(ALARM) == 0);
-            assertThat(statusForOrders(members, "n2")).isEqualTo(403);
-        }
-    }
-
-    private static int statusForOrders(MemberProcesses members, String id) throws IOException {
-        members.showToken("TOKEN-OF-ORDERS");
-        int status = members.send(id, "GET", "/v1/kv/secret", "").statusCode();
-        members.showToken("TOKEN-OF-OPERATORS");
-        return status;
-    }
-
     private List<String> asOrders(ServersForClients servers, String name, String... arguments) throws IOException {
         Path token = Files.writeString(directory.resolve("orders.token"), "TOKEN-OF-ORDERS");
         List<String> command = new ArrayList<>(QuickStart.jar());
@@ -160,12 +120,12 @@ class TeamsTest {
         }
     }
 
-    private void start(ServersForClients servers, String id, List<String> server) {
+    private void start(ServersForClients servers, String id) {
         servers.members().showToken("TOKEN-OF-OPERATORS");
         servers.members()
                 .start(
                         id,
-                        server,
+                        QuickStart.jar(),
                         List.of("--rsocket-listen", servers.address(id), "--http-tokens", tokens().toString()));
     }
 

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A cluster of the first released commit, which knows no TLS, changes to TLS and tokens by the steps of the docs, under load. Each member is
+ * A cluster of the latest release that runs without TLS changes to TLS and tokens by the steps of the docs, under load. Each member is
  * upgraded in the restart that gives it its certificate, so members with and without TLS talk to each other.
  */
 @FullCampaign
@@ -36,7 +36,7 @@ class TlsTransitionTest {
 
     @Test
     void noWriteIsLostAndStrangersStayOutAfterwards() throws Exception {
-        List<String> released = Released.named("0.1").server();
+        List<String> released = Released.latest().server();
         List<Integer> ports = FreePorts.find(6);
         try (MemberProcesses members =
                 new MemberProcesses(directory, "tls", ports.subList(0, 3), ports.subList(3, 6))) {

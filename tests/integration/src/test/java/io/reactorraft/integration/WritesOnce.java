@@ -82,20 +82,21 @@ final class WritesOnce implements AutoCloseable {
 
     /** Every acknowledged write is on this member, with the revision of its acknowledgement: it was applied once. */
     void assertAllOn(String id) {
-        assertThat(revisionsOn(id)).as("on %s", id).isEqualTo(acknowledged);
+        assertThat(revisionsOn(members, id, PREFIX)).as("on %s", id).isEqualTo(acknowledged);
     }
 
     /** The same while the load runs, for the writes up to now. A member that has halted cannot answer. */
     void assertAllSoFarOn(String id) {
         Map<String, Long> soFar = Map.copyOf(acknowledged);
-        assertThat(revisionsOn(id)).as("on %s", id).containsAllEntriesOf(soFar);
+        assertThat(revisionsOn(members, id, PREFIX)).as("on %s", id).containsAllEntriesOf(soFar);
     }
 
-    private Map<String, Long> revisionsOn(String id) {
+    /** The keys with this prefix on a member, with their revisions. */
+    static Map<String, Long> revisionsOn(MemberProcesses members, String id, String prefix) {
         Map<String, Long> found = new HashMap<>();
         String after = "";
         for (boolean more = true; more; ) {
-            JsonNode page = members.get(id, "/v1/kv?prefix=" + PREFIX + "&limit=" + PAGE + after);
+            JsonNode page = members.get(id, "/v1/kv?prefix=" + prefix + "&limit=" + PAGE + after);
             page.path("entries")
                     .forEach(entry -> found.put(
                             entry.path("key").asText(), entry.path("revision").asLong()));

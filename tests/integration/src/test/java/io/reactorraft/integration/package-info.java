@@ -4,16 +4,16 @@
  * <pre>
  *   one process           ServerProcess, QuickStart, NewerJava
  *   a cluster of servers  MemberProcesses starts and asks members of any build; ServerCluster is three of this build
- *   clients               WritesOnce, WatchesOnce, LockClient, KeyClient, Bank, WatchCutter
- *   released versions     Released, ReleasedBuild, RecordedCluster, RecordedKeys, MemberState, ZippedFolder
+ *   clients               WritesOnce, WatchesOnce, LockClient, KeyClient, Bank, WatchCutter, ClientLoad
+ *   released versions     Released, ReleasedBuild, RecordedCluster, RecordedKeys, RecordedDocuments, MemberState
  *   nodes in this JVM     Trio, RealNodes, Sum, SumInAFile, CutLog, Leftovers
  *   embedding programs    GroupsProcess, GroupsMember, GroupsReport, LeaseMember
  *   deployments           FakeKubernetes
  *   all tests             TooSlow, Folders
  * </pre>
  *
- * <p>A test is named after the promise that it checks. Tests with releases begin with {@code Released}, {@code Mixed}, {@code
- * Upgrade} or {@code TlsTransition}. Tests that follow a page of the manual end with {@code PageTest}.
+ * <p>A test is named after the promise that it checks. Tests with releases begin with {@code Mixed}, or have {@code Release} in
+ * their name. Tests that follow a page of the manual end with {@code PageTest}.
  */
 @NullMarked
 package io.reactorraft.integration;

@@ -12,7 +12,7 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * A writer inside a {@link RaftReplica} that puts a new key each time, so no later write can hide a lost one. It writes until its process
+ * A writer inside an application that puts a new key each time, so no later write can hide a lost one. It writes until its process
  * ends, and notes each acknowledged key in the log.
  */
 class Ledger {

@@ -23,7 +23,6 @@ final class Replicas implements AutoCloseable {
     private final List<Instance> frozen = new ArrayList<>();
     private String cron = Run.CRON;
     private Path build = Form.TODAY;
-    private boolean bothOfTwoVote = true;
     private List<String> furtherJobs = List.of();
 
     Replicas(Setup setup, Path directory, Java java) {
@@ -47,14 +46,9 @@ final class Replicas implements AutoCloseable {
         furtherJobs = List.copyOf(ids);
     }
 
-    /**
-     * Instances that start from now on have the libraries of this build.
-     *
-     * @param givesTwoVotes whether that build gives the second of two members a vote
-     */
-    void use(Path otherBuild, boolean givesTwoVotes) {
+    /** Instances that start from now on have the libraries of this build. */
+    void use(Path otherBuild) {
         build = otherBuild;
-        bothOfTwoVote = givesTwoVotes;
     }
 
     /** The instances that are neither ended nor stuck, the oldest first. */
@@ -96,7 +90,7 @@ final class Replicas implements AutoCloseable {
             running.remove(size).stop();
         }
         running.forEach(each -> each.awaitYes(Application.READY));
-        int voters = size == 2 && bothOfTwoVote ? 2 : Math.min(5, size - 1 + size % 2);
+        int voters = size == 2 ? 2 : Math.min(5, size - 1 + size % 2);
         String members = voters + " of " + size;
         Instance.await(
                 members + " members with a vote, in " + directory,

@@ -5,19 +5,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.reactorraft.GroupBegan;
 import io.reactorraft.RaftVersion;
 import io.reactorraft.harness.Campaigns;
+import io.reactorraft.harness.FullCampaign;
 import io.reactorraft.harness.Java;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * An application whose group meets in a real database is rolled from a release to this build, and back. Each instance
+ * An application whose group meets in a real database is rolled from the latest release to this build, and back. Each instance
  * writes until its process ends. Twelve jobs fire each second, so their claims do not fit into the record.
  */
 @Tag("campaign")
@@ -25,61 +27,93 @@ class DatabaseRolloutTest {
     private static final List<String> FURTHER_JOBS =
             IntStream.rangeClosed(1, 11).mapToObj(number -> "tenant-" + number).toList();
 
-    private static final Build TODAY = new Build(Form.TODAY, true);
-
-    private record Build(Path root, boolean givesTwoVotes) {}
+    /** The job runs each second. An instance replaces a dead group after 23 s. */
+    private static final int RUNS_BEYOND_A_TAKEOVER = 60;
 
     @TempDir
     Path directory;
 
-    /** An earlier release gets the sample's case alone. */
     static Stream<Arguments> deployments() {
-        ReleasedLibraries latest = ReleasedLibraries.latest();
         if (!Campaigns.areFull()) {
-            return Stream.of(Arguments.of(latest, Setup.POSTGRES_JDBC, 2));
+            return Stream.of(Arguments.of(Setup.POSTGRES_JDBC, 2));
         }
-        return ReleasedLibraries.withTable().stream()
-                .flatMap(release -> release.equals(latest)
-                        ? Stream.of(Setup.POSTGRES_JDBC, Setup.MARIADB_R2DBC)
-                                .flatMap(setup -> Stream.of(1, 2, 3).map(size -> Arguments.of(release, setup, size)))
-                        : Stream.of(Arguments.of(release, Setup.POSTGRES_JDBC, 2)));
+        return Stream.of(Setup.POSTGRES_JDBC, Setup.MARIADB_R2DBC)
+                .flatMap(setup -> Stream.of(1, 2, 3).map(size -> Arguments.of(setup, size)));
     }
 
-    @ParameterizedTest(name = "{0} on {1} with {2} replicas")
+    @ParameterizedTest(name = "{0} with {1} replicas")
     @MethodSource("deployments")
-    void aRolloutAndItsRollbackLoseNoWriteAndRepeatNoFiring(ReleasedLibraries release, Setup setup, int size) {
-        Build released = new Build(release.build(), release.givesTwoVotes());
+    void aRolloutAndItsRollbackLoseNoWriteAndRepeatNoFiring(Setup setup, int size) {
+        Path released = ReleasedLibraries.latest().build();
         try (Replicas replicas = new Replicas(setup, directory, Java.quick())) {
             replicas.addJobs(FURTHER_JOBS);
             // The starts of processes take most of the time. So one instance of this build fills the table for the
             // release.
-            if (release.equals(ReleasedLibraries.latest())) {
-                replicas.scaleTo(1);
-                beginWrites(replicas.running());
-            } else { // this build would begin the group with rules that the release does not know
-                replicas.use(released.root(), released.givesTwoVotes());
-                replicas.scaleTo(1);
-                restartAll(replicas, TODAY, 1);
-            }
+            replicas.scaleTo(1);
+            beginWrites(replicas.running());
             awaitFurtherPieces(replicas);
             restartAll(replicas, released, size);
 
-            roll(replicas, TODAY);
+            roll(replicas, Form.TODAY);
             replicas.scaleTo(size);
             roll(replicas, released);
             if (Campaigns.areFull()) {
-                restartAll(replicas, TODAY, size);
+                restartAll(replicas, Form.TODAY, size);
             }
 
             jobs().forEach(job -> assertEachFiringRanOnceOrWasMerged(replicas, job));
             System.out.printf(
-                    "%s on %s with %d replicas: %d acknowledged writes, %d runs%n",
-                    release.name(),
+                    "%s with %d replicas: %d acknowledged writes, %d runs%n",
                     setup,
                     size,
                     replicas.acknowledged().size(),
                     jobs().mapToInt(job -> replicas.runs(job).size()).sum());
         }
+    }
+
+    /** An instance of this build must not take the running group for a dead one, because two groups would both run the jobs. */
+    @Test
+    @FullCampaign
+    void anInstanceWaitsBesideAGroupOfARefusedReleaseAndTakesTheSavedStateOverAfterItsEnd() {
+        Path refused = ReleasedLibraries.refused().build();
+        try (Replicas replicas = new Replicas(Setup.POSTGRES_JDBC, directory, Java.quick())) {
+            replicas.use(refused);
+            replicas.scaleTo(2);
+            List<Instance> old = replicas.running();
+            beginWrites(old);
+            String group = replicas.ask(RaftReplica.GROUP);
+
+            replicas.use(Form.TODAY);
+            Instance waiting = replicas.launch();
+            Instance.await("the refusal in " + waiting.log(), () -> saysWhyItRefuses(waiting));
+            replicas.awaitRuns(RUNS_BEYOND_A_TAKEOVER);
+
+            // The instance answers no question before it is ready, so only its log can tell.
+            assertThat(groupsOf(waiting)).isEmpty();
+            assertThat(Run.of(waiting, Run.JOB)).isEmpty();
+            assertThat(old).allSatisfy(each -> {
+                assertThat(each.ask(RaftReplica.GROUP)).isEqualTo(group);
+                assertThat(each.ask(RaftReplica.MEMBERS)).isEqualTo("2 of 2");
+            });
+
+            old.forEach(replicas::stop);
+            waiting.awaitYes(Application.READY);
+            replicas.awaitRuns(2);
+
+            assertThat(groupsOf(waiting)).hasSize(1);
+            assertThat(waiting.ask(RaftReplica.ORIGIN)).isEqualTo(GroupBegan.Origin.SAVED.name());
+            assertNoWriteIsLost(replicas);
+            assertEachFiringRanOnceOrWasMerged(replicas, Run.JOB);
+        }
+    }
+
+    private static Stream<String> groupsOf(Instance instance) {
+        return Instance.lines(instance.log()).filter(line -> line.contains("belongs to the group"));
+    }
+
+    private static boolean saysWhyItRefuses(Instance instance) {
+        return Instance.lines(instance.log())
+                .anyMatch(line -> line.matches(".*runs release 0\\.6 or earlier.*0\\.7.*"));
     }
 
     private static void beginWrites(List<Instance> instances) {
@@ -107,17 +141,17 @@ class DatabaseRolloutTest {
                 "a run of " + job, () -> replicas.runs(job).stream().anyMatch(run -> run.firing() > now)));
     }
 
-    /** Release 0.5 never writes such pieces, but it must read them. */
+    /** The release must read the claims that do not fit into one piece. */
     private static void awaitFurtherPieces(Replicas replicas) {
         Instance.await(
                 "a further piece of the claims", () -> replicas.database().furtherPiecesOfClaims() > 0);
     }
 
     /** As a Deployment does it: a new instance becomes ready, and then an old instance stops. */
-    private static void roll(Replicas replicas, Build build) {
+    private static void roll(Replicas replicas, Path build) {
         String group = replicas.ask(RaftReplica.GROUP);
         List<Instance> old = replicas.running();
-        replicas.use(build.root(), build.givesTwoVotes());
+        replicas.use(build);
         for (Instance leaving : old) {
             Instance joining = replicas.launch();
             joining.awaitYes(Application.READY);
@@ -136,10 +170,10 @@ class DatabaseRolloutTest {
     }
 
     /** Only the table carries the state from one build to the other. */
-    private static void restartAll(Replicas replicas, Build build, int size) {
+    private static void restartAll(Replicas replicas, Path build, int size) {
         String note = replicas.ask(RaftReplica.WRITE);
         replicas.stopAll();
-        replicas.use(build.root(), build.givesTwoVotes());
+        replicas.use(build);
         replicas.scaleTo(size);
         beginWrites(replicas.running());
         awaitEachJob(replicas);
@@ -151,10 +185,10 @@ class DatabaseRolloutTest {
     }
 
     /** A wrong class path would mix this build with itself. */
-    private static void assertRuns(Build build, Instance instance) {
+    private static void assertRuns(Path build, Instance instance) {
         assertThat(Instance.lines(instance.log()).anyMatch(line -> line.contains("Reactor Raft " + RaftVersion.text())))
                 .as("whether %s names today's version", instance.log())
-                .isEqualTo(build.equals(TODAY));
+                .isEqualTo(build.equals(Form.TODAY));
     }
 
     /** The firings of a time without an instance are merged into the next run, and the group counts them. */

@@ -1,6 +1,7 @@
 package io.reactorraft.jobs;
 
 import io.reactorraft.RaftNode;
+import io.reactorraft.RaftVersion;
 import io.reactorraft.coordination.Firing;
 import io.reactorraft.coordination.JobStatus;
 import io.reactorraft.spring.LeaderOnly;
@@ -19,9 +20,16 @@ import org.springframework.context.annotation.Import;
 import org.springframework.scheduling.annotation.Scheduled;
 import reactor.core.publisher.Mono;
 
-/** A process with five jobs of one cron, which share Boot's one scheduler thread. It also runs with the libraries of release 0.4. */
+/** A process with five jobs of one cron, which share Boot's one scheduler thread. It also runs with the libraries of a release. */
 @Configuration(proxyBeanMethods = false)
-@Import({Application.class, FiveJobs.Work.class, FiveJobs.Jobs.class, FiveJobs.Extra.class, FiveJobs.Retried.class})
+@Import({
+    Application.class,
+    Ledger.class,
+    FiveJobs.Work.class,
+    FiveJobs.Jobs.class,
+    FiveJobs.Extra.class,
+    FiveJobs.Retried.class
+})
 class FiveJobs {
     static final List<String> IDS = List.of("plain-1", "plain-2", "plain-mono", "named", "named-mono");
     static final long PERIOD_MILLIS = 4_000;
@@ -35,6 +43,7 @@ class FiveJobs {
     static final String LEADS = "leads";
 
     static final String VERSION = "version";
+    static final String BUILD = "build";
     static final String MERGED = "merged";
     static final String LOST = "lost";
 
@@ -151,7 +160,11 @@ class FiveJobs {
     }
 
     private static Object answer(ApplicationContext context, String question) {
-        return switch (question) {
+        String[] words = question.split(" ", 2);
+        return switch (words[0]) {
+            case Ledger.BEGIN -> context.getBean(Ledger.class).begin();
+            case Ledger.LACKS -> context.getBean(Ledger.class).lacks(words[1]);
+            case BUILD -> RaftVersion.text();
             case LEADS -> context.getBean(RaftLeadership.class).current().leading();
             case VERSION ->
                 context.getBean(RaftNode.class).status().parts().get(0).version();

@@ -20,7 +20,7 @@ class RestartsTest {
     @Test
     @FullCampaign
     void membersRunEachFiringOnce() {
-        try (Deployment members = new Deployment(directory, Form.MEMBER)) {
+        try (Deployment members = new Deployment(directory, Deployment.Mode.DNS)) {
             members.startAll(Form.TODAY);
             restart(members);
             members.assertEachFiringRanOnce();
@@ -29,7 +29,7 @@ class RestartsTest {
 
     @Test
     void clientsRunEachFiringOnceAndHandTheLeadershipToTheOnlyInstanceWithAJob() {
-        try (Deployment clients = new Deployment(directory, Form.CLIENT)) {
+        try (Deployment clients = new Deployment(directory, Deployment.Mode.CLIENT)) {
             clients.startAll(Form.TODAY);
             restart(clients);
 

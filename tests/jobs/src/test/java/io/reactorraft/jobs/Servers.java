@@ -9,13 +9,11 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** A cluster of {@code raft-server}: three members in the full campaigns, and else one. */
 final class Servers implements AutoCloseable {
     private static final int COUNT = Campaigns.areFull() ? 3 : 1;
-    private static final Pattern VERSION = Pattern.compile("(?s)\"parts\".*?\"version\"\\D*(\\d+)");
 
     private final Path directory;
     private final List<String> peers = Application.freeAddresses();
@@ -45,15 +43,6 @@ final class Servers implements AutoCloseable {
             running.set(place, launch(place, build));
             awaitReady(http.get(place));
         }
-    }
-
-    /** Of the coordination. */
-    String version() {
-        return VERSION.matcher(get(http.get(0), "/v1/status").orElseThrow())
-                .results()
-                .findFirst()
-                .orElseThrow()
-                .group(1);
     }
 
     private Instance launch(int place, Path build) {

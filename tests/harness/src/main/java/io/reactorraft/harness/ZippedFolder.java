@@ -1,4 +1,4 @@
-package io.reactorraft.integration;
+package io.reactorraft.harness;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -12,13 +12,14 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 
 /** Files of a test that are mostly zeros, as logs are that reserve room: zipped they are small. */
-final class ZippedFolder {
+public final class ZippedFolder {
 
     private static final int BLOCK = 64 * 1024;
 
     private ZippedFolder() {}
 
-    static void extract(Path zip, Path folder) throws IOException {
+    /** Extracts all files into the folder, as sparse files. */
+    public static void extract(Path zip, Path folder) throws IOException {
         try (ZipFile file = new ZipFile(zip.toFile())) {
             file.stream().forEach(entry -> extract(file, entry, folder.resolve(entry.getName())));
         }

@@ -1,0 +1,32 @@
+package io.reactorraft.integration;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/** Compares a recorded answer of a release with the answer of this build, which may have further fields. */
+final class RecordedDocuments {
+    private RecordedDocuments() {}
+
+    /** Where a released document has something that the present one has not; values count only where asked for. */
+    static List<String> lost(JsonNode released, JsonNode now, boolean withValues) {
+        if (released.isArray()) {
+            return IntStream.range(0, withValues ? released.size() : Math.min(1, released.size()))
+                    .mapToObj(i -> lost(released.get(i), now.path(i), withValues))
+                    .flatMap(List::stream)
+                    .toList();
+        }
+        if (!released.isObject()) {
+            boolean same = withValues ? released.equals(now) : !now.isMissingNode();
+            return same ? List.of() : List.of(released + " is now " + now);
+        }
+        List<String> lost = new ArrayList<>();
+        for (Iterator<String> names = released.fieldNames(); names.hasNext(); ) {
+            String name = names.next();
+            lost(released.get(name), now.path(name), withValues).forEach(each -> lost.add(name + ": " + each));
+        }
+        return lost;
+    }
+}
