@@ -664,7 +664,7 @@
           <version>3.12.0</version>
           <configuration>
             <!-- Internal, or generated. -->
-            <excludePackageNames>io.reactorraft.core:io.reactorraft.quorum:io.reactorraft.replicated:*.coordination.store:*.coordination.serving:*.coordination.backend:*.coordination.leadership:*.coordination.placement:*.internal.*:*.proto</excludePackageNames>
+            <excludePackageNames>io.reactorraft.core:io.reactorraft.quorum:io.reactorraft.replicated:*.internal:*.internal.*:*.proto</excludePackageNames>
             <!-- Uses the class path. On the module path, the server's jar clashes with the libraries that it contains. -->
             <legacyMode>true</legacyMode>
             <doclint>all,-missing</doclint>

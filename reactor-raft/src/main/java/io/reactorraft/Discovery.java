@@ -1,7 +1,7 @@
 package io.reactorraft;
 
 import io.reactorraft.spi.GroupStore;
-import io.reactorraft.spi.NameService;
+import io.reactorraft.spi.internal.NameService;
 import java.util.List;
 import java.util.ServiceLoader;
 import java.util.Set;

@@ -1,7 +1,7 @@
 package io.reactorraft;
 
-import io.reactorraft.spi.HostPort;
-import io.reactorraft.spi.NameService;
+import io.reactorraft.spi.internal.HostPort;
+import io.reactorraft.spi.internal.NameService;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;

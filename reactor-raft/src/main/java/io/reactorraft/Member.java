@@ -1,7 +1,7 @@
 package io.reactorraft;
 
-import io.reactorraft.spi.HostPort;
 import io.reactorraft.spi.SettingRefusedException;
+import io.reactorraft.spi.internal.HostPort;
 import java.util.Map;
 
 /**

@@ -1,6 +1,6 @@
 package io.reactorraft;
 
-import io.reactorraft.spi.RaftSchedulers;
+import io.reactorraft.spi.internal.RaftSchedulers;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

@@ -1,6 +1,6 @@
 package io.reactorraft.wal;
 
-import io.reactorraft.spi.Rounds;
+import io.reactorraft.spi.internal.Rounds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;

@@ -2,6 +2,7 @@ package io.reactorraft.rsocket;
 
 import io.reactorraft.rsocket.internal.frames.FrameConnection;
 import io.reactorraft.rsocket.internal.frames.KeepAlive;
+import io.reactorraft.rsocket.internal.tls.CertificateNames;
 import java.time.Duration;
 import java.util.function.Consumer;
 import java.util.function.Supplier;

@@ -5,6 +5,7 @@ import io.reactorraft.proto.Message;
 import io.reactorraft.rsocket.internal.frames.Lane;
 import io.reactorraft.rsocket.internal.network.Linkage;
 import io.reactorraft.rsocket.internal.network.Loops;
+import io.reactorraft.rsocket.internal.network.QuietLog;
 import io.reactorraft.spi.Transport.Identity;
 import java.time.Duration;
 import java.util.List;

@@ -5,6 +5,8 @@ import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
+import io.reactorraft.rsocket.internal.tls.Credentials;
+import io.reactorraft.rsocket.internal.tls.Reloaded;
 import java.io.IOException;
 import java.security.cert.X509Certificate;
 import java.util.List;

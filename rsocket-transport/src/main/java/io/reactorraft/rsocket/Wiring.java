@@ -2,6 +2,7 @@ package io.reactorraft.rsocket;
 
 import io.reactorraft.rsocket.internal.network.Backoff;
 import io.reactorraft.rsocket.internal.network.Loops;
+import io.reactorraft.rsocket.internal.network.QuietLog;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.reactorraft.rsocket.internal.frames.Purpose;
 import io.reactorraft.rsocket.internal.frames.RequestRoute;
-import io.reactorraft.spi.HostPort;
+import io.reactorraft.spi.internal.HostPort;
 import io.rsocket.util.DefaultPayload;
 import java.nio.ByteBuffer;
 import org.junit.jupiter.api.Test;

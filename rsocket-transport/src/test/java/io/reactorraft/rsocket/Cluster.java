@@ -9,9 +9,9 @@ import java.util.List;
 import java.util.Objects;
 
 /** Real transports on loopback, closed together. */
-final class Cluster implements AutoCloseable {
+public final class Cluster implements AutoCloseable {
 
-    static final Duration SOON = TransportNode.SOON;
+    public static final Duration SOON = TransportNode.SOON;
 
     /**
      * For a machine that is slow and stands still at times: no connection is given up that would work. Tests of giving up

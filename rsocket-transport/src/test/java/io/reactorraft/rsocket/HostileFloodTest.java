@@ -10,7 +10,7 @@ import io.reactorraft.rsocket.fixtures.LogCapture;
 import io.reactorraft.rsocket.internal.frames.HostilePeerException.Kind;
 import io.reactorraft.rsocket.internal.frames.Purpose;
 import io.reactorraft.rsocket.internal.frames.RequestRoute;
-import io.reactorraft.spi.HostPort;
+import io.reactorraft.spi.internal.HostPort;
 import io.reactorraft.testkit.TransportNode;
 import io.rsocket.frame.FrameHeaderCodec;
 import io.rsocket.frame.FrameType;

@@ -10,7 +10,7 @@ import io.reactorraft.rsocket.fixtures.SocketPair;
 import io.reactorraft.rsocket.fixtures.TestCertificates;
 import io.reactorraft.rsocket.internal.frames.FrameGuard;
 import io.reactorraft.rsocket.internal.frames.HostilePeerException.Kind;
-import io.reactorraft.spi.HostPort;
+import io.reactorraft.spi.internal.HostPort;
 import io.reactorraft.testkit.TransportNode;
 import io.rsocket.DuplexConnection;
 import io.rsocket.RSocket;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.rsocket.fixtures.TestCertificates;
 import io.reactorraft.rsocket.internal.frames.HostilePeerException.Kind;
-import io.reactorraft.spi.HostPort;
+import io.reactorraft.spi.internal.HostPort;
 import io.reactorraft.testkit.TransportNode;
 import java.io.DataInputStream;
 import java.io.IOException;

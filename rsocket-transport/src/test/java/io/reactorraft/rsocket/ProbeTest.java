@@ -1,7 +1,7 @@
 package io.reactorraft.rsocket;
 
 import io.reactorraft.spi.StartRefusedException;
-import io.reactorraft.testkit.FreePorts;
+import io.reactorraft.testkit.internal.fixtures.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

@@ -9,6 +9,7 @@ import io.reactorraft.proto.Standing;
 import io.reactorraft.rsocket.fixtures.SocketPair;
 import io.reactorraft.rsocket.internal.frames.RequestQueue;
 import io.reactorraft.rsocket.internal.network.Loops;
+import io.reactorraft.rsocket.internal.network.QuietLog;
 import io.reactorraft.rsocket.internal.standings.Introduction;
 import io.reactorraft.spi.Metric;
 import io.reactorraft.testkit.RecordingReceiver;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.rsocket.fixtures.TcpProxy;
 import io.reactorraft.spi.Transport;
-import io.reactorraft.testkit.FreePorts;
 import io.reactorraft.testkit.TransportContract;
 import io.reactorraft.testkit.TransportNode;
+import io.reactorraft.testkit.internal.fixtures.FreePorts;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;

@@ -7,7 +7,7 @@ import io.reactorraft.proto.Hello;
 import io.reactorraft.proto.HelloReply;
 import io.reactorraft.rsocket.internal.frames.Purpose;
 import io.reactorraft.rsocket.internal.frames.RequestRoute;
-import io.reactorraft.spi.HostPort;
+import io.reactorraft.spi.internal.HostPort;
 import io.rsocket.Payload;
 import io.rsocket.frame.FrameHeaderCodec;
 import io.rsocket.frame.FrameType;

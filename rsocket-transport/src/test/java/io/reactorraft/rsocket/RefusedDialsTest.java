@@ -9,7 +9,7 @@ import io.reactorraft.rsocket.fixtures.TestCertificates;
 import io.reactorraft.spi.DialRefusedException;
 import io.reactorraft.spi.DialRefusedException.Kind;
 import io.reactorraft.spi.Transport;
-import io.reactorraft.testkit.FreePorts;
+import io.reactorraft.testkit.internal.fixtures.FreePorts;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;

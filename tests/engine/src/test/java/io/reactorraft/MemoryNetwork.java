@@ -8,7 +8,7 @@ import io.reactorraft.proto.SnapshotMetadata;
 import io.reactorraft.proto.Standing;
 import io.reactorraft.spi.PeerStatus;
 import io.reactorraft.spi.Transport;
-import io.reactorraft.testkit.InMemoryNetwork;
+import io.reactorraft.testkit.internal.memory.InMemoryNetwork;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;

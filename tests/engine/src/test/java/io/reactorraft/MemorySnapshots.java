@@ -3,7 +3,7 @@ package io.reactorraft;
 import io.reactorraft.proto.SnapshotMetadata;
 import io.reactorraft.spi.LogStore;
 import io.reactorraft.spi.SnapshotStore;
-import io.reactorraft.testkit.InMemorySnapshotStore;
+import io.reactorraft.testkit.internal.memory.InMemorySnapshotStore;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;

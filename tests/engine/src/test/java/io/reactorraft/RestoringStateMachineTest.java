@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.reactorraft.evolution.FirstStateMachine;
 import io.reactorraft.internal.state.Machines;
 import io.reactorraft.internal.state.ReplicatedState;
+import io.reactorraft.testkit.internal.world.StateMachineTrial;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

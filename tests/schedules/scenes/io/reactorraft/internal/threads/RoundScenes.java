@@ -5,8 +5,8 @@ import static io.reactorraft.internal.threads.ThreadScenes.start;
 
 import io.reactorraft.core.RawNode;
 import io.reactorraft.internal.loop.RunLoop;
-import io.reactorraft.spi.RaftSchedulers;
-import io.reactorraft.spi.Rounds;
+import io.reactorraft.spi.internal.RaftSchedulers;
+import io.reactorraft.spi.internal.Rounds;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;

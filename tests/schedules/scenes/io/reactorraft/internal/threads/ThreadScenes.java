@@ -10,7 +10,7 @@ import io.reactorraft.proto.ConfState;
 import io.reactorraft.proto.Entry;
 import io.reactorraft.proto.HardState;
 import io.reactorraft.proto.SnapshotMetadata;
-import io.reactorraft.spi.RaftSchedulers;
+import io.reactorraft.spi.internal.RaftSchedulers;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;

@@ -2,9 +2,9 @@ package io.reactorraft.wal;
 
 import io.reactorraft.proto.SnapshotMetadata;
 import io.reactorraft.spi.LogStore;
-import io.reactorraft.spi.RaftSchedulers;
 import io.reactorraft.spi.SnapshotStore;
 import io.reactorraft.spi.StartRefusedException;
+import io.reactorraft.spi.internal.RaftSchedulers;
 import io.reactorraft.wal.internal.files.Disk;
 import io.reactorraft.wal.internal.files.SystemErrors;
 import io.reactorraft.wal.internal.snapshots.FirstStateFiles;

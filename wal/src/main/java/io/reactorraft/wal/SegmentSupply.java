@@ -1,6 +1,6 @@
 package io.reactorraft.wal;
 
-import io.reactorraft.spi.RaftSchedulers;
+import io.reactorraft.spi.internal.RaftSchedulers;
 import io.reactorraft.wal.internal.files.Directories;
 import io.reactorraft.wal.internal.files.Disk;
 import io.reactorraft.wal.internal.files.SpareHandles;

@@ -1,7 +1,7 @@
 package io.reactorraft.wal;
 
 import io.reactorraft.spi.DiskFullException;
-import io.reactorraft.spi.Rounds;
+import io.reactorraft.spi.internal.Rounds;
 import io.reactorraft.wal.internal.files.SystemErrors;
 import java.io.IOException;
 import java.util.ArrayList;

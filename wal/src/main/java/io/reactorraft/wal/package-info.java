@@ -1,7 +1,6 @@
 /**
  * The log on memory-mapped Chronicle queues, and snapshots in files. Programs use {@link io.reactorraft.wal.ChronicleLogStore} and
- * {@link io.reactorraft.wal.FileSnapshotStore}. Tools use {@link io.reactorraft.wal.LogInspection} and
- * {@link io.reactorraft.wal.SnapshotCheck}.
+ * {@link io.reactorraft.wal.FileSnapshotStore}. Tools use {@link io.reactorraft.wal.LogInspection}.
  *
  * <p>The package-private classes implement the log. They share its format, so they stay together:
  *

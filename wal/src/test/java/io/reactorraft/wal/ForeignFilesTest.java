@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.reactorraft.spi.LogStore.Owner;
+import io.reactorraft.wal.internal.snapshots.CheckedFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -63,7 +64,8 @@ class ForeignFilesTest {
 
         assertThat(notes).exists();
         assertThat(folder).exists();
-        assertThat(SnapshotCheck.all(directory)).isEmpty();
+        assertThat(CheckedFile.all(directory, SnapshotConfig.defaults().chunkBytes()))
+                .isEmpty();
         store.close().block(Logs.SOON);
         Logs.close(log);
     }

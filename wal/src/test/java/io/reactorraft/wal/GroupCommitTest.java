@@ -7,7 +7,7 @@ import io.reactorraft.core.LogView;
 import io.reactorraft.proto.Entry;
 import io.reactorraft.proto.EntryType;
 import io.reactorraft.spi.Metric;
-import io.reactorraft.spi.Rounds;
+import io.reactorraft.spi.internal.Rounds;
 import io.reactorraft.wal.fixtures.GatedDisk;
 import io.reactorraft.wal.fixtures.Warnings;
 import java.io.IOException;

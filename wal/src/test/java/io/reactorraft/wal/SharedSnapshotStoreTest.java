@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.reactorraft.proto.SnapshotMetadata;
-import io.reactorraft.testkit.InMemoryLogStore;
+import io.reactorraft.testkit.internal.memory.InMemoryLogStore;
 import io.reactorraft.wal.fixtures.GatedDisk;
 import io.reactorraft.wal.internal.files.Disk;
 import java.io.IOException;

@@ -8,8 +8,8 @@ import io.reactorraft.proto.SnapshotMetadata;
 import io.reactorraft.spi.LogStore.Owner;
 import io.reactorraft.spi.StartRefusedException;
 import io.reactorraft.spi.StartRefusedException.Kind;
-import io.reactorraft.testkit.InMemoryDisk;
-import io.reactorraft.testkit.InMemoryLogStore;
+import io.reactorraft.testkit.internal.memory.InMemoryDisk;
+import io.reactorraft.testkit.internal.memory.InMemoryLogStore;
 import io.reactorraft.wal.fixtures.BeforeSync;
 import io.reactorraft.wal.fixtures.GatedDisk;
 import io.reactorraft.wal.internal.files.Disk;
@@ -410,13 +410,17 @@ class SnapshotFilesTest {
         Path file = FileSnapshotStoreTest.file(directory, second);
         Logs.overwrite(file, Files.size(file) - 1, (byte) ~Logs.bytes(file, Files.size(file) - 1, 1)[0]);
 
-        List<SnapshotCheck> checks = SnapshotCheck.all(directory);
+        List<CheckedFile> checks =
+                CheckedFile.all(directory, SnapshotConfig.defaults().chunkBytes());
 
         assertThat(checks).hasSize(2);
         assertThat(checks.get(0).metadata()).isEqualTo(first);
         assertThat(checks.get(0).fault()).isNull();
         assertThat(checks.get(1).fault()).contains(file + ":");
-        assertThat(SnapshotCheck.all(directory.resolve("elsewhere"))).isEmpty();
+        assertThat(CheckedFile.all(
+                        directory.resolve("elsewhere"),
+                        SnapshotConfig.defaults().chunkBytes()))
+                .isEmpty();
     }
 
     private FileSnapshotStore open(SnapshotConfig config) {

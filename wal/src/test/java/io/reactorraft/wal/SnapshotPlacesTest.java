@@ -88,7 +88,9 @@ class SnapshotPlacesTest {
     void aSnapshotThatAnInterruptKeepsFromBeingReadIsNotCalledDamaged() throws IOException {
         cancels.set(false);
         store.save(Logs.snapshot(Logs.GROUP, 5), content()).block(Logs.SOON);
-        Path file = SnapshotCheck.all(directory).get(0).file();
+        Path file = CheckedFile.all(directory, SnapshotConfig.defaults().chunkBytes())
+                .get(0)
+                .file();
 
         Thread.currentThread().interrupt();
         try {

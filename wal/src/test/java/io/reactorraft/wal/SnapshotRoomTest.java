@@ -6,9 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.reactorraft.proto.SnapshotMetadata;
 import io.reactorraft.spi.LogStore.Owner;
 import io.reactorraft.spi.SnapshotStore.Space;
-import io.reactorraft.testkit.InMemoryDisk;
-import io.reactorraft.testkit.InMemoryLogStore;
+import io.reactorraft.testkit.internal.memory.InMemoryDisk;
+import io.reactorraft.testkit.internal.memory.InMemoryLogStore;
 import io.reactorraft.wal.internal.files.Disk;
+import io.reactorraft.wal.internal.snapshots.CheckedFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -94,7 +95,9 @@ class SnapshotRoomTest {
         log.mark(GROUP, thin).block(Logs.SOON);
 
         assertThat(store.marked(thin).block(Logs.SOON)).isEqualTo(5);
-        assertThat(SnapshotCheck.all(directory)).extracting(SnapshotCheck::file).containsExactly(file(thin));
+        assertThat(CheckedFile.all(directory, SnapshotConfig.defaults().chunkBytes()))
+                .extracting(CheckedFile::file)
+                .containsExactly(file(thin));
     }
 
     @Test
@@ -157,7 +160,7 @@ class SnapshotRoomTest {
     }
 
     private long usedBytes() throws IOException {
-        return SnapshotCheck.all(directory).stream()
+        return CheckedFile.all(directory, SnapshotConfig.defaults().chunkBytes()).stream()
                 .mapToLong(check -> check.file().toFile().length())
                 .sum();
     }

@@ -2,7 +2,7 @@ package io.reactorraft.internal.apply;
 
 import io.reactorraft.internal.threads.SerialQueue;
 import io.reactorraft.internal.threads.TaskWorker;
-import io.reactorraft.spi.RaftSchedulers;
+import io.reactorraft.spi.internal.RaftSchedulers;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;

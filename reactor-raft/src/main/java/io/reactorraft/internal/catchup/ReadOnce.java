@@ -1,7 +1,7 @@
 package io.reactorraft.internal.catchup;
 
 import io.reactorraft.internal.state.ReplicatedState.Captured;
-import io.reactorraft.spi.RaftSchedulers;
+import io.reactorraft.spi.internal.RaftSchedulers;
 import java.nio.ByteBuffer;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;

@@ -1,7 +1,7 @@
 package io.reactorraft.internal.context;
 
 import io.reactorraft.RaftPart;
-import io.reactorraft.spi.RaftSchedulers;
+import io.reactorraft.spi.internal.RaftSchedulers;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;

@@ -1,9 +1,9 @@
 package io.reactorraft.internal.context;
 
 import io.reactorraft.Member;
-import io.reactorraft.spi.HostPort;
 import io.reactorraft.spi.SettingRefusedException;
 import io.reactorraft.spi.Transport;
+import io.reactorraft.spi.internal.HostPort;
 import java.io.File;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package io.reactorraft.internal.directory;
 
 import io.reactorraft.proto.Member;
-import io.reactorraft.spi.Procedures;
+import io.reactorraft.spi.internal.Procedures;
 import java.util.ServiceLoader;
 
 /** Supplies the advice in messages, in the words of the program that runs the node: see {@link Procedures}. */

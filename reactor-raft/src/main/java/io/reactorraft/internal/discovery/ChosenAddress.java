@@ -1,7 +1,7 @@
 package io.reactorraft.internal.discovery;
 
-import io.reactorraft.spi.HostPort;
-import io.reactorraft.spi.RaftSchedulers;
+import io.reactorraft.spi.internal.HostPort;
+import io.reactorraft.spi.internal.RaftSchedulers;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.Inet4Address;

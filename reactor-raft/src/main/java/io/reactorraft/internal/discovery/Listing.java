@@ -2,8 +2,8 @@ package io.reactorraft.internal.discovery;
 
 import io.reactorraft.Alarm;
 import io.reactorraft.StoreDiscovery;
-import io.reactorraft.spi.HostPort;
-import io.reactorraft.spi.RaftSchedulers;
+import io.reactorraft.spi.internal.HostPort;
+import io.reactorraft.spi.internal.RaftSchedulers;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;

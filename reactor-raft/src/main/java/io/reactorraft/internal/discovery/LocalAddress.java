@@ -1,8 +1,8 @@
 package io.reactorraft.internal.discovery;
 
-import io.reactorraft.spi.HostPort;
-import io.reactorraft.spi.RaftSchedulers;
 import io.reactorraft.spi.StartRefusedException;
+import io.reactorraft.spi.internal.HostPort;
+import io.reactorraft.spi.internal.RaftSchedulers;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;

@@ -2,8 +2,8 @@ package io.reactorraft.internal.discovery;
 
 import io.reactorraft.internal.state.Folders;
 import io.reactorraft.internal.state.StateArchive;
-import io.reactorraft.spi.RaftSchedulers;
 import io.reactorraft.spi.StartRefusedException;
+import io.reactorraft.spi.internal.RaftSchedulers;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;

@@ -3,7 +3,7 @@ package io.reactorraft.internal.discovery;
 import io.reactorraft.RaftException;
 import io.reactorraft.proto.SearchNote;
 import io.reactorraft.proto.WaivedAddress;
-import io.reactorraft.spi.HostPort;
+import io.reactorraft.spi.internal.HostPort;
 import java.time.Duration;
 import java.util.List;
 import java.util.SortedMap;

@@ -3,7 +3,7 @@ package io.reactorraft.internal.groupstore;
 import com.google.protobuf.ByteString;
 import io.reactorraft.spi.GroupStore;
 import io.reactorraft.spi.Metric;
-import io.reactorraft.spi.RaftSchedulers;
+import io.reactorraft.spi.internal.RaftSchedulers;
 import java.time.Instant;
 import java.util.List;
 import java.util.function.Supplier;

@@ -12,7 +12,7 @@ import io.reactorraft.proto.ForwardReply;
 import io.reactorraft.proto.ForwardRequest;
 import io.reactorraft.proto.Member;
 import io.reactorraft.proto.MemberRequest;
-import io.reactorraft.spi.HostPort;
+import io.reactorraft.spi.internal.HostPort;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;

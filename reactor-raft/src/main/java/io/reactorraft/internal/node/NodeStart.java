@@ -7,7 +7,7 @@ import io.reactorraft.internal.context.NodeSettings;
 import io.reactorraft.internal.leadership.FirstElection;
 import io.reactorraft.internal.loop.Ticker;
 import io.reactorraft.internal.state.Machines;
-import io.reactorraft.spi.RaftSchedulers;
+import io.reactorraft.spi.internal.RaftSchedulers;
 import java.time.Duration;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeoutException;

@@ -7,7 +7,7 @@ import io.reactorraft.internal.state.Machine;
 import io.reactorraft.internal.state.Machines;
 import io.reactorraft.proto.Misreading;
 import io.reactorraft.proto.Payload;
-import io.reactorraft.spi.RaftSchedulers;
+import io.reactorraft.spi.internal.RaftSchedulers;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;

@@ -223,7 +223,7 @@ public final class GroupClock {
                         + " ahead of the clocks of most voters, and stands still until they reach it:"
                         + " sessions do not expire, and whatever else goes by the log's time waits. Set the clocks right. Then the"
                         + " group sets its time back by itself, about " + SET_BACK_AFTER.toSeconds()
-                        + " s after all members can be reached and run a version that knows how"));
+                        + " s after a majority of the voters has the right time"));
     }
 
     /** The alarm, while it is raised. */

@@ -2,7 +2,7 @@ package io.reactorraft.internal.state;
 
 import io.reactorraft.Codec;
 import io.reactorraft.RaftException;
-import io.reactorraft.spi.RaftSchedulers;
+import io.reactorraft.spi.internal.RaftSchedulers;
 import java.nio.ByteBuffer;
 import java.util.Collections;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.reactorraft.internal.threads;
 
-import io.reactorraft.spi.Rounds;
+import io.reactorraft.spi.internal.Rounds;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.Executor;

@@ -2,8 +2,8 @@ package io.reactorraft.internal.threads;
 
 import io.reactorraft.Committed;
 import io.reactorraft.StateMachine;
-import io.reactorraft.spi.RaftSchedulers;
 import io.reactorraft.spi.Transport;
+import io.reactorraft.spi.internal.RaftSchedulers;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.function.LongSupplier;

@@ -1,8 +1,8 @@
 package io.reactorraft.internal.threads;
 
 import io.reactorraft.StateMachine;
-import io.reactorraft.spi.RaftSchedulers;
 import io.reactorraft.spi.Transport;
+import io.reactorraft.spi.internal.RaftSchedulers;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;

@@ -21,7 +21,7 @@
  * to one for each duty. A spare thread ends after 5 s without work.
  *
  * <p><b>Rounds.</b> {@code LoopThread} runs the loops that are ready as one round, and wakes other threads at its end
- * ({@link io.reactorraft.spi.Rounds}). A thread of the crew keeps its wake-ups in {@code HeldWakeUps}, where a timer
+ * ({@link io.reactorraft.spi.internal.Rounds}). A thread of the crew keeps its wake-ups in {@code HeldWakeUps}, where a timer
  * reaches them if a state machine blocks.
  *
  * <p><b>Discovery.</b> With discovery, the threads {@code raft-loop}, {@code raft-apply}, {@code raft-signal} and

@@ -2,7 +2,7 @@ package io.reactorraft.internal.threads;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.reactorraft.spi.Rounds;
+import io.reactorraft.spi.internal.Rounds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.reactorraft.internal.threads;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.reactorraft.spi.Rounds;
+import io.reactorraft.spi.internal.Rounds;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package io.reactorraft.client;
 
-import io.reactorraft.spi.HostPort;
+import io.reactorraft.spi.internal.HostPort;
 import java.time.Duration;
 import java.util.List;
 

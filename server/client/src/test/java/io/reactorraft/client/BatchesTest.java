@@ -15,7 +15,7 @@ import io.reactorraft.coordination.proto.Batch;
 import io.reactorraft.coordination.proto.Command;
 import io.reactorraft.coordination.proto.Release;
 import io.reactorraft.coordination.proto.Result;
-import io.reactorraft.spi.HostPort;
+import io.reactorraft.spi.internal.HostPort;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -11,7 +11,7 @@ import io.reactorraft.Codec;
 import io.reactorraft.client.internal.connection.HostNames;
 import io.reactorraft.client.internal.servers.Connections;
 import io.reactorraft.client.internal.servers.ServerSelector;
-import io.reactorraft.spi.HostPort;
+import io.reactorraft.spi.internal.HostPort;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;

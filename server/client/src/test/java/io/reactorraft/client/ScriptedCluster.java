@@ -6,7 +6,7 @@ import io.reactorraft.client.internal.connection.Connection;
 import io.reactorraft.client.internal.connection.Document;
 import io.reactorraft.client.internal.connection.Failure;
 import io.reactorraft.client.internal.connection.Network;
-import io.reactorraft.spi.HostPort;
+import io.reactorraft.spi.internal.HostPort;
 import io.rsocket.Payload;
 import io.rsocket.RSocket;
 import io.rsocket.exceptions.ApplicationErrorException;

@@ -16,12 +16,11 @@ public interface CoordinationAdmin {
     /** Lists the jobs that are recorded in the group, sorted by id. */
     Mono<Listing<JobStatus>> jobs();
 
-    /** Lists the next 1,000 jobs after the given id. Servers of release 0.4 reject this request. */
+    /** Lists the next 1,000 jobs after the given id. */
     Mono<Listing<JobStatus>> jobsAfter(String id);
 
     /**
-     * Deletes the group's record of a job now, instead of 7 days after the job's last instance has gone. This moves the group to version 3
-     * of the coordination state machine, which release 0.4 does not support.
+     * Deletes the group's record of a job now, instead of 7 days after the job's last instance has gone.
      *
      * @return false if the job is kept because a run is in progress, an instance holds the leadership with the job's
      *     name, or a member does not support version 3
@@ -69,7 +68,7 @@ public interface CoordinationAdmin {
      */
     Mono<Boolean> freeLock(String name);
 
-    /** Emits whether all members support jobs, which release 0.3 does not. The result is never stale. */
+    /** Emits whether the group records jobs. One with data of release 0.3 does so once all members have answered. The result is never stale. */
     Mono<Boolean> remembersJobs();
 
     /**

@@ -168,8 +168,7 @@ public final class Job {
 
     /**
      * Retries a run that ended with an error or a timeout. The retry starts after the delay, on the instance that owns the job at that
-     * time. Later firings wait for the retries. This moves the group to version 3 of the coordination state machine, which release 0.4 does
-     * not support.
+     * time. Later firings wait for the retries.
      *
      * @param times the maximum number of retries, from 0 (the default) to {@link #MAX_RETRIES}
      */

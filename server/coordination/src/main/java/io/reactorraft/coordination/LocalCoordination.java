@@ -2,8 +2,8 @@ package io.reactorraft.coordination;
 
 import io.reactorraft.Codec;
 import io.reactorraft.RaftNode;
-import io.reactorraft.coordination.backend.Backend;
-import io.reactorraft.coordination.backend.OnBackend;
+import io.reactorraft.coordination.internal.backend.Backend;
+import io.reactorraft.coordination.internal.backend.OnBackend;
 import io.reactorraft.coordination.internal.job.JobSpec;
 import io.reactorraft.coordination.internal.job.Jobs;
 import io.reactorraft.coordination.internal.lock.Leaderships;

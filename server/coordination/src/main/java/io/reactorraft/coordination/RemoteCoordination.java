@@ -1,8 +1,8 @@
 package io.reactorraft.coordination;
 
 import io.reactorraft.Codec;
-import io.reactorraft.coordination.backend.Backend;
-import io.reactorraft.coordination.backend.KeyWriter;
+import io.reactorraft.coordination.internal.backend.Backend;
+import io.reactorraft.coordination.internal.backend.KeyWriter;
 import io.reactorraft.coordination.internal.map.TransactionBuilder;
 import io.reactorraft.coordination.internal.rules.Limits;
 import io.reactorraft.coordination.internal.threads.CallbackThreads;

@@ -12,9 +12,9 @@
  * <ul>
  * <li>This package's wiring: {@code Coordination}, {@code LocalCoordination}, and {@code BackendAdmin} for an
  *     operator's requests.
- * <li>{@code serving}: the sessions and locks of a server's HTTP clients.
- * <li>{@code placement}: moving a leadership to an instance that can run its jobs.
- * <li>{@code leadership}: the calls that run under a leadership, their cancel at a loss, and draining.
+ * <li>{@code internal.serving}: the sessions and locks of a server's HTTP clients.
+ * <li>{@code internal.placement}: moving a leadership to an instance that can run its jobs.
+ * <li>{@code internal.leadership}: the calls that run under a leadership, their cancel at a loss, and draining.
  * <li>{@code internal.job}: planning and running jobs, and spreading them over the instances.
  * <li>{@code internal.map}: the shared map, its events, and registered keys.
  * <li>{@code internal.lock}: locks and named leaderships.
@@ -24,8 +24,8 @@
  * <li>{@code internal.state}: the state machine, with sessions, locks, fencing tokens, jobs and maps.
  * <li>This package's API: {@code FencedLock}, {@code Election}, {@code SharedMap}, and {@code Job} with its defaults.
  * <li>{@code internal.rules}: the versions of the rules, and the limits of the state.
- * <li>{@code backend}: the access of a process to the state, in its replica or on servers.
- * <li>{@code store}: the server's key-value store, and the keys, transactions and lifetimes that maps use, too.
+ * <li>{@code internal.backend}: the access of a process to the state, in its replica or on servers.
+ * <li>{@code internal.store}: the server's key-value store, and the keys, transactions and lifetimes that maps use, too.
  * </ul>
  */
 @NullMarked

@@ -8,7 +8,7 @@ import io.reactorraft.coordination.internal.state.Commands;
 import io.reactorraft.coordination.internal.state.CoordinationState;
 import io.reactorraft.coordination.proto.Command;
 import io.reactorraft.coordination.proto.Kind;
-import io.reactorraft.testkit.FreePorts;
+import io.reactorraft.testkit.internal.fixtures.FreePorts;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.time.Duration;

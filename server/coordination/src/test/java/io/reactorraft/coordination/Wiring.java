@@ -1,6 +1,6 @@
 package io.reactorraft.coordination;
 
-import io.reactorraft.coordination.backend.Backend;
+import io.reactorraft.coordination.internal.backend.Backend;
 import io.reactorraft.coordination.internal.job.JobSpec;
 import io.reactorraft.coordination.internal.replica.Group;
 import io.reactorraft.coordination.internal.threads.Workers;

@@ -10,7 +10,7 @@ import io.reactorraft.RaftNode;
 import io.reactorraft.harness.FullCampaign;
 import io.reactorraft.rsocket.RSocketTransport;
 import io.reactorraft.spi.Transport;
-import io.reactorraft.testkit.FreePorts;
+import io.reactorraft.testkit.internal.fixtures.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;

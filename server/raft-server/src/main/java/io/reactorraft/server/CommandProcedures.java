@@ -1,6 +1,6 @@
 package io.reactorraft.server;
 
-import io.reactorraft.spi.Procedures;
+import io.reactorraft.spi.internal.Procedures;
 
 /** Lets the node's messages advise commands of the server. */
 public final class CommandProcedures implements Procedures {

@@ -16,7 +16,7 @@ final class HouseRules {
 
     private static final String[] JDK = {"java..", "javax..", "org.jspecify.."};
 
-    private static final String STORE = "io.reactorraft.coordination.store";
+    private static final String STORE = "io.reactorraft.coordination.internal.store";
 
     /** What the server may use of the store, with their nested types. The messages of {@code kv.proto} come on top. */
     private static final List<String> API_OF_THE_STORE = List.of(
@@ -129,15 +129,20 @@ final class HouseRules {
             .that()
             .resideInAPackage("io.reactorraft.rsocket..")
             .should()
-            .dependOnClassesThat(residesInOurs("io.reactorraft.spi", "io.reactorraft.proto")
-                    .and(JavaClass.Predicates.resideOutsideOfPackage("io.reactorraft.rsocket..")))
+            .dependOnClassesThat(
+                    residesInOurs("io.reactorraft.spi", "io.reactorraft.spi.internal", "io.reactorraft.proto")
+                            .and(JavaClass.Predicates.resideOutsideOfPackage("io.reactorraft.rsocket..")))
             .because("it carries messages and does not understand them");
 
     static final ArchRule LOG_KNOWS_THE_SPI_AND_THE_VIEW_ALONE = noClasses()
             .that()
             .resideInAPackage("io.reactorraft.wal..")
             .should()
-            .dependOnClassesThat(residesInOurs("io.reactorraft.spi", "io.reactorraft.proto", "io.reactorraft.core")
+            .dependOnClassesThat(residesInOurs(
+                            "io.reactorraft.spi",
+                            "io.reactorraft.spi.internal",
+                            "io.reactorraft.proto",
+                            "io.reactorraft.core")
                     .and(JavaClass.Predicates.resideOutsideOfPackage("io.reactorraft.wal..")))
             .because("it stores entries and does not understand them");
 
@@ -183,11 +188,14 @@ final class HouseRules {
     static final ArchRule CLIENT_KNOWS_NO_NODE_OR_SERVER = usesOnly(
             "client",
             "spi",
+            "spi.internal",
             "rsocket",
+            "rsocket.internal.network",
+            "rsocket.internal.tls",
             "coordination",
-            "coordination.backend",
-            "coordination.store",
-            "coordination.store.proto",
+            "coordination.internal.backend",
+            "coordination.internal.store",
+            "coordination.internal.store.proto",
             "coordination.proto");
 
     static final ArchRule SPRING_KNOWS_THE_LIBRARIES_FROM_OUTSIDE = usesOnly(
@@ -196,14 +204,15 @@ final class HouseRules {
             "machine",
             "stream",
             "spi",
+            "spi.internal",
             "proto",
             "rsocket",
             "micrometer",
             "sql",
             "coordination",
-            "coordination.backend",
-            "coordination.leadership",
-            "coordination.placement",
+            "coordination.internal.backend",
+            "coordination.internal.leadership",
+            "coordination.internal.placement",
             "client",
             "testkit");
 

@@ -22,6 +22,9 @@ import java.util.stream.Stream;
 final class Layers {
     private static final String RUNTIME = "io.reactorraft.internal.";
 
+    private static final String NOT_PROMISED =
+            "io\\.reactorraft\\.(core|quorum|replicated|server|(.*\\.)?(internal|proto))\\..*";
+
     /** The packages of the runtime, the lowest first. Each may use those before it. */
     static final List<String> OF_THE_RUNTIME = List.of(
             "standalone",
@@ -50,20 +53,17 @@ final class Layers {
             "discovery",
             "discovery.list",
             "discovery.record",
-            "discovery.node");
+            "discovery.node",
+            "blockhound");
 
-    /** The builder, its plan and the host make nodes. BlockHound finds the other class by its released name. */
+    /** The builder, its plan and the host make nodes. */
     private static final DescribedPredicate<JavaClass> ENTRY_POINTS = JavaClass.Predicates.simpleName("RaftNodeBuilder")
             .or(JavaClass.Predicates.simpleName("NodePlan"))
-            .or(JavaClass.Predicates.simpleName("LocalHost"))
-            .or(JavaClass.Predicates.simpleName("BlockHoundRules"));
+            .or(JavaClass.Predicates.simpleName("LocalHost"));
 
-    /** The test kit has these classes in the API's package. */
+    /** The test kit has this class in the API's package. */
     private static final DescribedPredicate<JavaClass> OF_THE_TEST_KIT = DescribedPredicate.describe(
-            "are of the test kit",
-            type -> type.getName()
-                    .matches(
-                            "io\\.reactorraft\\.(VirtualNode|VirtualInstance|StateMachineTrial|LoggedMembers)(\\$.*)?"));
+            "are of the test kit", type -> type.getName().matches("io\\.reactorraft\\.VirtualNode(\\$.*)?"));
 
     static final ArchRule NOTHING_POINTS_UPWARDS = noClasses()
             .that()
@@ -89,11 +89,13 @@ final class Layers {
             .should()
             .beFreeOfCycles()
             .ignoreDependency(OF_THE_TEST_KIT, DescribedPredicate.alwaysTrue())
+            .ignoreDependency(
+                    JavaClass.Predicates.simpleName("Credentials"), JavaClass.Predicates.simpleName("TlsFiles"))
             .ignoreDependency(ENTRY_POINTS, resideInAPackage(RUNTIME + "."));
 
     static final ArchRule NO_SIGNATURE_SHOWS_AN_INTERNAL_TYPE = noClasses()
             .that()
-            .resideOutsideOfPackage("..internal..")
+            .doNotHaveSimpleName("RemoteCoordination") // only the Java client uses it
             .should(showAnInternalType())
             .because("internal types may change with any release");
 
@@ -133,7 +135,7 @@ final class Layers {
         return new ArchCondition<>("show an internal type in a public signature") {
             @Override
             public void check(JavaClass type, ConditionEvents events) {
-                if (isPublic(type)) {
+                if (isApi(type)) {
                     signatures(type)
                             .filter(each -> each.getName().matches("io\\.reactorraft\\.(.*\\.)?internal\\..*"))
                             .forEach(each -> events.add(
@@ -143,12 +145,17 @@ final class Layers {
         };
     }
 
+    /** Whether the promises of the manual cover this type. */
+    static boolean isApi(JavaClass type) {
+        return isPublic(type) && !type.getName().matches(NOT_PROMISED);
+    }
+
     private static boolean isPublic(JavaClass type) {
         return type.getModifiers().contains(JavaModifier.PUBLIC)
                 && type.getEnclosingClass().map(Layers::isPublic).orElse(true);
     }
 
-    private static Stream<JavaClass> signatures(JavaClass type) {
+    static Stream<JavaClass> signatures(JavaClass type) {
         return Stream.concat(
                 Stream.concat(type.getSuperclass().stream(), type.getInterfaces().stream())
                         .flatMap(each -> each.getAllInvolvedRawTypes().stream()),

@@ -6,7 +6,7 @@ import java.util.List;
 /**
  * The packages of one module, the lowest first. Each may use those before it.
  *
- * <p>Released types cannot move, so the top package has two layers: the {@link #API}, and the wiring. The wiring is above all
+ * <p>The wiring uses what the API hides from users, so the top package has two layers: the {@link #API}, and the wiring. The wiring is above all
  * packages, except those that use the finished module as an application does.
  *
  * @param packages relative to {@code top}
@@ -20,21 +20,24 @@ record PackageOrder(String top, List<String> packages, String wiring, List<Strin
     static final List<PackageOrder> ALL = List.of(
             of(
                     "coordination",
-                    "store backend internal.rules API internal.state internal.threads internal.replica internal.session"
-                            + " internal.lock internal.map internal.job leadership serving placement",
-                    "(Local|Remote)?Coordination|BackendAdmin|BlockHoundRules",
-                    "placement"),
+                    "internal.store internal.backend internal.rules API internal.state internal.threads internal.replica"
+                            + " internal.session internal.lock internal.map internal.job internal.leadership internal.serving"
+                            + " internal.placement internal.blockhound",
+                    "(Local|Remote)?Coordination|BackendAdmin",
+                    "internal.placement",
+                    "internal.blockhound"),
             of(
                     "client",
                     "API internal.connection internal.servers internal.calls internal.keys internal.coordination",
                     "RaftClient|RaftClientBuilder|WiredClient|Settings"),
             of(
                     "spring.boot",
-                    "internal.runs internal.schedules API internal.form internal.host internal.leader internal.jobs"
+                    "internal.runs internal.schedules API internal.properties internal.form internal.host internal.leader internal.jobs"
                             + " internal.lifecycle internal.database internal.discovery internal.node"
                             + " internal.groups internal.client internal.locks internal.integration internal.shedlock internal.monitoring"
-                            + " internal.web internal.diagnostics",
-                    ".*AutoConfiguration|.*Beans|FrozenChoices.*|ActuatorProcedures|RaftLockProvider"),
+                            + " internal.web internal.diagnostics internal.aot",
+                    ".*AutoConfiguration|.*Beans|RaftLockProvider",
+                    "internal.aot"),
             of(
                     "server",
                     "text process certs trace backup api metrics access http rsocket member cli.console cli.options"
@@ -42,8 +45,9 @@ record PackageOrder(String top, List<String> packages, String wiring, List<Strin
                     "RaftServer|CommandProcedures"),
             of(
                     "testkit",
-                    "API internal.world internal.faults internal.replay internal.cluster internal.cores",
-                    "AddressSpace|ApplicationNode|CoreCluster|Diall.*|FaultySnapshotStore|Simulat(ed.*|ion)|Test(Raft|Group)"));
+                    "API internal.memory internal.history internal.fixtures internal.world internal.faults internal.replay"
+                            + " internal.cluster internal.cores internal.processes",
+                    "ApplicationNode|Simulat(edCluster|ion)|Test(Raft|Group)|.*Contract"));
 
     private static PackageOrder of(String top, String packages, String wiring, String... aboveWiring) {
         return new PackageOrder("io.reactorraft." + top, List.of(packages.split(" ")), wiring, List.of(aboveWiring));

@@ -17,6 +17,12 @@ import org.junit.jupiter.api.Test;
 
 /** Keeps the classes of the runtime apart, and internal packages within their module, by what the sources name. */
 class RuntimeSourcesTest {
+    /** What a module keeps from users, but shares with the project's other modules. */
+    private static final Pattern SHARED = Pattern.compile(
+            "io\\.reactorraft\\.(spi\\.internal"
+                    + "|coordination\\.internal\\.(store|backend|leadership|serving|placement)"
+                    + "|rsocket\\.internal\\.\\w+\\.(CertificateNames|Credentials|DnsNameService|QuietLog|Reloaded|TlsFailure))\\b");
+
     private static final Path PACKAGE = Path.of("../../reactor-raft/src/main/java/io/reactorraft/internal");
 
     /** A class that knows more of its siblings is on its way to become a hub. */
@@ -51,7 +57,7 @@ class RuntimeSourcesTest {
 
     /** By the sources, since the compiler leaves no trace of a constant. */
     @Test
-    void noProductModuleNamesAnInternalPackageOfAnother() {
+    void aProductModuleNamesOnlyTheSharedInternalsOfAnother() {
         Map<String, String> owners = Map.of(
                 "",
                 "reactor-raft",
@@ -73,7 +79,7 @@ class RuntimeSourcesTest {
                 .forEach(module -> {
                     for (Path file : Pages.files(Pages.ROOT.resolve(module), ".java")) {
                         if (file.toString().contains("/src/main/")) {
-                            internal.matcher(Pages.read(file))
+                            internal.matcher(SHARED.matcher(Pages.read(file)).replaceAll(""))
                                     .results()
                                     .forEach(found -> uses.add(module + " uses " + owners.get(found.group(1))));
                         }

@@ -1,6 +1,6 @@
 package io.reactorraft.server;
 
-import io.reactorraft.coordination.store.ViolatingStore;
+import io.reactorraft.coordination.internal.store.ViolatingStore;
 
 /** Breaks the server's rule on purpose. */
 class ViolatingServer {

@@ -2,7 +2,7 @@ package io.reactorraft.benchmarks;
 
 import io.reactorraft.benchmarks.processes.RunDirectory;
 import io.reactorraft.benchmarks.processes.RunScope;
-import io.reactorraft.testkit.FreePorts;
+import io.reactorraft.testkit.internal.fixtures.FreePorts;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

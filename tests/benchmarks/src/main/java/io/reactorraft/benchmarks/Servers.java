@@ -7,7 +7,7 @@ import io.reactorraft.benchmarks.load.BenchmarkException;
 import io.reactorraft.benchmarks.load.Pause;
 import io.reactorraft.benchmarks.processes.LogTail;
 import io.reactorraft.harness.Java;
-import io.reactorraft.testkit.FreePorts;
+import io.reactorraft.testkit.internal.fixtures.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,9 +2,9 @@ package io.reactorraft.coordination;
 
 import io.reactorraft.Member;
 import io.reactorraft.RaftNode;
-import io.reactorraft.testkit.InMemoryLogStore;
-import io.reactorraft.testkit.InMemoryNetwork;
-import io.reactorraft.testkit.InMemorySnapshotStore;
+import io.reactorraft.testkit.internal.memory.InMemoryLogStore;
+import io.reactorraft.testkit.internal.memory.InMemoryNetwork;
+import io.reactorraft.testkit.internal.memory.InMemorySnapshotStore;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;

@@ -1,8 +1,8 @@
 package io.reactorraft.torture;
 
-import io.reactorraft.testkit.History;
-import io.reactorraft.testkit.KeyValueAnswer;
-import io.reactorraft.testkit.KeyValueCall;
+import io.reactorraft.testkit.internal.history.History;
+import io.reactorraft.testkit.internal.history.KeyValueAnswer;
+import io.reactorraft.testkit.internal.history.KeyValueCall;
 import io.reactorraft.torture.Registers.Register;
 import io.reactorraft.torture.StoreClient.Answer;
 import io.reactorraft.torture.StoreClient.Kind;

@@ -13,7 +13,7 @@ import io.reactorraft.coordination.FencedLock;
 import io.reactorraft.harness.FullCampaign;
 import io.reactorraft.server.certs.CertificateAuthority;
 import io.reactorraft.server.certs.CertificateAuthority.Issued;
-import io.reactorraft.testkit.FreePorts;
+import io.reactorraft.testkit.internal.fixtures.FreePorts;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -11,7 +11,7 @@ import io.reactorraft.RaftException;
 import io.reactorraft.RaftNode;
 import io.reactorraft.stream.Position;
 import io.reactorraft.stream.Update;
-import io.reactorraft.testkit.FreePorts;
+import io.reactorraft.testkit.internal.fixtures.FreePorts;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.nio.file.Path;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.client.RaftClient;
 import io.reactorraft.harness.FullCampaign;
-import io.reactorraft.testkit.FreePorts;
+import io.reactorraft.testkit.internal.fixtures.FreePorts;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.net.URI;

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.reactorraft.harness.FullCampaign;
 import io.reactorraft.harness.Java;
-import io.reactorraft.testkit.FreePorts;
+import io.reactorraft.testkit.internal.fixtures.FreePorts;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

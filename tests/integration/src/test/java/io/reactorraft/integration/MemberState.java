@@ -1,10 +1,10 @@
 package io.reactorraft.integration;
 
 import com.google.protobuf.ByteString;
+import io.reactorraft.coordination.internal.store.proto.SnapshotHeader;
 import io.reactorraft.coordination.proto.SnapshotPart;
 import io.reactorraft.coordination.proto.StoredJob;
 import io.reactorraft.coordination.proto.StoredSession;
-import io.reactorraft.coordination.store.proto.SnapshotHeader;
 import io.reactorraft.proto.PartPiece;
 import io.reactorraft.proto.SnapshotFileHead;
 import java.io.BufferedInputStream;
@@ -70,7 +70,7 @@ record MemberState(long index, List<SnapshotPart> locks, SnapshotHeader store) {
         return new MemberState(
                 index,
                 locks,
-                io.reactorraft.coordination.store.proto.SnapshotPart.parseFrom(frame(in))
+                io.reactorraft.coordination.internal.store.proto.SnapshotPart.parseFrom(frame(in))
                         .getHeader());
     }
 

@@ -3,11 +3,11 @@ package io.reactorraft.integration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.reactorraft.coordination.internal.store.proto.HashReport;
+import io.reactorraft.coordination.internal.store.proto.HashReports;
 import io.reactorraft.coordination.proto.StoredSession;
-import io.reactorraft.coordination.store.proto.HashReport;
-import io.reactorraft.coordination.store.proto.HashReports;
 import io.reactorraft.harness.FullCampaign;
-import io.reactorraft.testkit.FreePorts;
+import io.reactorraft.testkit.internal.fixtures.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

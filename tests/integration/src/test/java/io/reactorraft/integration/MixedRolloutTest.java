@@ -4,7 +4,7 @@ import static io.reactorraft.integration.ServerCluster.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.harness.Java;
-import io.reactorraft.testkit.FreePorts;
+import io.reactorraft.testkit.internal.fixtures.FreePorts;
 import java.io.File;
 import java.io.IOException;
 import java.net.URISyntaxException;

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.reactorraft.RaftNode;
 import io.reactorraft.Session;
 import io.reactorraft.harness.Java;
-import io.reactorraft.testkit.FreePorts;
+import io.reactorraft.testkit.internal.fixtures.FreePorts;
 import java.io.File;
 import java.nio.file.Path;
 import java.time.Duration;

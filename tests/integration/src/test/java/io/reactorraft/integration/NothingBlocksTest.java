@@ -6,7 +6,7 @@ import io.reactorraft.Consistency;
 import io.reactorraft.RaftException;
 import io.reactorraft.RaftNode;
 import io.reactorraft.Session;
-import io.reactorraft.testkit.NothingBlocks;
+import io.reactorraft.testkit.internal.fixtures.NothingBlocks;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;

@@ -18,7 +18,7 @@ import io.reactorraft.StateMachine;
 import io.reactorraft.spi.StartRefusedException;
 import io.reactorraft.stream.GapException;
 import io.reactorraft.stream.Position;
-import io.reactorraft.testkit.FreePorts;
+import io.reactorraft.testkit.internal.fixtures.FreePorts;
 import io.reactorraft.wal.ChronicleLogStore;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

@@ -8,7 +8,7 @@ import io.reactorraft.RaftConfig;
 import io.reactorraft.RaftException;
 import io.reactorraft.RaftNode;
 import io.reactorraft.StateMachine;
-import io.reactorraft.testkit.FreePorts;
+import io.reactorraft.testkit.internal.fixtures.FreePorts;
 import io.reactorraft.wal.ChronicleLogStore;
 import io.reactorraft.wal.WalConfig;
 import java.nio.ByteBuffer;

@@ -13,7 +13,7 @@ import io.reactorraft.RaftHost;
 import io.reactorraft.RaftNode;
 import io.reactorraft.RaftNodeBuilder;
 import io.reactorraft.spi.StartRefusedException;
-import io.reactorraft.testkit.FreePorts;
+import io.reactorraft.testkit.internal.fixtures.FreePorts;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;

@@ -13,7 +13,7 @@ import io.reactorraft.coordination.Firing;
 import io.reactorraft.coordination.Job;
 import io.reactorraft.coordination.JobStatus;
 import io.reactorraft.coordination.proto.StoredJob;
-import io.reactorraft.testkit.FreePorts;
+import io.reactorraft.testkit.internal.fixtures.FreePorts;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.http.HttpRequest;

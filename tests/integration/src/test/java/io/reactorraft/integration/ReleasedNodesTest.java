@@ -16,7 +16,7 @@ import io.reactorraft.coordination.SharedMap;
 import io.reactorraft.harness.ZippedFolder;
 import io.reactorraft.spi.LogStore;
 import io.reactorraft.spi.StartRefusedException;
-import io.reactorraft.testkit.FreePorts;
+import io.reactorraft.testkit.internal.fixtures.FreePorts;
 import io.reactorraft.wal.ChronicleLogStore;
 import java.io.IOException;
 import java.nio.file.Path;

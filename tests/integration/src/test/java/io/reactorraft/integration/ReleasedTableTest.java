@@ -16,7 +16,7 @@ import io.reactorraft.coordination.Job;
 import io.reactorraft.coordination.JobStatus;
 import io.reactorraft.sql.JdbcGroupStore;
 import io.reactorraft.sql.SqlGroupStore;
-import io.reactorraft.testkit.FreePorts;
+import io.reactorraft.testkit.internal.fixtures.FreePorts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;

@@ -9,7 +9,7 @@ import io.reactorraft.RaftHost;
 import io.reactorraft.RaftNode;
 import io.reactorraft.harness.FullCampaign;
 import io.reactorraft.spi.StartRefusedException;
-import io.reactorraft.testkit.FreePorts;
+import io.reactorraft.testkit.internal.fixtures.FreePorts;
 import io.reactorraft.wal.LogBudget;
 import io.reactorraft.wal.WalConfig;
 import java.io.File;

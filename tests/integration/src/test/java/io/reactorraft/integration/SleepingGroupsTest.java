@@ -9,7 +9,7 @@ import io.reactorraft.RaftHost;
 import io.reactorraft.RaftNode;
 import io.reactorraft.harness.Java;
 import io.reactorraft.spi.Metric;
-import io.reactorraft.testkit.FreePorts;
+import io.reactorraft.testkit.internal.fixtures.FreePorts;
 import java.io.File;
 import java.nio.file.Path;
 import java.util.ArrayList;

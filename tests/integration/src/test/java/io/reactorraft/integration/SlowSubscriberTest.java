@@ -8,7 +8,7 @@ import io.reactorraft.RaftNode;
 import io.reactorraft.harness.Campaigns;
 import io.reactorraft.stream.GapException;
 import io.reactorraft.stream.Position;
-import io.reactorraft.testkit.FreePorts;
+import io.reactorraft.testkit.internal.fixtures.FreePorts;
 import io.reactorraft.wal.WalConfig;
 import java.io.File;
 import java.nio.file.Path;

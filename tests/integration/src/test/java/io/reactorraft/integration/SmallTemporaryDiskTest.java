@@ -11,7 +11,7 @@ import io.reactorraft.harness.FullCampaign;
 import io.reactorraft.rsocket.RSocketTransport;
 import io.reactorraft.spi.Metric;
 import io.reactorraft.spi.Transport;
-import io.reactorraft.testkit.FreePorts;
+import io.reactorraft.testkit.internal.fixtures.FreePorts;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -15,7 +15,7 @@ import io.reactorraft.examples.accounts.Transfer;
 import io.reactorraft.spi.LogStore;
 import io.reactorraft.spi.StartRefusedException;
 import io.reactorraft.spi.StartRefusedException.Kind;
-import io.reactorraft.testkit.FreePorts;
+import io.reactorraft.testkit.internal.fixtures.FreePorts;
 import io.reactorraft.wal.ChronicleLogStore;
 import io.reactorraft.wal.WalConfig;
 import java.io.IOException;

@@ -8,7 +8,7 @@ import io.reactorraft.Committed;
 import io.reactorraft.RaftHost;
 import io.reactorraft.RaftNode;
 import io.reactorraft.StateMachine;
-import io.reactorraft.testkit.FreePorts;
+import io.reactorraft.testkit.internal.fixtures.FreePorts;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;

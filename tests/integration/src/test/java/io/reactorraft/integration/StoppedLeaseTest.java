@@ -3,7 +3,7 @@ package io.reactorraft.integration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.harness.Java;
-import io.reactorraft.testkit.FreePorts;
+import io.reactorraft.testkit.internal.fixtures.FreePorts;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -3,7 +3,7 @@ package io.reactorraft.integration;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.reactorraft.harness.FullCampaign;
-import io.reactorraft.testkit.FreePorts;
+import io.reactorraft.testkit.internal.fixtures.FreePorts;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;

@@ -3,7 +3,7 @@ package io.reactorraft.integration;
 import io.reactorraft.RaftConfig;
 import io.reactorraft.RaftException;
 import io.reactorraft.RaftNode;
-import io.reactorraft.testkit.FreePorts;
+import io.reactorraft.testkit.internal.fixtures.FreePorts;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.reactorraft.jobs;
 import io.reactorraft.Discovery;
 import io.reactorraft.coordination.Coordination;
 import io.reactorraft.coordination.CoordinationAdmin;
-import io.reactorraft.testkit.FreePorts;
+import io.reactorraft.testkit.internal.fixtures.FreePorts;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;

@@ -1,12 +1,12 @@
 package io.reactorraft.jobs;
 
-import io.reactorraft.testkit.KeyValueAnswer;
-import io.reactorraft.testkit.KeyValueCall;
-import io.reactorraft.testkit.KeyValueModel;
 import io.reactorraft.testkit.LinearizabilityChecker;
 import io.reactorraft.testkit.Operation;
 import io.reactorraft.testkit.SequentialModel;
 import io.reactorraft.testkit.Verdict;
+import io.reactorraft.testkit.internal.history.KeyValueAnswer;
+import io.reactorraft.testkit.internal.history.KeyValueCall;
+import io.reactorraft.testkit.internal.history.KeyValueModel;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.reactorraft.jobs;
 
 import io.reactorraft.harness.Java;
-import io.reactorraft.testkit.FreePorts;
+import io.reactorraft.testkit.internal.fixtures.FreePorts;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -6,7 +6,7 @@ import io.reactorraft.coordination.internal.replica.PartGroup;
 import io.reactorraft.coordination.internal.rules.Limits;
 import io.reactorraft.coordination.internal.state.CoordinationState;
 import io.reactorraft.coordination.internal.threads.Workers;
-import io.reactorraft.testkit.SimulatedProcess;
+import io.reactorraft.testkit.internal.processes.SimulatedProcess;
 import java.time.Duration;
 
 /** The real coordination, on the threads and the clock of a simulated process. */

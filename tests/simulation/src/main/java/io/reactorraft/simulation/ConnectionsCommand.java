@@ -1,10 +1,10 @@
 package io.reactorraft.simulation;
 
 import io.reactorraft.testkit.Happening;
-import io.reactorraft.testkit.KeyValueAnswer;
-import io.reactorraft.testkit.KeyValueCall;
-import io.reactorraft.testkit.SimulatedConnections;
 import io.reactorraft.testkit.SimulationReport;
+import io.reactorraft.testkit.internal.history.KeyValueAnswer;
+import io.reactorraft.testkit.internal.history.KeyValueCall;
+import io.reactorraft.testkit.internal.processes.SimulatedConnections;
 import java.io.PrintWriter;
 import java.util.EnumMap;
 import java.util.Map;

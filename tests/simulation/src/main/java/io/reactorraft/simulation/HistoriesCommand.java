@@ -1,8 +1,8 @@
 package io.reactorraft.simulation;
 
-import io.reactorraft.testkit.KeyValueAnswer;
-import io.reactorraft.testkit.KeyValueCall;
 import io.reactorraft.testkit.Verdict;
+import io.reactorraft.testkit.internal.history.KeyValueAnswer;
+import io.reactorraft.testkit.internal.history.KeyValueCall;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;

@@ -1,12 +1,12 @@
 package io.reactorraft.simulation;
 
-import io.reactorraft.testkit.History;
-import io.reactorraft.testkit.KeyValueAnswer;
-import io.reactorraft.testkit.KeyValueCall;
-import io.reactorraft.testkit.KeyValueModel;
 import io.reactorraft.testkit.LinearizabilityChecker;
 import io.reactorraft.testkit.Operation;
 import io.reactorraft.testkit.Verdict;
+import io.reactorraft.testkit.internal.history.History;
+import io.reactorraft.testkit.internal.history.KeyValueAnswer;
+import io.reactorraft.testkit.internal.history.KeyValueCall;
+import io.reactorraft.testkit.internal.history.KeyValueModel;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -2,10 +2,10 @@ package io.reactorraft.simulation;
 
 import io.reactorraft.RaftConfig;
 import io.reactorraft.testkit.FaultMode;
-import io.reactorraft.testkit.KeyValueAnswer;
-import io.reactorraft.testkit.KeyValueCall;
-import io.reactorraft.testkit.KeyValueModel;
 import io.reactorraft.testkit.SimulatedCluster;
+import io.reactorraft.testkit.internal.history.KeyValueAnswer;
+import io.reactorraft.testkit.internal.history.KeyValueCall;
+import io.reactorraft.testkit.internal.history.KeyValueModel;
 import java.time.Duration;
 
 /** Whole nodes around a key-value store, whose clients' history must be linearizable. */

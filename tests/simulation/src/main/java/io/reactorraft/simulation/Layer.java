@@ -1,9 +1,9 @@
 package io.reactorraft.simulation;
 
-import io.reactorraft.testkit.CoreCluster;
 import io.reactorraft.testkit.FaultMode;
 import io.reactorraft.testkit.SimulatedCluster;
 import io.reactorraft.testkit.SimulationReport;
+import io.reactorraft.testkit.internal.cores.CoreCluster;
 import java.util.Locale;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;

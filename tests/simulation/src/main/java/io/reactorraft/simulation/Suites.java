@@ -9,7 +9,7 @@ import io.reactorraft.simulation.hosts.HostRun;
 import io.reactorraft.simulation.replicas.Mode;
 import io.reactorraft.simulation.replicas.ReplicaRun;
 import io.reactorraft.simulation.sleep.SleepRun;
-import io.reactorraft.spi.RaftSchedulers;
+import io.reactorraft.spi.internal.RaftSchedulers;
 import io.reactorraft.testkit.FaultMode;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;

@@ -3,10 +3,10 @@ package io.reactorraft.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.reactorraft.testkit.KeyValueAnswer;
-import io.reactorraft.testkit.KeyValueCall;
 import io.reactorraft.testkit.Operation;
 import io.reactorraft.testkit.Verdict.Outcome;
+import io.reactorraft.testkit.internal.history.KeyValueAnswer;
+import io.reactorraft.testkit.internal.history.KeyValueCall;
 import org.junit.jupiter.api.Test;
 
 class HistoryFileTest {

@@ -21,7 +21,7 @@ import reactor.core.publisher.Mono;
  * <p>The test uses two groups, so that their records are interleaved. The model never compacts. The entries that the
  * store still holds must match the model, and must include everything after the latest snapshot.
  */
-public final class LogStoreWalk {
+final class LogStoreWalk {
     private static final Duration SOON = Duration.ofSeconds(60);
     private static final List<String> GROUPS = List.of("a", "b");
 

@@ -12,6 +12,7 @@ import io.reactorraft.spi.LogStore.Owner;
 import io.reactorraft.spi.SnapshotStore;
 import io.reactorraft.spi.StartRefusedException;
 import io.reactorraft.spi.StartRefusedException.Kind;
+import io.reactorraft.testkit.internal.memory.InMemoryLogStore;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

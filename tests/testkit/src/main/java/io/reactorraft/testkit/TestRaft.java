@@ -7,7 +7,7 @@ import io.reactorraft.RaftException;
 import io.reactorraft.RaftNode;
 import io.reactorraft.RaftNodeBuilder;
 import io.reactorraft.StateMachine;
-import io.reactorraft.StateMachineTrial;
+import io.reactorraft.testkit.internal.world.StateMachineTrial;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.reactorraft.proto.SnapshotMetadata;
-import io.reactorraft.spi.RaftSchedulers;
 import io.reactorraft.spi.Transport;
 import io.reactorraft.spi.Transport.BusyException;
 import io.reactorraft.spi.Transport.NotSentException;
+import io.reactorraft.spi.internal.RaftSchedulers;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

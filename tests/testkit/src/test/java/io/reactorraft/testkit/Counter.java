@@ -9,7 +9,7 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /** Adds up; refuses what is not positive. */
-class Counter implements StateMachine<Long, Long> {
+public class Counter implements StateMachine<Long, Long> {
     long value;
 
     long value() {

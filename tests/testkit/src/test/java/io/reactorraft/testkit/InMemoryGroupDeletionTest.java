@@ -2,6 +2,9 @@ package io.reactorraft.testkit;
 
 import io.reactorraft.spi.LogStore;
 import io.reactorraft.spi.SnapshotStore;
+import io.reactorraft.testkit.internal.memory.InMemoryDisk;
+import io.reactorraft.testkit.internal.memory.InMemoryLogStore;
+import io.reactorraft.testkit.internal.memory.InMemorySnapshotStore;
 
 class InMemoryGroupDeletionTest extends GroupDeletionContract {
     private final InMemoryDisk disk = new InMemoryDisk();

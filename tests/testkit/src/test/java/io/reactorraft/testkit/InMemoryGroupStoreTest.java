@@ -3,6 +3,7 @@ package io.reactorraft.testkit;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.reactorraft.spi.GroupStore;
+import io.reactorraft.testkit.internal.memory.InMemoryGroupStore;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;

@@ -1,17 +1,21 @@
 package io.reactorraft.testkit;
 
-import static io.reactorraft.testkit.KeyValueAnswer.DONE;
-import static io.reactorraft.testkit.KeyValueAnswer.NOTHING;
-import static io.reactorraft.testkit.KeyValueAnswer.found;
-import static io.reactorraft.testkit.KeyValueCall.append;
-import static io.reactorraft.testkit.KeyValueCall.compareAndSet;
-import static io.reactorraft.testkit.KeyValueCall.delete;
-import static io.reactorraft.testkit.KeyValueCall.get;
-import static io.reactorraft.testkit.KeyValueCall.put;
+import static io.reactorraft.testkit.internal.history.KeyValueAnswer.DONE;
+import static io.reactorraft.testkit.internal.history.KeyValueAnswer.NOTHING;
+import static io.reactorraft.testkit.internal.history.KeyValueAnswer.found;
+import static io.reactorraft.testkit.internal.history.KeyValueCall.append;
+import static io.reactorraft.testkit.internal.history.KeyValueCall.compareAndSet;
+import static io.reactorraft.testkit.internal.history.KeyValueCall.delete;
+import static io.reactorraft.testkit.internal.history.KeyValueCall.get;
+import static io.reactorraft.testkit.internal.history.KeyValueCall.put;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.reactorraft.testkit.Verdict.Outcome;
+import io.reactorraft.testkit.internal.history.History;
+import io.reactorraft.testkit.internal.history.KeyValueAnswer;
+import io.reactorraft.testkit.internal.history.KeyValueCall;
+import io.reactorraft.testkit.internal.history.KeyValueModel;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -2,8 +2,12 @@ package io.reactorraft.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.reactorraft.testkit.KeyValueModel.Slot;
 import io.reactorraft.testkit.Verdict.Outcome;
+import io.reactorraft.testkit.internal.history.History;
+import io.reactorraft.testkit.internal.history.KeyValueAnswer;
+import io.reactorraft.testkit.internal.history.KeyValueCall;
+import io.reactorraft.testkit.internal.history.KeyValueModel;
+import io.reactorraft.testkit.internal.history.KeyValueModel.Slot;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

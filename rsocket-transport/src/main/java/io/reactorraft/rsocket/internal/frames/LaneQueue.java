@@ -2,7 +2,7 @@ package io.reactorraft.rsocket.internal.frames;
 
 import io.netty.buffer.ByteBuf;
 import io.reactorraft.proto.Message;
-import io.reactorraft.spi.Rounds;
+import io.reactorraft.spi.internal.Rounds;
 import io.rsocket.Payload;
 import io.rsocket.util.ByteBufPayload;
 import java.util.ArrayList;

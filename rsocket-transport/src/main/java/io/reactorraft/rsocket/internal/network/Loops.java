@@ -6,7 +6,7 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.resolver.AddressResolverGroup;
 import io.netty.resolver.HostsFileEntriesProvider;
 import io.reactorraft.rsocket.internal.frames.Purpose;
-import io.reactorraft.spi.RaftSchedulers;
+import io.reactorraft.spi.internal.RaftSchedulers;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;

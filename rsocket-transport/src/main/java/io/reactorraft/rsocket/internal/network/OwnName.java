@@ -1,7 +1,7 @@
 package io.reactorraft.rsocket.internal.network;
 
 import io.netty.util.NetUtil;
-import io.reactorraft.spi.HostPort;
+import io.reactorraft.spi.internal.HostPort;
 import java.net.InetAddress;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;

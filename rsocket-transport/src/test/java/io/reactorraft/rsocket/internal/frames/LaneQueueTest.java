@@ -6,7 +6,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.reactorraft.proto.Message;
 import io.reactorraft.rsocket.fixtures.SocketPair;
-import io.reactorraft.spi.Rounds;
+import io.reactorraft.spi.internal.Rounds;
 import io.rsocket.Payload;
 import io.rsocket.frame.FrameHeaderCodec;
 import java.nio.ByteBuffer;

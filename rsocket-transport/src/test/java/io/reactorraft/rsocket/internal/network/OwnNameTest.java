@@ -2,7 +2,7 @@ package io.reactorraft.rsocket.internal.network;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.reactorraft.spi.HostPort;
+import io.reactorraft.spi.internal.HostPort;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import org.junit.jupiter.api.Test;

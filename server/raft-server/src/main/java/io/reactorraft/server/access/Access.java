@@ -1,7 +1,7 @@
 package io.reactorraft.server.access;
 
-import io.reactorraft.rsocket.QuietLog;
-import io.reactorraft.rsocket.Reloaded;
+import io.reactorraft.rsocket.internal.network.QuietLog;
+import io.reactorraft.rsocket.internal.tls.Reloaded;
 import io.reactorraft.server.access.SecurityFiles.Waiver;
 import io.reactorraft.server.metrics.SecurityMeters;
 import io.reactorraft.server.text.SettingText;

@@ -1,8 +1,8 @@
 package io.reactorraft.server.access;
 
-import io.reactorraft.rsocket.Credentials;
 import io.reactorraft.rsocket.TlsFiles;
-import io.reactorraft.spi.RaftSchedulers;
+import io.reactorraft.rsocket.internal.tls.Credentials;
+import io.reactorraft.spi.internal.RaftSchedulers;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;

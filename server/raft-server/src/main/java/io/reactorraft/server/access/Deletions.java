@@ -1,7 +1,7 @@
 package io.reactorraft.server.access;
 
-import io.reactorraft.coordination.store.proto.KeyTransaction;
-import io.reactorraft.coordination.store.proto.Step;
+import io.reactorraft.coordination.internal.store.proto.KeyTransaction;
+import io.reactorraft.coordination.internal.store.proto.Step;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

@@ -1,11 +1,11 @@
 package io.reactorraft.server.access;
 
 import com.google.protobuf.ByteString;
+import io.reactorraft.coordination.internal.store.proto.Check;
+import io.reactorraft.coordination.internal.store.proto.KeyTransaction;
 import io.reactorraft.coordination.proto.Command;
 import io.reactorraft.coordination.proto.JobCommand;
 import io.reactorraft.coordination.proto.Query;
-import io.reactorraft.coordination.store.proto.Check;
-import io.reactorraft.coordination.store.proto.KeyTransaction;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -15,7 +15,7 @@ import java.util.stream.Stream;
  */
 public record Need(Role role, String name) {
 
-    static List<Need> ofKeys(io.reactorraft.coordination.store.proto.Command command) {
+    static List<Need> ofKeys(io.reactorraft.coordination.internal.store.proto.Command command) {
         return switch (command.getChangeCase()) {
             case PUT -> List.of(write(command.getPut().getKey()));
             case DELETE -> List.of(write(command.getDelete().getKey()));

@@ -1,10 +1,10 @@
 package io.reactorraft.server.access;
 
 import com.google.protobuf.ByteString;
-import io.reactorraft.coordination.store.IdempotencyKey;
-import io.reactorraft.coordination.store.Key;
-import io.reactorraft.coordination.store.proto.Command;
-import io.reactorraft.coordination.store.proto.Result;
+import io.reactorraft.coordination.internal.store.IdempotencyKey;
+import io.reactorraft.coordination.internal.store.Key;
+import io.reactorraft.coordination.internal.store.proto.Command;
+import io.reactorraft.coordination.internal.store.proto.Result;
 import io.reactorraft.server.api.Problem;
 import io.reactorraft.server.api.Problems;
 import io.reactorraft.server.text.EnumNames;

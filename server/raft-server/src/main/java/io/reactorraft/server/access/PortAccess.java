@@ -1,7 +1,7 @@
 package io.reactorraft.server.access;
 
 import io.netty.channel.Channel;
-import io.reactorraft.rsocket.TlsFailure;
+import io.reactorraft.rsocket.internal.tls.TlsFailure;
 import io.reactorraft.server.api.Problem;
 import io.reactorraft.server.api.ProblemType;
 import io.reactorraft.server.text.EnumNames;

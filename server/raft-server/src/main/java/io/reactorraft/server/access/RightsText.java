@@ -1,6 +1,6 @@
 package io.reactorraft.server.access;
 
-import io.reactorraft.coordination.store.PathRule;
+import io.reactorraft.coordination.internal.store.PathRule;
 import io.reactorraft.server.text.EnumNames;
 import io.reactorraft.server.text.SettingText;
 import java.text.Normalizer;

@@ -1,7 +1,7 @@
 package io.reactorraft.server.access;
 
-import io.reactorraft.rsocket.Credentials;
 import io.reactorraft.rsocket.TlsFiles;
+import io.reactorraft.rsocket.internal.tls.Credentials;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

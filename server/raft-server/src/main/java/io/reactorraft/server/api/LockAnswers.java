@@ -1,9 +1,9 @@
 package io.reactorraft.server.api;
 
 import io.reactorraft.RaftException;
-import io.reactorraft.coordination.serving.ClientSessions.Answer;
-import io.reactorraft.coordination.serving.ClientSessions.Outcome;
-import io.reactorraft.coordination.serving.ClientSessions.Request;
+import io.reactorraft.coordination.internal.serving.ClientSessions.Answer;
+import io.reactorraft.coordination.internal.serving.ClientSessions.Outcome;
+import io.reactorraft.coordination.internal.serving.ClientSessions.Request;
 import java.time.Duration;
 import reactor.core.publisher.Mono;
 

@@ -1,6 +1,6 @@
 package io.reactorraft.server.api;
 
-import io.reactorraft.coordination.store.PathRule;
+import io.reactorraft.coordination.internal.store.PathRule;
 import io.reactorraft.server.text.SettingText;
 
 /**

@@ -1,9 +1,9 @@
 package io.reactorraft.server.api;
 
-import io.reactorraft.coordination.store.Commands;
-import io.reactorraft.coordination.store.proto.Command;
-import io.reactorraft.coordination.store.proto.Result;
-import io.reactorraft.spi.RaftSchedulers;
+import io.reactorraft.coordination.internal.store.Commands;
+import io.reactorraft.coordination.internal.store.proto.Command;
+import io.reactorraft.coordination.internal.store.proto.Result;
+import io.reactorraft.spi.internal.RaftSchedulers;
 import java.security.SecureRandom;
 import java.time.Duration;
 import reactor.core.publisher.Mono;

@@ -3,7 +3,7 @@ package io.reactorraft.server.api;
 import io.reactorraft.Member;
 import io.reactorraft.MembershipRefusal;
 import io.reactorraft.RaftException;
-import io.reactorraft.coordination.store.RevisionException;
+import io.reactorraft.coordination.internal.store.RevisionException;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -68,7 +68,7 @@ public final class Problems {
         if (error instanceof RaftException.Overloaded busy && !busy.isDiskFull()) {
             return Problem.notReady(text(error));
         }
-        return error instanceof RaftException.Rejected ? Problem.of(ProblemType.UPGRADE_NEEDED, text(error)) : error;
+        return error;
     }
 
     private static ProblemType type(@Nullable MembershipRefusal refusal) {

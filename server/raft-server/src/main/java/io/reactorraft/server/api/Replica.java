@@ -1,18 +1,16 @@
 package io.reactorraft.server.api;
 
-import static io.reactorraft.coordination.serving.ServedState.requireSecondVersion;
-
 import io.reactorraft.Alarm;
 import io.reactorraft.Consistency;
 import io.reactorraft.Member;
 import io.reactorraft.RaftNode;
 import io.reactorraft.RaftStatus;
-import io.reactorraft.coordination.serving.ClientSessions;
-import io.reactorraft.coordination.store.Divergence;
-import io.reactorraft.coordination.store.KeyValueStore;
-import io.reactorraft.coordination.store.Watches;
-import io.reactorraft.coordination.store.proto.Command;
-import io.reactorraft.coordination.store.proto.Result;
+import io.reactorraft.coordination.internal.serving.ClientSessions;
+import io.reactorraft.coordination.internal.store.Divergence;
+import io.reactorraft.coordination.internal.store.KeyValueStore;
+import io.reactorraft.coordination.internal.store.Watches;
+import io.reactorraft.coordination.internal.store.proto.Command;
+import io.reactorraft.coordination.internal.store.proto.Result;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -70,7 +68,7 @@ public record Replica(
      * Completes if all members know the commands of the Java client, which came with version 2 of the coordination.
      *
      * @param what the feature that the client has asked for, in the plural
-     * @param ifSilent the problem while a member has not reported its release. The client waits at {@link ProblemType#NOT_READY}. At
+     * @param ifSilent the problem while a member has not answered. The client waits at {@link ProblemType#NOT_READY}. At
      *     {@link ProblemType#UPGRADE_NEEDED}, a client of 0.7 works without the commands
      */
     public Mono<Void> requireClientCommands(String what, ProblemType ifSilent, Duration timeout) {
@@ -80,9 +78,19 @@ public record Replica(
         return LockAnswers.within(timeout, node.readIndex(Consistency.LINEARIZABLE), "the read") // this member may lag
                 .onErrorMap(error -> Problems.of(error, false))
                 .map(index -> node.status())
-                .doOnNext(now -> requireSecondVersion(part(now), now.peers(), what, why -> Problem.of(ifSilent, why)))
-                .onErrorMap(Problems::ofClosedGate)
+                .doOnNext(now -> requireSecondVersion(part(now), what, ifSilent))
                 .then();
+    }
+
+    private static void requireSecondVersion(RaftStatus.Part part, String what, ProblemType ifSilent) {
+        if (part.version() < 2) {
+            throw part.heldUpBy().isEmpty()
+                    ? Problem.notReady("the members are about to agree on " + what)
+                    : Problem.of(
+                            ifSilent,
+                            what + " wait for these members, which have not answered yet: "
+                                    + String.join(", ", part.heldUpBy()));
+        }
     }
 
     /** Completes once all members know transactions, lifetimes and compaction. */

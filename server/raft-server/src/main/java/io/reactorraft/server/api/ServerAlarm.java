@@ -1,7 +1,7 @@
 package io.reactorraft.server.api;
 
-import io.reactorraft.coordination.serving.SessionLists;
-import io.reactorraft.coordination.serving.SessionLists.Usage;
+import io.reactorraft.coordination.internal.serving.SessionLists;
+import io.reactorraft.coordination.internal.serving.SessionLists.Usage;
 import org.jspecify.annotations.Nullable;
 
 /** The alarms that the server raises beside those of its node. The status, the metrics and the log show them. Any thread. */

@@ -1,9 +1,9 @@
 package io.reactorraft.server.api;
 
-import io.reactorraft.coordination.store.Transactions;
-import io.reactorraft.coordination.store.proto.Check;
-import io.reactorraft.coordination.store.proto.KeyTransaction;
-import io.reactorraft.coordination.store.proto.Result;
+import io.reactorraft.coordination.internal.store.Transactions;
+import io.reactorraft.coordination.internal.store.proto.Check;
+import io.reactorraft.coordination.internal.store.proto.KeyTransaction;
+import io.reactorraft.coordination.internal.store.proto.Result;
 
 /** Says why the store has refused a transaction. */
 final class TransactionAnswers {

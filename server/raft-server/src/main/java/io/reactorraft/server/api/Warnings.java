@@ -2,7 +2,7 @@ package io.reactorraft.server.api;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.reactorraft.coordination.store.Transactions;
+import io.reactorraft.coordination.internal.store.Transactions;
 import io.reactorraft.server.text.Durations;
 import java.util.ArrayList;
 import java.util.List;

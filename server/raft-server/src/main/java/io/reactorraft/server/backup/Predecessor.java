@@ -1,6 +1,6 @@
 package io.reactorraft.server.backup;
 
-import io.reactorraft.coordination.store.proto.BackupHeader;
+import io.reactorraft.coordination.internal.store.proto.BackupHeader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -6,7 +6,7 @@ import io.reactorraft.server.api.Problem;
 import io.reactorraft.server.api.Replica;
 import io.reactorraft.server.api.RequestGate;
 import io.reactorraft.server.metrics.ServerMetrics;
-import io.reactorraft.spi.RaftSchedulers;
+import io.reactorraft.spi.internal.RaftSchedulers;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;

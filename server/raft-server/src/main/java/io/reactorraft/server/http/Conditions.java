@@ -1,7 +1,7 @@
 package io.reactorraft.server.http;
 
-import io.reactorraft.coordination.store.Commands;
-import io.reactorraft.coordination.store.proto.Condition;
+import io.reactorraft.coordination.internal.store.Commands;
+import io.reactorraft.coordination.internal.store.proto.Condition;
 import io.reactorraft.server.api.Problem;
 import java.util.List;
 

@@ -4,7 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
-import io.reactorraft.coordination.store.ClientBytes;
+import io.reactorraft.coordination.internal.store.ClientBytes;
 import io.reactorraft.server.access.ClientCredentials;
 import io.reactorraft.server.access.Permit;
 import io.reactorraft.server.access.PortAccess;

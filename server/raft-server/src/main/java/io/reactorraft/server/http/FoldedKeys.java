@@ -3,7 +3,7 @@ package io.reactorraft.server.http;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
-import io.reactorraft.coordination.store.StoreView;
+import io.reactorraft.coordination.internal.store.StoreView;
 import io.reactorraft.server.api.Documents;
 import io.reactorraft.server.api.Json;
 import org.jspecify.annotations.Nullable;

@@ -11,7 +11,7 @@ import io.reactorraft.server.access.SecurityFiles;
 import io.reactorraft.server.api.ConnectionLimit;
 import io.reactorraft.server.api.RequestGate;
 import io.reactorraft.server.metrics.ServerMetrics;
-import io.reactorraft.spi.HostPort;
+import io.reactorraft.spi.internal.HostPort;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

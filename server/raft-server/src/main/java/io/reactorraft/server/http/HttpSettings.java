@@ -1,7 +1,7 @@
 package io.reactorraft.server.http;
 
 import io.reactorraft.server.text.SettingText;
-import io.reactorraft.spi.HostPort;
+import io.reactorraft.spi.internal.HostPort;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.Set;

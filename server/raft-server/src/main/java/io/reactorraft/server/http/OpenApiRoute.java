@@ -3,7 +3,7 @@ package io.reactorraft.server.http;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.reactorraft.server.http.Route.Trait;
-import io.reactorraft.spi.RaftSchedulers;
+import io.reactorraft.spi.internal.RaftSchedulers;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package io.reactorraft.server.http;
 
 import io.reactorraft.server.http.Route.Trait;
-import io.reactorraft.spi.RaftSchedulers;
+import io.reactorraft.spi.internal.RaftSchedulers;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.reactorraft.server.http;
 
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpVersion;
-import io.reactorraft.coordination.store.ClientBytes;
+import io.reactorraft.coordination.internal.store.ClientBytes;
 import io.reactorraft.server.access.PortAccess;
 import io.reactorraft.server.access.Reach;
 import io.reactorraft.server.access.Role;

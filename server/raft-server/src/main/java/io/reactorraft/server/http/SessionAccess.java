@@ -1,10 +1,10 @@
 package io.reactorraft.server.http;
 
 import io.reactorraft.Consistency;
-import io.reactorraft.coordination.serving.ClientSessions;
-import io.reactorraft.coordination.serving.ClientSessions.Answer;
-import io.reactorraft.coordination.serving.ClientSessions.Outcome;
-import io.reactorraft.coordination.serving.ClientSessions.Session;
+import io.reactorraft.coordination.internal.serving.ClientSessions;
+import io.reactorraft.coordination.internal.serving.ClientSessions.Answer;
+import io.reactorraft.coordination.internal.serving.ClientSessions.Outcome;
+import io.reactorraft.coordination.internal.serving.ClientSessions.Session;
 import io.reactorraft.server.access.PortAccess;
 import io.reactorraft.server.text.EnumNames;
 import java.time.Duration;

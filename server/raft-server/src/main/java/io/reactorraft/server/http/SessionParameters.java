@@ -1,7 +1,7 @@
 package io.reactorraft.server.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.reactorraft.coordination.serving.ClientSessions;
+import io.reactorraft.coordination.internal.serving.ClientSessions;
 import io.reactorraft.server.api.Json;
 import io.reactorraft.server.api.Problem;
 import io.reactorraft.server.text.Durations;

@@ -1,7 +1,7 @@
 package io.reactorraft.server.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.reactorraft.coordination.store.proto.SettingsChange;
+import io.reactorraft.coordination.internal.store.proto.SettingsChange;
 import io.reactorraft.server.api.Documents;
 import io.reactorraft.server.api.Operations;
 import io.reactorraft.server.api.Problem;

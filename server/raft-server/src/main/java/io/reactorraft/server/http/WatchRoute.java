@@ -2,8 +2,8 @@ package io.reactorraft.server.http;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
-import io.reactorraft.coordination.store.Change;
-import io.reactorraft.coordination.store.WatchEvent;
+import io.reactorraft.coordination.internal.store.Change;
+import io.reactorraft.coordination.internal.store.WatchEvent;
 import io.reactorraft.server.access.Role;
 import io.reactorraft.server.api.Documents;
 import io.reactorraft.server.api.Json;

@@ -2,7 +2,7 @@ package io.reactorraft.server.member;
 
 import io.reactorraft.Member;
 import io.reactorraft.server.backup.Predecessor;
-import io.reactorraft.spi.HostPort;
+import io.reactorraft.spi.internal.HostPort;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;

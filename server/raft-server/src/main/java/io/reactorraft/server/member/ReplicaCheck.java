@@ -2,9 +2,9 @@ package io.reactorraft.server.member;
 
 import io.reactorraft.Consistency;
 import io.reactorraft.Role;
-import io.reactorraft.coordination.serving.ServedState;
-import io.reactorraft.coordination.store.Commands;
-import io.reactorraft.coordination.store.Divergence;
+import io.reactorraft.coordination.internal.serving.ServedState;
+import io.reactorraft.coordination.internal.store.Commands;
+import io.reactorraft.coordination.internal.store.Divergence;
 import io.reactorraft.server.api.Replica;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,6 @@
 package io.reactorraft.server.member;
 
-import io.reactorraft.coordination.store.Watches;
+import io.reactorraft.coordination.internal.store.Watches;
 import io.reactorraft.server.api.Problem;
 import io.reactorraft.server.api.RequestGate;
 import java.time.Duration;

@@ -1,11 +1,11 @@
 package io.reactorraft.server.rsocket;
 
+import io.reactorraft.coordination.internal.serving.ClientSessions;
 import io.reactorraft.coordination.proto.Command;
 import io.reactorraft.coordination.proto.End;
 import io.reactorraft.coordination.proto.JobCommand;
 import io.reactorraft.coordination.proto.Open;
 import io.reactorraft.coordination.proto.Result;
-import io.reactorraft.coordination.serving.ClientSessions;
 import io.reactorraft.server.api.Problem;
 import io.reactorraft.server.api.Problems;
 import java.time.Duration;

@@ -5,7 +5,7 @@ import io.reactorraft.server.access.PortAccess;
 import io.reactorraft.server.api.ConnectionLimit;
 import io.reactorraft.server.api.Problem;
 import io.reactorraft.server.api.RequestGate;
-import io.reactorraft.spi.HostPort;
+import io.reactorraft.spi.internal.HostPort;
 import io.rsocket.ConnectionSetupPayload;
 import io.rsocket.SocketAcceptor;
 import io.rsocket.core.RSocketServer;

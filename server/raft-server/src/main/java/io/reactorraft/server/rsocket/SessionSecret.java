@@ -2,7 +2,7 @@ package io.reactorraft.server.rsocket;
 
 import com.google.protobuf.ByteString;
 import io.reactorraft.Consistency;
-import io.reactorraft.coordination.serving.ClientSessions;
+import io.reactorraft.coordination.internal.serving.ClientSessions;
 import io.reactorraft.server.access.Caller;
 import io.reactorraft.server.api.Problem;
 import io.reactorraft.server.api.ProblemType;

@@ -2,7 +2,7 @@ package io.reactorraft.server.rsocket;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
-import io.reactorraft.coordination.store.WatchEvent;
+import io.reactorraft.coordination.internal.store.WatchEvent;
 import io.reactorraft.server.access.Reach;
 import io.reactorraft.server.access.Role;
 import io.reactorraft.server.api.ConnectionLimit;

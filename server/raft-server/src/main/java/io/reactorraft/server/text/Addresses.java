@@ -1,6 +1,6 @@
 package io.reactorraft.server.text;
 
-import io.reactorraft.spi.HostPort;
+import io.reactorraft.spi.internal.HostPort;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 

@@ -1,6 +1,6 @@
 package io.reactorraft.server.text;
 
-import io.reactorraft.coordination.store.Transactions;
+import io.reactorraft.coordination.internal.store.Transactions;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.time.format.DateTimeParseException;

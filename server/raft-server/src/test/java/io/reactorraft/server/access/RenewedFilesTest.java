@@ -3,7 +3,7 @@ package io.reactorraft.server.access;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.handler.ssl.SslContext;
-import io.reactorraft.rsocket.Reloaded;
+import io.reactorraft.rsocket.internal.tls.Reloaded;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;

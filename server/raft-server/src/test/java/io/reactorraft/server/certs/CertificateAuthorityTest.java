@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.reactorraft.rsocket.CertificateNames;
-import io.reactorraft.rsocket.Credentials;
+import io.reactorraft.rsocket.internal.tls.CertificateNames;
+import io.reactorraft.rsocket.internal.tls.Credentials;
 import io.reactorraft.server.certs.CertificateAuthority.Issued;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

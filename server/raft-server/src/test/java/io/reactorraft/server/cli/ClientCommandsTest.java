@@ -7,7 +7,7 @@ import io.reactorraft.RaftVersion;
 import io.reactorraft.server.cli.console.ExitCode;
 import io.reactorraft.server.member.FakeServers;
 import io.reactorraft.server.member.Server;
-import io.reactorraft.testkit.FreePorts;
+import io.reactorraft.testkit.internal.fixtures.FreePorts;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;

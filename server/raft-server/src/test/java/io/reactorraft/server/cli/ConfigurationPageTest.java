@@ -3,9 +3,9 @@ package io.reactorraft.server.cli;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.reactorraft.coordination.store.StoreSettings;
-import io.reactorraft.coordination.store.proto.Settings;
-import io.reactorraft.coordination.store.proto.SettingsChange;
+import io.reactorraft.coordination.internal.store.StoreSettings;
+import io.reactorraft.coordination.internal.store.proto.Settings;
+import io.reactorraft.coordination.internal.store.proto.SettingsChange;
 import io.reactorraft.server.cli.options.ClientOptions;
 import io.reactorraft.server.cli.options.LayeredDefaults;
 import io.reactorraft.server.cli.serve.ServeOptions;

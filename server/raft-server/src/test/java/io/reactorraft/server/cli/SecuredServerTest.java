@@ -13,7 +13,7 @@ import io.reactorraft.server.cli.options.ClientOptions;
 import io.reactorraft.server.cli.remote.Endpoints;
 import io.reactorraft.server.member.FakeServers;
 import io.reactorraft.server.member.Server;
-import io.reactorraft.spi.HostPort;
+import io.reactorraft.spi.internal.HostPort;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.URI;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.reactorraft.Committed;
-import io.reactorraft.coordination.store.Commands;
-import io.reactorraft.coordination.store.Key;
+import io.reactorraft.coordination.internal.store.Commands;
+import io.reactorraft.coordination.internal.store.Key;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;

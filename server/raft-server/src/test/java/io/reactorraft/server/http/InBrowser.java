@@ -6,7 +6,7 @@ import io.reactorraft.Member;
 import io.reactorraft.server.access.SecurityFiles;
 import io.reactorraft.server.member.Server;
 import io.reactorraft.server.member.ServerConfig;
-import io.reactorraft.spi.HostPort;
+import io.reactorraft.spi.internal.HostPort;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.Consistency;
 import io.reactorraft.RaftException;
-import io.reactorraft.coordination.store.Commands;
-import io.reactorraft.coordination.store.Key;
+import io.reactorraft.coordination.internal.store.Commands;
+import io.reactorraft.coordination.internal.store.Key;
 import io.reactorraft.server.http.HttpFixture.Response;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.reactorraft.coordination.serving.ClientSessions;
+import io.reactorraft.coordination.internal.serving.ClientSessions;
 import io.reactorraft.server.http.HttpFixture.Response;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -12,7 +12,7 @@ import io.reactorraft.Role;
 import io.reactorraft.harness.FullCampaign;
 import io.reactorraft.server.access.SecurityFiles;
 import io.reactorraft.server.member.Server;
-import io.reactorraft.testkit.FreePorts;
+import io.reactorraft.testkit.internal.fixtures.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

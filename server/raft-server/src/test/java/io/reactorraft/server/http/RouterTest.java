@@ -9,7 +9,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-import io.reactorraft.coordination.store.ClientBytes;
+import io.reactorraft.coordination.internal.store.ClientBytes;
 import io.reactorraft.server.api.ConnectionLimit;
 import io.reactorraft.server.http.HttpFixture.Response;
 import java.io.BufferedReader;

@@ -14,7 +14,7 @@ import io.reactorraft.server.access.PortAccess;
 import io.reactorraft.server.access.SecurityFiles;
 import io.reactorraft.server.http.HttpFixture.Response;
 import io.reactorraft.server.rsocket.RSocketApi;
-import io.reactorraft.spi.HostPort;
+import io.reactorraft.spi.internal.HostPort;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.reactorraft.RaftException;
-import io.reactorraft.coordination.store.Commands;
-import io.reactorraft.coordination.store.Watches;
+import io.reactorraft.coordination.internal.store.Commands;
+import io.reactorraft.coordination.internal.store.Watches;
 import io.reactorraft.server.api.Problem;
 import io.reactorraft.server.http.HttpFixture.Response;
 import java.nio.charset.StandardCharsets;

@@ -2,7 +2,7 @@ package io.reactorraft.server.member;
 
 import io.reactorraft.Member;
 import io.reactorraft.server.access.SecurityFiles;
-import io.reactorraft.spi.HostPort;
+import io.reactorraft.spi.internal.HostPort;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.reactorraft.server.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.reactorraft.coordination.store.proto.Settings;
+import io.reactorraft.coordination.internal.store.proto.Settings;
 import io.reactorraft.server.text.Sizes;
 import java.util.ArrayList;
 import java.util.List;

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.reactorraft.RaftException;
-import io.reactorraft.coordination.store.ClientBytes;
-import io.reactorraft.coordination.store.KeyValueStore;
-import io.reactorraft.coordination.store.Watches;
+import io.reactorraft.coordination.internal.store.ClientBytes;
+import io.reactorraft.coordination.internal.store.KeyValueStore;
+import io.reactorraft.coordination.internal.store.Watches;
 import io.reactorraft.server.api.Problem;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;

@@ -14,6 +14,9 @@ import io.netty.buffer.CompositeByteBuf;
 import io.netty.buffer.Unpooled;
 import io.reactorraft.Consistency;
 import io.reactorraft.RaftException;
+import io.reactorraft.coordination.internal.serving.ClientSessions;
+import io.reactorraft.coordination.internal.store.KeyValueStore;
+import io.reactorraft.coordination.internal.store.Watches;
 import io.reactorraft.coordination.proto.Acquire;
 import io.reactorraft.coordination.proto.Answer;
 import io.reactorraft.coordination.proto.Batch;
@@ -38,16 +41,13 @@ import io.reactorraft.coordination.proto.Release;
 import io.reactorraft.coordination.proto.Result;
 import io.reactorraft.coordination.proto.Result.Outcome;
 import io.reactorraft.coordination.proto.SessionNews;
-import io.reactorraft.coordination.serving.ClientSessions;
-import io.reactorraft.coordination.store.KeyValueStore;
-import io.reactorraft.coordination.store.Watches;
 import io.reactorraft.server.access.Access;
 import io.reactorraft.server.access.SecurityFiles;
 import io.reactorraft.server.api.Replica;
 import io.reactorraft.server.api.RequestGate;
 import io.reactorraft.server.member.FakeNode;
 import io.reactorraft.server.metrics.ServerMetrics;
-import io.reactorraft.spi.HostPort;
+import io.reactorraft.spi.internal.HostPort;
 import io.rsocket.Payload;
 import io.rsocket.RSocket;
 import io.rsocket.core.RSocketConnector;
@@ -288,14 +288,6 @@ class CoordinationRoutesTest {
         refused(() -> open("alice", ALICE), "refused");
         node.failing(new RaftException.OutcomeUnknown("leadership was lost"));
         assertThatThrownBy(() -> open("alice", ALICE)).isInstanceOf(ApplicationErrorException.class);
-    }
-
-    @Test
-    void anEarlierMemberIsNamed() {
-        node.rules(1, "n2");
-        node.hearOtherMember();
-        refused(() -> open("alice", ALICE), "upgrade-needed");
-        assertThatThrownBy(() -> follow(HOLDER).blockFirst(SOON)).hasMessageContaining("earlier release: n2");
     }
 
     @Test

@@ -11,8 +11,8 @@ import io.netty.buffer.CompositeByteBuf;
 import io.netty.buffer.Unpooled;
 import io.reactorraft.RaftException;
 import io.reactorraft.Role;
-import io.reactorraft.coordination.store.KeyValueStore;
-import io.reactorraft.coordination.store.Watches;
+import io.reactorraft.coordination.internal.store.KeyValueStore;
+import io.reactorraft.coordination.internal.store.Watches;
 import io.reactorraft.server.access.Access;
 import io.reactorraft.server.access.PortAccess;
 import io.reactorraft.server.access.SecurityFiles;
@@ -22,7 +22,7 @@ import io.reactorraft.server.api.Replica;
 import io.reactorraft.server.api.RequestGate;
 import io.reactorraft.server.member.FakeNode;
 import io.reactorraft.server.metrics.ServerMetrics;
-import io.reactorraft.spi.HostPort;
+import io.reactorraft.spi.internal.HostPort;
 import io.rsocket.Payload;
 import io.rsocket.RSocket;
 import io.rsocket.core.RSocketConnector;
@@ -173,17 +173,12 @@ class RSocketApiTest {
                 "writer.close | {\"writer\":1} | not-ready",
                 "kv.delete | {\"key\":\"a\",\"writer\":1,\"number\":1} | not-ready"
             })
-    void nothingOfWritersReachesTheLogWhileAMemberDoesNotKnowThem(String route, String data, String whileSilent) {
+    void nothingOfWritersReachesTheLogBeforeAllMembersHaveAnswered(String route, String data, String whileSilent) {
         node.rules(1, "n2");
         StepVerifier.create(client.requestResponse(payload(route, data)))
                 .expectErrorSatisfies(error -> assertThat(error).hasMessageContainingAll(whileSilent, "n2"))
                 .verify(SOON);
-        node.hearOtherMember();
-        StepVerifier.create(client.requestResponse(payload(route, data)))
-                .expectErrorSatisfies(error -> assertThat(error)
-                        .isInstanceOf(RejectedException.class)
-                        .hasMessageContainingAll("upgrade-needed", "n2"))
-                .verify(SOON);
+
         assertThat(ask("kv.put", "{\"key\":\"a\",\"value\":\"MQ==\"}")
                         .path("index")
                         .asInt())

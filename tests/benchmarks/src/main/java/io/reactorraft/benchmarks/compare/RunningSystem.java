@@ -12,7 +12,7 @@ import io.reactorraft.benchmarks.processes.LogTail;
 import io.reactorraft.benchmarks.processes.NodeProcess;
 import io.reactorraft.benchmarks.processes.RunDirectory;
 import io.reactorraft.benchmarks.processes.RunScope;
-import io.reactorraft.testkit.FreePorts;
+import io.reactorraft.testkit.internal.fixtures.FreePorts;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

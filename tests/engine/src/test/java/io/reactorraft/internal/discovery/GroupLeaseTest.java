@@ -9,7 +9,7 @@ import io.reactorraft.internal.discovery.Deployment.Pod;
 import io.reactorraft.internal.discovery.record.RecordSearch;
 import io.reactorraft.internal.discovery.record.RecordWatch;
 import io.reactorraft.internal.groupstore.LeaseTimes;
-import io.reactorraft.testkit.InMemoryGroupStore;
+import io.reactorraft.testkit.internal.memory.InMemoryGroupStore;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;

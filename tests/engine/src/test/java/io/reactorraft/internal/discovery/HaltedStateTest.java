@@ -8,7 +8,7 @@ import io.reactorraft.GroupBegan;
 import io.reactorraft.LogLines;
 import io.reactorraft.internal.apply.HaltedState;
 import io.reactorraft.internal.discovery.Deployment.Pod;
-import io.reactorraft.testkit.InMemoryGroupStore;
+import io.reactorraft.testkit.internal.memory.InMemoryGroupStore;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;

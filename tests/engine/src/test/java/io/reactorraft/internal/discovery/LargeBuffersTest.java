@@ -3,7 +3,7 @@ package io.reactorraft.internal.discovery;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.internal.discovery.Deployment.Pod;
-import io.reactorraft.testkit.InMemoryGroupStore;
+import io.reactorraft.testkit.internal.memory.InMemoryGroupStore;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -6,7 +6,7 @@ import io.reactorraft.internal.discovery.Deployment.Pod;
 import io.reactorraft.internal.groupstore.LeaseTimes;
 import io.reactorraft.proto.WholeVoters;
 import io.reactorraft.spi.GroupStore;
-import io.reactorraft.testkit.InMemoryGroupStore;
+import io.reactorraft.testkit.internal.memory.InMemoryGroupStore;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;

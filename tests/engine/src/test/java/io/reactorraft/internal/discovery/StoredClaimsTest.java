@@ -12,7 +12,7 @@ import io.reactorraft.StateMachine;
 import io.reactorraft.harness.FullCampaign;
 import io.reactorraft.internal.discovery.Deployment.Pod;
 import io.reactorraft.spi.GroupStore;
-import io.reactorraft.testkit.InMemoryGroupStore;
+import io.reactorraft.testkit.internal.memory.InMemoryGroupStore;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;

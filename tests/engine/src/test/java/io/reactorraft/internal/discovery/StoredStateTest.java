@@ -6,7 +6,7 @@ import io.reactorraft.Alarm;
 import io.reactorraft.GroupBegan;
 import io.reactorraft.internal.discovery.Deployment.Pod;
 import io.reactorraft.spi.GroupStore;
-import io.reactorraft.testkit.InMemoryGroupStore;
+import io.reactorraft.testkit.internal.memory.InMemoryGroupStore;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;

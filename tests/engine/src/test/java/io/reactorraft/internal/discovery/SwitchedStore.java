@@ -3,7 +3,7 @@ package io.reactorraft.internal.discovery;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.reactorraft.proto.GroupRecord;
 import io.reactorraft.spi.GroupStore;
-import io.reactorraft.testkit.InMemoryGroupStore;
+import io.reactorraft.testkit.internal.memory.InMemoryGroupStore;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;

@@ -10,7 +10,7 @@ import io.reactorraft.internal.discovery.Deployment.Pod;
 import io.reactorraft.internal.discovery.record.DueVote;
 import io.reactorraft.internal.leadership.TieBreaker;
 import io.reactorraft.spi.GroupStore;
-import io.reactorraft.testkit.InMemoryGroupStore;
+import io.reactorraft.testkit.internal.memory.InMemoryGroupStore;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -11,7 +11,7 @@ import io.reactorraft.internal.room.HostRoom;
 import io.reactorraft.internal.sleep.HostHeartbeat;
 import io.reactorraft.internal.state.Machines;
 import io.reactorraft.internal.threads.NodeThreads;
-import io.reactorraft.testkit.SimulatedProcess;
+import io.reactorraft.testkit.internal.processes.SimulatedProcess;
 import java.util.List;
 import reactor.core.scheduler.Scheduler;
 

@@ -1,8 +1,8 @@
 package io.reactorraft.simulation.deployment;
 
 import io.reactorraft.Alarm;
-import io.reactorraft.testkit.SimulatedWorld;
 import io.reactorraft.testkit.SimulationReport;
+import io.reactorraft.testkit.internal.processes.SimulatedWorld;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

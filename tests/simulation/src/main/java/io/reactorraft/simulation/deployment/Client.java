@@ -4,7 +4,7 @@ import io.reactorraft.Applied;
 import io.reactorraft.Consistency;
 import io.reactorraft.RaftException;
 import io.reactorraft.Session;
-import io.reactorraft.testkit.SimulatedWorld;
+import io.reactorraft.testkit.internal.processes.SimulatedWorld;
 import java.util.List;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;

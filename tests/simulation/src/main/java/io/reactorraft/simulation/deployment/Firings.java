@@ -9,7 +9,7 @@ import io.reactorraft.coordination.JobEvent;
 import io.reactorraft.coordination.JobStatus;
 import io.reactorraft.coordination.Schedule;
 import io.reactorraft.coordination.proto.RunOutcome;
-import io.reactorraft.testkit.SimulatedWorld;
+import io.reactorraft.testkit.internal.processes.SimulatedWorld;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;

@@ -2,7 +2,7 @@ package io.reactorraft.simulation.deployment;
 
 import io.reactorraft.GroupBegan;
 import io.reactorraft.Leadership;
-import io.reactorraft.testkit.SimulatedWorld;
+import io.reactorraft.testkit.internal.processes.SimulatedWorld;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;

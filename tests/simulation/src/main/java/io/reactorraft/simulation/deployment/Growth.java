@@ -3,7 +3,7 @@ package io.reactorraft.simulation.deployment;
 import io.reactorraft.RaftConfig;
 import io.reactorraft.spi.Metric;
 import io.reactorraft.spi.RaftMetrics;
-import io.reactorraft.testkit.SimulatedWorld;
+import io.reactorraft.testkit.internal.processes.SimulatedWorld;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;

@@ -1,7 +1,7 @@
 package io.reactorraft.simulation.deployment;
 
 import io.reactorraft.coordination.Grant;
-import io.reactorraft.testkit.SimulatedWorld;
+import io.reactorraft.testkit.internal.processes.SimulatedWorld;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -3,7 +3,7 @@ package io.reactorraft.simulation.deployment;
 import io.reactorraft.RaftException;
 import io.reactorraft.coordination.Coordination;
 import io.reactorraft.coordination.Grant;
-import io.reactorraft.testkit.SimulatedProcess;
+import io.reactorraft.testkit.internal.processes.SimulatedProcess;
 import reactor.core.publisher.Mono;
 
 /** What the application on an instance does with the coordination: one job that never ends, and one that takes a lock again and again. */

@@ -5,7 +5,7 @@ import io.reactorraft.Committed;
 import io.reactorraft.RaftException;
 import io.reactorraft.StateMachine;
 import io.reactorraft.evolution.HashedState;
-import io.reactorraft.testkit.SimulatedProcess;
+import io.reactorraft.testkit.internal.processes.SimulatedProcess;
 import java.nio.ByteBuffer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;

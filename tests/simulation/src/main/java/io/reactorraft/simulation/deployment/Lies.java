@@ -1,7 +1,7 @@
 package io.reactorraft.simulation.deployment;
 
 import io.reactorraft.GroupBegan;
-import io.reactorraft.testkit.SimulatedWorld;
+import io.reactorraft.testkit.internal.processes.SimulatedWorld;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;

@@ -1,6 +1,6 @@
 package io.reactorraft.simulation.deployment;
 
-import io.reactorraft.testkit.SimulatedWorld;
+import io.reactorraft.testkit.internal.processes.SimulatedWorld;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;

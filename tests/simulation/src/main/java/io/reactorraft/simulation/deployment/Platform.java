@@ -1,7 +1,7 @@
 package io.reactorraft.simulation.deployment;
 
 import io.reactorraft.Discovery;
-import io.reactorraft.testkit.SimulatedProcess;
+import io.reactorraft.testkit.internal.processes.SimulatedProcess;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 

@@ -1,7 +1,7 @@
 package io.reactorraft.simulation.deployment;
 
 import io.reactorraft.DiscoveryStatus.Phase;
-import io.reactorraft.testkit.SimulatedWorld;
+import io.reactorraft.testkit.internal.processes.SimulatedWorld;
 import java.util.List;
 
 /** Beginnings in which only one rule of the bootstrap keeps two groups apart. Chance alone seldom gets there. */

@@ -3,7 +3,7 @@ package io.reactorraft.simulation.deployment;
 import io.reactorraft.Alarm;
 import io.reactorraft.Consistency;
 import io.reactorraft.Member;
-import io.reactorraft.testkit.SimulatedWorld;
+import io.reactorraft.testkit.internal.processes.SimulatedWorld;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

@@ -1,7 +1,7 @@
 package io.reactorraft.simulation.deployment;
 
 import io.reactorraft.RaftConfig;
-import io.reactorraft.testkit.SimulatedWorld;
+import io.reactorraft.testkit.internal.processes.SimulatedWorld;
 import java.time.Duration;
 import java.util.List;
 

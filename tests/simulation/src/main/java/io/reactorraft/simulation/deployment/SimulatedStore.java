@@ -1,8 +1,8 @@
 package io.reactorraft.simulation.deployment;
 
 import io.reactorraft.spi.GroupStore;
-import io.reactorraft.testkit.SimulatedProcess;
-import io.reactorraft.testkit.SimulatedWorld;
+import io.reactorraft.testkit.internal.processes.SimulatedProcess;
+import io.reactorraft.testkit.internal.processes.SimulatedWorld;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

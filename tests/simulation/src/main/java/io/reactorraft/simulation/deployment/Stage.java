@@ -1,7 +1,7 @@
 package io.reactorraft.simulation.deployment;
 
-import io.reactorraft.testkit.SimulatedProcess;
-import io.reactorraft.testkit.SimulatedWorld;
+import io.reactorraft.testkit.internal.processes.SimulatedProcess;
+import io.reactorraft.testkit.internal.processes.SimulatedWorld;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashSet;

@@ -4,7 +4,7 @@ import io.reactorraft.Alarm;
 import io.reactorraft.Discovery;
 import io.reactorraft.spi.GroupStore;
 import io.reactorraft.spi.RaftMetrics;
-import io.reactorraft.testkit.SimulatedProcess;
+import io.reactorraft.testkit.internal.processes.SimulatedProcess;
 import java.util.Map;
 import java.util.Objects;
 

@@ -1,8 +1,8 @@
 package io.reactorraft.simulation.deployment;
 
 import io.reactorraft.Discovery;
-import io.reactorraft.testkit.SimulatedProcess;
-import io.reactorraft.testkit.SimulatedWorld;
+import io.reactorraft.testkit.internal.processes.SimulatedProcess;
+import io.reactorraft.testkit.internal.processes.SimulatedWorld;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;

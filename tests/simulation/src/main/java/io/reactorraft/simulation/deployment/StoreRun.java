@@ -1,7 +1,7 @@
 package io.reactorraft.simulation.deployment;
 
-import io.reactorraft.testkit.SimulatedWorld;
 import io.reactorraft.testkit.SimulationReport;
+import io.reactorraft.testkit.internal.processes.SimulatedWorld;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;

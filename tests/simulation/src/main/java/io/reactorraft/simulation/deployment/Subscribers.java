@@ -4,7 +4,7 @@ import io.reactorraft.Committed;
 import io.reactorraft.RaftException;
 import io.reactorraft.stream.GapException;
 import io.reactorraft.stream.Position;
-import io.reactorraft.testkit.SimulatedWorld;
+import io.reactorraft.testkit.internal.processes.SimulatedWorld;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

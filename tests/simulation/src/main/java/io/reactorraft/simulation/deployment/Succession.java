@@ -3,7 +3,7 @@ package io.reactorraft.simulation.deployment;
 import io.reactorraft.Leadership;
 import io.reactorraft.proto.GroupOrigin;
 import io.reactorraft.proto.GroupRecord;
-import io.reactorraft.testkit.SimulatedWorld;
+import io.reactorraft.testkit.internal.processes.SimulatedWorld;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

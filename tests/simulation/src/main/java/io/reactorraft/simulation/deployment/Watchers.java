@@ -1,7 +1,7 @@
 package io.reactorraft.simulation.deployment;
 
 import io.reactorraft.RaftException;
-import io.reactorraft.testkit.SimulatedWorld;
+import io.reactorraft.testkit.internal.processes.SimulatedWorld;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;

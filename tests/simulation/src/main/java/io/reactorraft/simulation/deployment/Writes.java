@@ -3,7 +3,7 @@ package io.reactorraft.simulation.deployment;
 import io.reactorraft.Applied;
 import io.reactorraft.Committed;
 import io.reactorraft.GroupBegan;
-import io.reactorraft.testkit.SimulatedWorld;
+import io.reactorraft.testkit.internal.processes.SimulatedWorld;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

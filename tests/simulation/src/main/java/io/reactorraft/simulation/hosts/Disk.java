@@ -2,7 +2,7 @@ package io.reactorraft.simulation.hosts;
 
 import io.reactorraft.proto.Entry;
 import io.reactorraft.proto.SnapshotMetadata;
-import io.reactorraft.testkit.InMemoryDisk;
+import io.reactorraft.testkit.internal.memory.InMemoryDisk;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -3,7 +3,7 @@ package io.reactorraft.simulation.hosts;
 import io.reactorraft.Applied;
 import io.reactorraft.Membership;
 import io.reactorraft.proto.Message;
-import io.reactorraft.testkit.SimulatedWorld;
+import io.reactorraft.testkit.internal.processes.SimulatedWorld;
 import java.nio.ByteBuffer;
 import java.util.Comparator;
 import java.util.HashMap;

@@ -9,7 +9,7 @@ import io.reactorraft.internal.state.Machines;
 import io.reactorraft.internal.threads.NodeThreads;
 import io.reactorraft.spi.RaftMetrics;
 import io.reactorraft.spi.Tracing;
-import io.reactorraft.testkit.SimulatedProcess;
+import io.reactorraft.testkit.internal.processes.SimulatedProcess;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashSet;

@@ -1,8 +1,8 @@
 package io.reactorraft.simulation.hosts;
 
 import io.reactorraft.simulation.replicas.Goal;
-import io.reactorraft.testkit.SimulatedWorld;
 import io.reactorraft.testkit.SimulationReport;
+import io.reactorraft.testkit.internal.processes.SimulatedWorld;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

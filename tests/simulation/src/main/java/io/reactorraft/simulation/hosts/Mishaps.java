@@ -1,6 +1,6 @@
 package io.reactorraft.simulation.hosts;
 
-import io.reactorraft.testkit.SimulatedWorld;
+import io.reactorraft.testkit.internal.processes.SimulatedWorld;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumMap;

@@ -2,7 +2,7 @@ package io.reactorraft.simulation.hosts;
 
 import io.reactorraft.RaftNode;
 import io.reactorraft.RaftStatus;
-import io.reactorraft.testkit.SimulatedProcess;
+import io.reactorraft.testkit.internal.processes.SimulatedProcess;
 import java.nio.ByteBuffer;
 import java.util.function.Function;
 

@@ -2,7 +2,7 @@ package io.reactorraft.simulation.hosts;
 
 import io.reactorraft.proto.SnapshotMetadata;
 import io.reactorraft.spi.Transport;
-import io.reactorraft.testkit.SimulatedProcess;
+import io.reactorraft.testkit.internal.processes.SimulatedProcess;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Objects;

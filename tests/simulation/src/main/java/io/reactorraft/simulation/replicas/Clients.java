@@ -4,7 +4,7 @@ import io.reactorraft.Applied;
 import io.reactorraft.Consistency;
 import io.reactorraft.RaftException;
 import io.reactorraft.RaftNode;
-import io.reactorraft.testkit.SimulatedWorld;
+import io.reactorraft.testkit.internal.processes.SimulatedWorld;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;

@@ -6,7 +6,7 @@ import io.reactorraft.Committed;
 import io.reactorraft.DiskStateMachine;
 import io.reactorraft.proto.SnapshotMetadata;
 import io.reactorraft.proto.StoreNote;
-import io.reactorraft.testkit.SimulatedWorld;
+import io.reactorraft.testkit.internal.processes.SimulatedWorld;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;

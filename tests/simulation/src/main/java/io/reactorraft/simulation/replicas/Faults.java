@@ -1,7 +1,7 @@
 package io.reactorraft.simulation.replicas;
 
-import io.reactorraft.testkit.SimulatedHost.SnapshotFault;
-import io.reactorraft.testkit.SimulatedWorld;
+import io.reactorraft.testkit.internal.processes.SimulatedHost.SnapshotFault;
+import io.reactorraft.testkit.internal.processes.SimulatedWorld;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;

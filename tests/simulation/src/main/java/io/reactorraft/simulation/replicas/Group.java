@@ -3,7 +3,7 @@ package io.reactorraft.simulation.replicas;
 import io.reactorraft.Member;
 import io.reactorraft.RaftConfig;
 import io.reactorraft.proto.Entry;
-import io.reactorraft.testkit.SimulatedWorld;
+import io.reactorraft.testkit.internal.processes.SimulatedWorld;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;

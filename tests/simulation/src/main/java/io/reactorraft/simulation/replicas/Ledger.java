@@ -5,7 +5,7 @@ import io.reactorraft.Committed;
 import io.reactorraft.RaftException;
 import io.reactorraft.StateMachine;
 import io.reactorraft.evolution.HashedState;
-import io.reactorraft.testkit.SimulatedWorld;
+import io.reactorraft.testkit.internal.processes.SimulatedWorld;
 import java.nio.ByteBuffer;
 import java.util.List;
 import reactor.core.publisher.Flux;

@@ -3,7 +3,7 @@ package io.reactorraft.simulation.replicas;
 import io.reactorraft.Committed;
 import io.reactorraft.RaftException;
 import io.reactorraft.stream.GapException;
-import io.reactorraft.testkit.SimulatedWorld;
+import io.reactorraft.testkit.internal.processes.SimulatedWorld;
 import java.util.function.Consumer;
 import org.reactivestreams.Subscription;
 import reactor.core.publisher.BaseSubscriber;

@@ -1,7 +1,7 @@
 package io.reactorraft.simulation.replicas;
 
 import io.reactorraft.Alarm;
-import io.reactorraft.testkit.SimulatedWorld;
+import io.reactorraft.testkit.internal.processes.SimulatedWorld;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -2,7 +2,7 @@ package io.reactorraft.simulation.replicas;
 
 import io.reactorraft.Applied;
 import io.reactorraft.Committed;
-import io.reactorraft.testkit.SimulatedWorld;
+import io.reactorraft.testkit.internal.processes.SimulatedWorld;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;

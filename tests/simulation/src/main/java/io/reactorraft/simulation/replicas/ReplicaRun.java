@@ -1,7 +1,7 @@
 package io.reactorraft.simulation.replicas;
 
-import io.reactorraft.testkit.SimulatedWorld;
 import io.reactorraft.testkit.SimulationReport;
+import io.reactorraft.testkit.internal.processes.SimulatedWorld;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;

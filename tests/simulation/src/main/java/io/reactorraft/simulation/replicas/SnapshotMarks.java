@@ -2,8 +2,8 @@ package io.reactorraft.simulation.replicas;
 
 import com.google.protobuf.ByteString;
 import io.reactorraft.proto.SnapshotMetadata;
-import io.reactorraft.testkit.SimulatedHost.SnapshotStep;
-import io.reactorraft.testkit.SimulatedWorld;
+import io.reactorraft.testkit.internal.processes.SimulatedHost.SnapshotStep;
+import io.reactorraft.testkit.internal.processes.SimulatedWorld;
 import java.util.function.Consumer;
 
 /** Follows the snapshots of one process, in a run with stores on disk. It judges each mark, and passes the traps between the steps. */

@@ -1,6 +1,6 @@
 package io.reactorraft.simulation.replicas;
 
-import io.reactorraft.testkit.SimulatedWorld;
+import io.reactorraft.testkit.internal.processes.SimulatedWorld;
 import java.util.List;
 
 /** What a store on disk is for, checked once the faults have ended: no copy of the state stays, and a restart applies nothing again. */

@@ -1,6 +1,6 @@
 package io.reactorraft.simulation.replicas;
 
-import io.reactorraft.testkit.SimulatedWorld;
+import io.reactorraft.testkit.internal.processes.SimulatedWorld;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.EnumSet;

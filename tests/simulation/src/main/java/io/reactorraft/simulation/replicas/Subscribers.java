@@ -3,7 +3,7 @@ package io.reactorraft.simulation.replicas;
 import io.reactorraft.RaftException;
 import io.reactorraft.stream.GapException;
 import io.reactorraft.stream.Positioned;
-import io.reactorraft.testkit.SimulatedWorld;
+import io.reactorraft.testkit.internal.processes.SimulatedWorld;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

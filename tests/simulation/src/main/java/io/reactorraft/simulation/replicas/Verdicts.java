@@ -5,7 +5,7 @@ import io.reactorraft.Leadership;
 import io.reactorraft.Role;
 import io.reactorraft.proto.Check;
 import io.reactorraft.proto.Entry;
-import io.reactorraft.testkit.SimulatedWorld;
+import io.reactorraft.testkit.internal.processes.SimulatedWorld;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

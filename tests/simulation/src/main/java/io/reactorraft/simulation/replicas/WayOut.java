@@ -2,7 +2,7 @@ package io.reactorraft.simulation.replicas;
 
 import io.reactorraft.Alarm;
 import io.reactorraft.RaftConfig;
-import io.reactorraft.testkit.SimulatedWorld;
+import io.reactorraft.testkit.internal.processes.SimulatedWorld;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;

@@ -2,8 +2,8 @@ package io.reactorraft.simulation.replicas;
 
 import io.reactorraft.Alarm;
 import io.reactorraft.Role;
-import io.reactorraft.testkit.SimulatedWorld;
 import io.reactorraft.testkit.SimulationReport;
+import io.reactorraft.testkit.internal.processes.SimulatedWorld;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.reactorraft.simulation.sleep;
 
-import io.reactorraft.testkit.SimulatedProcess;
+import io.reactorraft.testkit.internal.processes.SimulatedProcess;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;

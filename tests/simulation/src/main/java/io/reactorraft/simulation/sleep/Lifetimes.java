@@ -4,7 +4,7 @@ import io.reactorraft.Codec;
 import io.reactorraft.coordination.Coordination;
 import io.reactorraft.coordination.SharedMap;
 import io.reactorraft.coordination.VirtualCoordination;
-import io.reactorraft.testkit.SimulatedProcess;
+import io.reactorraft.testkit.internal.processes.SimulatedProcess;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

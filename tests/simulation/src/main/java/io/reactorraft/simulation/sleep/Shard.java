@@ -16,7 +16,7 @@ import io.reactorraft.internal.threads.NodeThreads;
 import io.reactorraft.spi.Metric;
 import io.reactorraft.spi.Tracing;
 import io.reactorraft.stream.Update;
-import io.reactorraft.testkit.SimulatedProcess;
+import io.reactorraft.testkit.internal.processes.SimulatedProcess;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashSet;
 import java.util.Map;

@@ -6,7 +6,7 @@ import io.reactorraft.Applied;
 import io.reactorraft.Committed;
 import io.reactorraft.GroupBegan;
 import io.reactorraft.GroupBegan.Origin;
-import io.reactorraft.testkit.SimulatedWorld;
+import io.reactorraft.testkit.internal.processes.SimulatedWorld;
 import java.time.Instant;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

@@ -2,8 +2,8 @@ package io.reactorraft.simulation.priority;
 
 import io.reactorraft.Member;
 import io.reactorraft.RaftConfig;
-import io.reactorraft.testkit.SimulatedWorld;
 import io.reactorraft.testkit.SimulationReport;
+import io.reactorraft.testkit.internal.processes.SimulatedWorld;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -7,7 +7,7 @@ import io.reactorraft.coordination.Coordination;
 import io.reactorraft.coordination.Job;
 import io.reactorraft.coordination.Schedule;
 import io.reactorraft.coordination.VirtualCoordination;
-import io.reactorraft.testkit.SimulatedWorld;
+import io.reactorraft.testkit.internal.processes.SimulatedWorld;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;

@@ -7,7 +7,7 @@ import io.reactorraft.Committed;
 import io.reactorraft.RaftException;
 import io.reactorraft.proto.Entry;
 import io.reactorraft.proto.Payload;
-import io.reactorraft.testkit.SimulatedWorld;
+import io.reactorraft.testkit.internal.processes.SimulatedWorld;
 import java.time.Instant;
 import java.util.Set;
 import java.util.function.Consumer;

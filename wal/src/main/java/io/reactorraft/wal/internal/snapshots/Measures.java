@@ -1,7 +1,7 @@
 package io.reactorraft.wal.internal.snapshots;
 
-import io.reactorraft.spi.RaftSchedulers;
 import io.reactorraft.spi.SnapshotStore.Space;
+import io.reactorraft.spi.internal.RaftSchedulers;
 import io.reactorraft.wal.internal.files.Disk;
 import java.io.IOException;
 import java.nio.file.FileVisitResult;

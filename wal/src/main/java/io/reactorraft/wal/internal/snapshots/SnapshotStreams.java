@@ -1,7 +1,7 @@
 package io.reactorraft.wal.internal.snapshots;
 
 import io.reactorraft.proto.SnapshotMetadata;
-import io.reactorraft.spi.RaftSchedulers;
+import io.reactorraft.spi.internal.RaftSchedulers;
 import io.reactorraft.wal.internal.files.Disk;
 import io.reactorraft.wal.internal.files.StoreThread;
 import io.reactorraft.wal.internal.snapshots.StreamPlaces.Turn;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.reactorraft.proto.SnapshotMetadata;
 import io.reactorraft.spi.LogStore.Owner;
-import io.reactorraft.testkit.InMemoryLogStore;
+import io.reactorraft.testkit.internal.memory.InMemoryLogStore;
 import io.reactorraft.wal.FileSnapshotStore;
 import io.reactorraft.wal.Logs;
 import java.io.IOException;

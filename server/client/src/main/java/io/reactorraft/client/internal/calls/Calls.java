@@ -6,7 +6,7 @@ import io.reactorraft.client.internal.connection.Connection;
 import io.reactorraft.client.internal.connection.Failure;
 import io.reactorraft.client.internal.connection.Network;
 import io.reactorraft.client.internal.servers.Connections;
-import io.reactorraft.rsocket.QuietLog;
+import io.reactorraft.rsocket.internal.network.QuietLog;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.Semaphore;

@@ -1,6 +1,6 @@
 package io.reactorraft.client.internal.connection;
 
-import io.reactorraft.rsocket.Reloaded;
+import io.reactorraft.rsocket.internal.tls.Reloaded;
 import java.io.IOException;
 import java.nio.charset.CharacterCodingException;
 import java.nio.file.AccessDeniedException;

@@ -1,10 +1,10 @@
 package io.reactorraft.client.internal.connection;
 
 import io.netty.util.NetUtil;
-import io.reactorraft.rsocket.DnsNameService;
-import io.reactorraft.spi.HostPort;
-import io.reactorraft.spi.NameService;
-import io.reactorraft.spi.RaftSchedulers;
+import io.reactorraft.rsocket.internal.network.DnsNameService;
+import io.reactorraft.spi.internal.HostPort;
+import io.reactorraft.spi.internal.NameService;
+import io.reactorraft.spi.internal.RaftSchedulers;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package io.reactorraft.client.internal.connection;
 
 import io.netty.handler.ssl.SslContext;
-import io.reactorraft.rsocket.Reloaded;
+import io.reactorraft.rsocket.internal.tls.Reloaded;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;

@@ -1,6 +1,6 @@
 package io.reactorraft.client.internal.connection;
 
-import io.reactorraft.spi.HostPort;
+import io.reactorraft.spi.internal.HostPort;
 import java.util.Collection;
 import java.util.List;
 import java.util.stream.Stream;

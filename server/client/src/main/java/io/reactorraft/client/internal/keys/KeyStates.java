@@ -5,7 +5,7 @@ import io.reactorraft.client.RevisionUnavailableException;
 import io.reactorraft.client.internal.calls.Calls;
 import io.reactorraft.client.internal.connection.Document;
 import io.reactorraft.coordination.ChangeCause;
-import io.reactorraft.coordination.backend.KeyState;
+import io.reactorraft.coordination.internal.backend.KeyState;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -4,7 +4,7 @@ import io.reactorraft.client.ClusterLeadership;
 import io.reactorraft.client.internal.connection.Connection;
 import io.reactorraft.client.internal.connection.Document;
 import io.reactorraft.client.internal.connection.Failure;
-import io.reactorraft.spi.HostPort;
+import io.reactorraft.spi.internal.HostPort;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;

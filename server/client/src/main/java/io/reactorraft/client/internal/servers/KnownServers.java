@@ -1,7 +1,7 @@
 package io.reactorraft.client.internal.servers;
 
 import io.reactorraft.client.internal.connection.Failure;
-import io.reactorraft.spi.HostPort;
+import io.reactorraft.spi.internal.HostPort;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;

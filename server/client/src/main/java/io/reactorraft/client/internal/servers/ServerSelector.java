@@ -3,7 +3,7 @@ package io.reactorraft.client.internal.servers;
 import io.reactorraft.client.internal.connection.Connection;
 import io.reactorraft.client.internal.connection.Failure;
 import io.reactorraft.client.internal.connection.Network;
-import io.reactorraft.spi.HostPort;
+import io.reactorraft.spi.internal.HostPort;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 package io.reactorraft.coordination.internal.job;
 
 import io.reactorraft.Consistency;
-import io.reactorraft.coordination.backend.Backend;
-import io.reactorraft.coordination.backend.Candidate;
+import io.reactorraft.coordination.internal.backend.Backend;
+import io.reactorraft.coordination.internal.backend.Candidate;
 import io.reactorraft.coordination.internal.lock.Leaderships;
 import io.reactorraft.coordination.internal.threads.Workers;
 import io.reactorraft.coordination.proto.Answer;

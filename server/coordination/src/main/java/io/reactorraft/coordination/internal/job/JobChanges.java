@@ -1,7 +1,7 @@
 package io.reactorraft.coordination.internal.job;
 
 import io.reactorraft.Consistency;
-import io.reactorraft.coordination.backend.Backend;
+import io.reactorraft.coordination.internal.backend.Backend;
 import io.reactorraft.coordination.internal.state.Listings;
 import io.reactorraft.coordination.internal.state.Queries;
 import io.reactorraft.coordination.proto.Answer;

@@ -1,7 +1,7 @@
 package io.reactorraft.coordination.internal.job;
 
 import io.reactorraft.RaftException;
-import io.reactorraft.coordination.backend.Backend;
+import io.reactorraft.coordination.internal.backend.Backend;
 import io.reactorraft.coordination.internal.state.JobRules;
 import io.reactorraft.coordination.internal.threads.Workers;
 import io.reactorraft.coordination.proto.JobCommand;

@@ -1,6 +1,6 @@
 package io.reactorraft.coordination.internal.job;
 
-import io.reactorraft.coordination.backend.Backend;
+import io.reactorraft.coordination.internal.backend.Backend;
 import io.reactorraft.coordination.internal.state.JobMemory;
 import io.reactorraft.coordination.internal.threads.Workers;
 import io.reactorraft.coordination.proto.JobCommand;

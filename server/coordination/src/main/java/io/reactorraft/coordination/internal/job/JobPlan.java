@@ -121,7 +121,7 @@ final class JobPlan {
             return command.setBegin(begin(JobBegin.Cause.REQUEST));
         }
         // The next firing is later than the schedule allows, so the job would be idle for too long. If no other time is
-        // wrong, a new definition corrects that without version 3 of the rules, which release 0.4 cannot follow.
+        // wrong, a new definition corrects that without version 3 of the rules.
         if (isAhead(known, now) && !hasFutureTimes(known, now)) {
             return command.setDefine(
                     define(Math.max(latestNext(known, now), Math.max(known.getSettled() + 1, known.getSince()))));

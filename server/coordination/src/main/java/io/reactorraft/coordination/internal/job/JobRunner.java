@@ -304,11 +304,7 @@ final class JobRunner {
         }
         sinceRulesRequest = JobClock.told(clock.workers(), 0);
         link.wantThirdRules();
-        if (rulesRequests == 0 && !plan.hasRetries()) {
-            LOG.warn(
-                    "A clock was ahead, so the job '{}' asks for version 3 of the coordination. Release 0.4 cannot follow it",
-                    link.id());
-        }
+
         if (++rulesRequests == RULES_REQUESTS_UNTIL_WARNING) {
             LOG.warn(
                     "The job '{}' needs version 3 of the coordination, to try a run again or to go on after a clock was ahead."

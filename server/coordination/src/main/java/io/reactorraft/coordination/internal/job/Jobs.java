@@ -2,7 +2,7 @@ package io.reactorraft.coordination.internal.job;
 
 import io.reactorraft.coordination.Firing;
 import io.reactorraft.coordination.JobEvent;
-import io.reactorraft.coordination.backend.Backend;
+import io.reactorraft.coordination.internal.backend.Backend;
 import io.reactorraft.coordination.internal.lock.Leaderships;
 import io.reactorraft.coordination.internal.session.LockOwner;
 import io.reactorraft.coordination.internal.threads.Workers;

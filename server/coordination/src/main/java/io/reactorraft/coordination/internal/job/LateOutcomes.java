@@ -37,7 +37,7 @@ final class LateOutcomes {
 
     /**
      * After this many refusals, which take 3 s, the job goes on without waiting for its outcome. If the version has not
-     * risen by then, a member runs an old release or does not answer.
+     * risen by then, a member does not answer.
      */
     static final int REFUSALS_OF_A_WAITING_JOB = 6;
 

@@ -4,7 +4,7 @@ import io.reactorraft.Consistency;
 import io.reactorraft.RaftException;
 import io.reactorraft.coordination.FencedLock;
 import io.reactorraft.coordination.Grant;
-import io.reactorraft.coordination.backend.Backend;
+import io.reactorraft.coordination.internal.backend.Backend;
 import io.reactorraft.coordination.internal.session.AcquireTimeout;
 import io.reactorraft.coordination.internal.session.LockOwner;
 import io.reactorraft.coordination.internal.session.LockRequest;

@@ -2,8 +2,8 @@ package io.reactorraft.coordination.internal.map;
 
 import com.google.protobuf.ByteString;
 import io.reactorraft.coordination.Entry;
-import io.reactorraft.coordination.store.SortedTree;
-import io.reactorraft.coordination.store.Versioned;
+import io.reactorraft.coordination.internal.store.SortedTree;
+import io.reactorraft.coordination.internal.store.Versioned;
 import java.util.AbstractMap;
 import java.util.AbstractSet;
 import java.util.Collections;

@@ -9,8 +9,8 @@ import io.reactorraft.coordination.OnDelete;
 import io.reactorraft.coordination.SharedMap;
 import io.reactorraft.coordination.Transaction;
 import io.reactorraft.coordination.TransactionResult;
-import io.reactorraft.coordination.backend.MapStore;
-import io.reactorraft.coordination.store.Versioned;
+import io.reactorraft.coordination.internal.backend.MapStore;
+import io.reactorraft.coordination.internal.store.Versioned;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -91,7 +91,7 @@ public final class LocalMap<V> implements SharedMap<V> {
                 });
     }
 
-    /** Only a key with a lifetime needs a transaction. All other updates work beside members of earlier releases. */
+    /** Only a key with a lifetime needs a transaction. All other updates work under every version of the rules. */
     private Mono<Long> replace(String key, @Nullable V value, MapStore.@Nullable Found before) {
         long revision = before == null ? 0 : before.value().revision();
         if (value == null || before == null || !before.hasLifetime()) {

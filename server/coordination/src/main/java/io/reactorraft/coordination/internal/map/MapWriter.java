@@ -1,14 +1,14 @@
 package io.reactorraft.coordination.internal.map;
 
 import io.reactorraft.RaftException;
-import io.reactorraft.coordination.backend.KeyState;
-import io.reactorraft.coordination.backend.KeyWriter;
-import io.reactorraft.coordination.backend.MapStore;
+import io.reactorraft.coordination.internal.backend.KeyState;
+import io.reactorraft.coordination.internal.backend.KeyWriter;
+import io.reactorraft.coordination.internal.backend.MapStore;
 import io.reactorraft.coordination.internal.rules.MapLimits;
-import io.reactorraft.coordination.store.Transactions;
-import io.reactorraft.coordination.store.proto.KeyTransaction;
-import io.reactorraft.coordination.store.proto.Result;
-import io.reactorraft.coordination.store.proto.Step;
+import io.reactorraft.coordination.internal.store.Transactions;
+import io.reactorraft.coordination.internal.store.proto.KeyTransaction;
+import io.reactorraft.coordination.internal.store.proto.Result;
+import io.reactorraft.coordination.internal.store.proto.Step;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 

@@ -34,7 +34,7 @@ public interface Group {
     /** As {@link io.reactorraft.SelfManagedGroup#onMembershipEnd}. A node with fixed members has one membership. */
     default void onMembershipEnd(Supplier<Mono<Void>> cancelWork) {}
 
-    /** As {@link io.reactorraft.coordination.backend.Backend#onlyGroupFor}. */
+    /** As {@link io.reactorraft.coordination.internal.backend.Backend#onlyGroupFor}. */
     default Optional<Duration> onlyGroupFor() {
         return Optional.empty();
     }
@@ -55,7 +55,7 @@ public interface Group {
         return Mono.just(Map.of());
     }
 
-    /** Whether members of release 0.3 can belong to this group, so that {@link RulesGate} must ask for the version of the rules. */
+    /** Whether this group can have data of release 0.3, so that {@link RulesGate} must ask for the version of the rules. */
     default boolean mayUseFirstRules() {
         return false;
     }

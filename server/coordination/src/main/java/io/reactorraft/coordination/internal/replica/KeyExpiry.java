@@ -1,8 +1,8 @@
 package io.reactorraft.coordination.internal.replica;
 
+import io.reactorraft.coordination.internal.store.KeyTable;
+import io.reactorraft.coordination.internal.store.Transactions;
 import io.reactorraft.coordination.internal.threads.Workers;
-import io.reactorraft.coordination.store.KeyTable;
-import io.reactorraft.coordination.store.Transactions;
 import java.time.Duration;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;

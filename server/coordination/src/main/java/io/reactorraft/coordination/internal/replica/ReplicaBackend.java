@@ -1,11 +1,12 @@
 package io.reactorraft.coordination.internal.replica;
 
 import io.reactorraft.Consistency;
-import io.reactorraft.coordination.backend.Backend;
-import io.reactorraft.coordination.backend.MapStore;
+import io.reactorraft.coordination.internal.backend.Backend;
+import io.reactorraft.coordination.internal.backend.MapStore;
 import io.reactorraft.coordination.internal.state.CoordinationState;
 import io.reactorraft.coordination.internal.state.Queries;
 import io.reactorraft.coordination.internal.state.StateListener;
+import io.reactorraft.coordination.internal.store.proto.Expire;
 import io.reactorraft.coordination.internal.threads.Workers;
 import io.reactorraft.coordination.proto.Answer;
 import io.reactorraft.coordination.proto.Command;
@@ -13,7 +14,6 @@ import io.reactorraft.coordination.proto.KeyCommand;
 import io.reactorraft.coordination.proto.Query;
 import io.reactorraft.coordination.proto.Result;
 import io.reactorraft.coordination.proto.SessionNews;
-import io.reactorraft.coordination.store.proto.Expire;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

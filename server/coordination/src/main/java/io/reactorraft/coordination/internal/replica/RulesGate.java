@@ -1,8 +1,6 @@
 package io.reactorraft.coordination.internal.replica;
 
-import io.reactorraft.Peer;
 import io.reactorraft.RaftException;
-import io.reactorraft.RaftStatus;
 import io.reactorraft.coordination.internal.rules.Rules;
 import io.reactorraft.coordination.internal.state.Commands;
 import io.reactorraft.coordination.internal.state.Results;
@@ -11,12 +9,9 @@ import io.reactorraft.coordination.proto.Command;
 import io.reactorraft.coordination.proto.KeyCommand;
 import io.reactorraft.coordination.proto.Result;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
@@ -24,12 +19,10 @@ import reactor.core.publisher.Sinks;
 import reactor.util.retry.Retry;
 
 /**
- * Keeps a command out of the log until the group uses the version of the {@link Rules} that the command needs, because a member of
- * an earlier release would halt at it. The leader activates a version once all members know it. The version never decreases.
- * Thread-safe.
+ * Keeps a command out of the log until the group uses the version of the {@link Rules} that the command needs. A group with older data
+ * opens at its old version, and the leader activates the latest one once all members have answered. Thread-safe.
  *
- * <p>An upgraded group activates version 5 only on request. The gate sends that request through the log, and only once all members
- * know the version. Otherwise a rejected transaction would prevent a rollback as soon as the last member is upgraded.
+ * <p>A leader of release 0.7 activates version 5 only on request, so the gate sends that request through the log.
  */
 public final class RulesGate {
     private static final Duration PAUSE = Duration.ofMillis(100);
@@ -38,7 +31,7 @@ public final class RulesGate {
     private static final int MAX_RETRIES = 20;
 
     private static final String NEED =
-            "transactions, keys that end by themselves and compaction need release 0.6 or later on all members. ";
+            "transactions, keys that end by themselves and compaction need version 5 of the coordination rules. ";
 
     private final Group group;
     private final Workers workers;
@@ -77,7 +70,7 @@ public final class RulesGate {
         return Mono.defer(() -> group.propose(Commands.keys(command))).filter(Result::hasKeys);
     }
 
-    /** Completes once version 5 is in effect, or fails with {@code Rejected} if a member is too old. Callers share one attempt. */
+    /** Completes once version 5 is in effect. Callers share one attempt. */
     Mono<Void> agree() {
         return Mono.defer(() -> {
             Sinks.Empty<Void> attempt = Sinks.empty();
@@ -113,42 +106,13 @@ public final class RulesGate {
     }
 
     private static void requireKnownToAll(Map<String, OptionalInt> versions) {
-        String earlier = members(versions, version -> version.orElse(Rules.FIFTH_VERSION) < Rules.FIFTH_VERSION);
-        if (!earlier.isEmpty()) {
-            throw new RaftException.Rejected(NEED + "These members run an earlier release: " + earlier);
-        }
-        String silent = members(versions, OptionalInt::isEmpty);
-        if (!silent.isEmpty()) {
-            throw notYet(NEED + "Their first use waits for these members, which have not answered: " + silent);
-        }
-    }
-
-    private static String members(Map<String, OptionalInt> versions, Predicate<OptionalInt> chosen) {
-        return versions.entrySet().stream()
-                .filter(member -> chosen.test(member.getValue()))
+        String silent = versions.entrySet().stream()
+                .filter(member -> member.getValue().orElse(0) < Rules.FIFTH_VERSION)
                 .map(Map.Entry::getKey)
                 .collect(Collectors.joining(", "));
-    }
-
-    /** See {@code ServedState.requireSecondVersion}. */
-    public static void requireSecondVersion(
-            RaftStatus.Part part, List<Peer> peers, String what, Function<String, RuntimeException> ifSilent) {
-        if (Rules.of(part.version()) != Rules.FIRST) {
-            return;
+        if (!silent.isEmpty()) {
+            throw notYet(NEED + "The group waits for these members, which have not answered: " + silent);
         }
-        if (part.heldUpBy().isEmpty()) {
-            throw notYet("the members are about to agree on " + what);
-        }
-        String need = what + " need this release of raft-server on all members. These members ";
-        String earlier = peers.stream()
-                .filter(peer -> peer.standing() != null)
-                .filter(peer -> peer.contact() != null && peer.contact().reachable())
-                .map(peer -> peer.member().id())
-                .filter(part.heldUpBy()::contains)
-                .collect(Collectors.joining(", "));
-        throw earlier.isEmpty()
-                ? ifSilent.apply(need + "have not answered yet: " + String.join(", ", part.heldUpBy()))
-                : new RaftException.Rejected(need + "run an earlier release: " + earlier);
     }
 
     private static RaftException notAgreed() {

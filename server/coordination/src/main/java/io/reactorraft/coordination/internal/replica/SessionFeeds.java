@@ -35,7 +35,7 @@ final class SessionFeeds implements StateListener {
         this.workers = workers;
     }
 
-    /** As {@link io.reactorraft.coordination.backend.Backend#news}. */
+    /** As {@link io.reactorraft.coordination.internal.backend.Backend#news}. */
     Flux<SessionNews> of(long session) {
         return Flux.<SessionNews>create(sink -> {
                     // Subscribe first and read the state afterwards, so that no change falls between the two.

@@ -1,7 +1,7 @@
 package io.reactorraft.coordination.internal.session;
 
 import io.reactorraft.RaftException;
-import io.reactorraft.coordination.backend.Backend;
+import io.reactorraft.coordination.internal.backend.Backend;
 import io.reactorraft.coordination.internal.state.Batches;
 import io.reactorraft.coordination.internal.state.Results;
 import io.reactorraft.coordination.proto.Command;

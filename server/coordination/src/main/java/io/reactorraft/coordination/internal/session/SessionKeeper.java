@@ -2,7 +2,7 @@ package io.reactorraft.coordination.internal.session;
 
 import io.reactorraft.Consistency;
 import io.reactorraft.RaftException;
-import io.reactorraft.coordination.backend.Backend;
+import io.reactorraft.coordination.internal.backend.Backend;
 import io.reactorraft.coordination.internal.state.Commands;
 import io.reactorraft.coordination.internal.state.Queries;
 import io.reactorraft.coordination.internal.threads.Workers;

@@ -97,7 +97,7 @@ public final class Commands {
                 .build();
     }
 
-    /** Earlier releases take this command for a heartbeat of session 0, which changes nothing. */
+    /** Before version 5 of the rules, this command is only a heartbeat of session 0, which changes nothing. */
     public static Command keys(KeyCommand.Builder command) {
         return beat(0).toBuilder().setKeys(command).build();
     }

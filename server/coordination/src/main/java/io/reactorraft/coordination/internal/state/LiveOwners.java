@@ -1,6 +1,6 @@
 package io.reactorraft.coordination.internal.state;
 
-import io.reactorraft.coordination.store.Owners;
+import io.reactorraft.coordination.internal.store.Owners;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 

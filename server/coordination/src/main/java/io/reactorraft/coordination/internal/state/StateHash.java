@@ -3,8 +3,8 @@ package io.reactorraft.coordination.internal.state;
 import com.google.protobuf.ByteString;
 import io.reactorraft.coordination.internal.state.LockTable.Holding;
 import io.reactorraft.coordination.internal.state.LockTable.Request;
+import io.reactorraft.coordination.internal.store.Digest;
 import io.reactorraft.coordination.proto.Kind;
-import io.reactorraft.coordination.store.Digest;
 import java.util.List;
 
 /**

@@ -1,7 +1,7 @@
 package io.reactorraft.coordination.internal.state;
 
-import io.reactorraft.coordination.store.Change;
-import io.reactorraft.coordination.store.SortedTree;
+import io.reactorraft.coordination.internal.store.Change;
+import io.reactorraft.coordination.internal.store.SortedTree;
 import java.util.List;
 
 /**

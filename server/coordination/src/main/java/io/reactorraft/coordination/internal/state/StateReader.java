@@ -2,11 +2,11 @@ package io.reactorraft.coordination.internal.state;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.reactorraft.coordination.internal.state.LockTable.Request;
+import io.reactorraft.coordination.internal.store.Versioned;
 import io.reactorraft.coordination.proto.SnapshotHeader;
 import io.reactorraft.coordination.proto.SnapshotPart;
 import io.reactorraft.coordination.proto.StoredHolding;
 import io.reactorraft.coordination.proto.StoredSession;
-import io.reactorraft.coordination.store.Versioned;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

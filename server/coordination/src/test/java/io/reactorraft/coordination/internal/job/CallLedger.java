@@ -1,7 +1,7 @@
 package io.reactorraft.coordination.internal.job;
 
 import io.reactorraft.coordination.JobTurn;
-import io.reactorraft.coordination.leadership.HeldLeadership;
+import io.reactorraft.coordination.internal.leadership.HeldLeadership;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;

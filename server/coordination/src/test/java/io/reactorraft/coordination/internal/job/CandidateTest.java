@@ -2,7 +2,7 @@ package io.reactorraft.coordination.internal.job;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.reactorraft.coordination.backend.Candidate;
+import io.reactorraft.coordination.internal.backend.Candidate;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

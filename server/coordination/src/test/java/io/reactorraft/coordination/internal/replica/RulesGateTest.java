@@ -10,11 +10,11 @@ import io.reactorraft.RaftException;
 import io.reactorraft.coordination.FollowingGroup;
 import io.reactorraft.coordination.VirtualGroup;
 import io.reactorraft.coordination.internal.state.CoordinationState;
+import io.reactorraft.coordination.internal.store.Transactions;
+import io.reactorraft.coordination.internal.store.proto.KeyTransaction;
 import io.reactorraft.coordination.proto.Command;
 import io.reactorraft.coordination.proto.KeyCommand;
 import io.reactorraft.coordination.proto.Result;
-import io.reactorraft.coordination.store.Transactions;
-import io.reactorraft.coordination.store.proto.KeyTransaction;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
@@ -66,18 +66,6 @@ class RulesGateTest {
 
         assertThat(version).isEqualTo(5);
         assertThat(state.entries().size()).isEqualTo(1);
-    }
-
-    @Test
-    void besideAnEarlierReleaseATransactionIsRejected() {
-        peers = Map.of("old", OptionalInt.of(3), "away", OptionalInt.empty());
-
-        assertThatThrownBy(() -> propose().getNow(null))
-                .cause()
-                .isInstanceOf(RaftException.Rejected.class)
-                .hasMessageEndingWith("an earlier release: old");
-
-        assertThat(state.hash()).isZero();
     }
 
     @Test

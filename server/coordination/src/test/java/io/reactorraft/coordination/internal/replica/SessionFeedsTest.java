@@ -1,7 +1,7 @@
 package io.reactorraft.coordination.internal.replica;
 
 import io.reactorraft.coordination.VirtualGroup;
-import io.reactorraft.coordination.backend.Backend;
+import io.reactorraft.coordination.internal.backend.Backend;
 import io.reactorraft.coordination.internal.rules.Limits;
 import io.reactorraft.coordination.internal.state.Commands;
 import io.reactorraft.coordination.internal.state.LockTable;

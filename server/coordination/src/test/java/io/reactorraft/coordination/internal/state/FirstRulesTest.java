@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.reactorraft.coordination.internal.store.Digest;
 import io.reactorraft.coordination.proto.SnapshotPart;
-import io.reactorraft.coordination.store.Digest;
 import java.nio.ByteBuffer;
 import org.junit.jupiter.api.Test;
 

@@ -2,8 +2,8 @@ package io.reactorraft.server.cli.keys;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
-import io.reactorraft.coordination.store.Key;
-import io.reactorraft.coordination.store.Transactions;
+import io.reactorraft.coordination.internal.store.Key;
+import io.reactorraft.coordination.internal.store.Transactions;
 import io.reactorraft.server.text.SettingText;
 import java.time.Duration;
 import java.time.Instant;

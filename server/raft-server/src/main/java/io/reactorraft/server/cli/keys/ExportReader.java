@@ -3,7 +3,7 @@ package io.reactorraft.server.cli.keys;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
-import io.reactorraft.coordination.store.Key;
+import io.reactorraft.coordination.internal.store.Key;
 import io.reactorraft.server.api.Json;
 import io.reactorraft.server.cli.keys.Remarks.Kind;
 import io.reactorraft.server.text.Base64Text;

@@ -2,9 +2,9 @@ package io.reactorraft.server.cli.keys;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
-import io.reactorraft.coordination.store.Commands;
-import io.reactorraft.coordination.store.Key;
-import io.reactorraft.coordination.store.Transactions;
+import io.reactorraft.coordination.internal.store.Commands;
+import io.reactorraft.coordination.internal.store.Key;
+import io.reactorraft.coordination.internal.store.Transactions;
 import io.reactorraft.server.api.Json;
 import java.time.Duration;
 import java.time.Instant;

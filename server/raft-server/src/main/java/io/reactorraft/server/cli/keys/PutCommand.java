@@ -2,7 +2,7 @@ package io.reactorraft.server.cli.keys;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
-import io.reactorraft.coordination.store.Commands;
+import io.reactorraft.coordination.internal.store.Commands;
 import io.reactorraft.server.cli.console.ExitCode;
 import io.reactorraft.server.cli.console.RequestFailedException;
 import io.reactorraft.server.cli.options.FlagValues;

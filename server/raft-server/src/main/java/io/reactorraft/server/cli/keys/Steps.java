@@ -2,7 +2,7 @@ package io.reactorraft.server.cli.keys;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.reactorraft.coordination.store.Transactions;
+import io.reactorraft.coordination.internal.store.Transactions;
 import io.reactorraft.server.api.Json;
 import io.reactorraft.server.api.TransactionDocument;
 import io.reactorraft.server.cli.console.ExitCode;

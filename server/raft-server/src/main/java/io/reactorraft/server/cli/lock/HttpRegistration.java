@@ -1,7 +1,7 @@
 package io.reactorraft.server.cli.lock;
 
 import com.google.protobuf.ByteString;
-import io.reactorraft.coordination.backend.RegisteredKey;
+import io.reactorraft.coordination.internal.backend.RegisteredKey;
 import io.reactorraft.server.cli.console.ExitCode;
 import io.reactorraft.server.cli.console.RequestFailedException;
 import io.reactorraft.server.cli.options.ClientOptions;

@@ -1,6 +1,6 @@
 package io.reactorraft.server.cli.lock;
 
-import io.reactorraft.coordination.store.Key;
+import io.reactorraft.coordination.internal.store.Key;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -1,8 +1,8 @@
 package io.reactorraft.server.cli.lock;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.reactorraft.coordination.backend.KeyState;
-import io.reactorraft.coordination.backend.RegisteredKey;
+import io.reactorraft.coordination.internal.backend.KeyState;
+import io.reactorraft.coordination.internal.backend.RegisteredKey;
 import io.reactorraft.server.api.Json;
 import io.reactorraft.server.cli.console.ExitCode;
 import io.reactorraft.server.cli.console.RequestFailedException;

@@ -5,7 +5,7 @@ import io.reactorraft.server.cli.options.FlagValues;
 import io.reactorraft.server.cli.serve.ServeSettings;
 import io.reactorraft.server.text.Addresses;
 import io.reactorraft.server.text.SettingText;
-import io.reactorraft.spi.HostPort;
+import io.reactorraft.spi.internal.HostPort;
 import java.net.IDN;
 import java.util.List;
 

@@ -1,6 +1,6 @@
 package io.reactorraft.server.cli.offline;
 
-import io.reactorraft.rsocket.Credentials;
+import io.reactorraft.rsocket.internal.tls.Credentials;
 import io.reactorraft.server.certs.CertificateAuthority;
 import io.reactorraft.server.certs.CertificateAuthority.Issued;
 import io.reactorraft.server.cli.console.ExitCode;

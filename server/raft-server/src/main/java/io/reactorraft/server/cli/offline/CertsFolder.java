@@ -1,7 +1,7 @@
 package io.reactorraft.server.cli.offline;
 
-import io.reactorraft.rsocket.CertificateNames;
-import io.reactorraft.rsocket.Credentials;
+import io.reactorraft.rsocket.internal.tls.CertificateNames;
+import io.reactorraft.rsocket.internal.tls.Credentials;
 import io.reactorraft.server.access.Role;
 import io.reactorraft.server.access.Tokens;
 import io.reactorraft.server.certs.CertificateAuthority.Issued;

@@ -2,8 +2,8 @@ package io.reactorraft.server.cli.offline;
 
 import io.reactorraft.Member;
 import io.reactorraft.RaftNode;
-import io.reactorraft.coordination.store.KeyValueStore;
-import io.reactorraft.coordination.store.proto.BackupHeader;
+import io.reactorraft.coordination.internal.store.KeyValueStore;
+import io.reactorraft.coordination.internal.store.proto.BackupHeader;
 import io.reactorraft.server.backup.BackupReader;
 import io.reactorraft.server.backup.Compression;
 import io.reactorraft.server.backup.Predecessor;

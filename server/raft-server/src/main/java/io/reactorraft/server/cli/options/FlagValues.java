@@ -7,7 +7,7 @@ import io.reactorraft.server.text.Durations;
 import io.reactorraft.server.text.EnumNames;
 import io.reactorraft.server.text.SettingText;
 import io.reactorraft.server.text.Sizes;
-import io.reactorraft.spi.HostPort;
+import io.reactorraft.spi.internal.HostPort;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;

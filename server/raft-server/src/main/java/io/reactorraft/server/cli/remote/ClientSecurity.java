@@ -1,8 +1,8 @@
 package io.reactorraft.server.cli.remote;
 
-import io.reactorraft.rsocket.CertificateNames;
-import io.reactorraft.rsocket.Credentials;
-import io.reactorraft.rsocket.TlsFailure;
+import io.reactorraft.rsocket.internal.tls.CertificateNames;
+import io.reactorraft.rsocket.internal.tls.Credentials;
+import io.reactorraft.rsocket.internal.tls.TlsFailure;
 import io.reactorraft.server.cli.console.ExitCode;
 import io.reactorraft.server.cli.console.RequestFailedException;
 import io.reactorraft.server.cli.options.ClientOptions;

@@ -1,6 +1,6 @@
 package io.reactorraft.server.cli.remote;
 
-import io.reactorraft.coordination.store.IdempotencyKey;
+import io.reactorraft.coordination.internal.store.IdempotencyKey;
 import io.reactorraft.server.cli.console.ExitCode;
 import io.reactorraft.server.cli.console.RequestFailedException;
 import java.security.SecureRandom;

@@ -7,7 +7,7 @@ import io.reactorraft.server.cli.console.Signals;
 import io.reactorraft.server.cli.console.Subcommand;
 import io.reactorraft.server.member.Server;
 import io.reactorraft.server.member.ServerConfig;
-import io.reactorraft.spi.HostPort;
+import io.reactorraft.spi.internal.HostPort;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;

@@ -6,7 +6,7 @@ import io.reactorraft.server.cli.console.OwnerOnly;
 import io.reactorraft.server.cli.console.Unfinished;
 import io.reactorraft.server.member.ServerConfig;
 import io.reactorraft.server.text.Addresses;
-import io.reactorraft.spi.HostPort;
+import io.reactorraft.spi.internal.HostPort;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -1,7 +1,7 @@
 package io.reactorraft.server.cli.serve;
 
 import io.netty.util.NetUtil;
-import io.reactorraft.spi.HostPort;
+import io.reactorraft.spi.internal.HostPort;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.util.ArrayList;

@@ -12,7 +12,7 @@ import io.reactorraft.server.cli.options.SecurityOptions;
 import io.reactorraft.server.text.Addresses;
 import io.reactorraft.server.text.EnumNames;
 import io.reactorraft.server.text.SettingText;
-import io.reactorraft.spi.HostPort;
+import io.reactorraft.spi.internal.HostPort;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.util.EnumSet;

@@ -12,7 +12,7 @@ import io.reactorraft.server.cli.options.PrintedConfig;
 import io.reactorraft.server.member.Server;
 import io.reactorraft.server.member.ServerConfig;
 import io.reactorraft.server.text.SettingText;
-import io.reactorraft.spi.RaftSchedulers;
+import io.reactorraft.spi.internal.RaftSchedulers;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;

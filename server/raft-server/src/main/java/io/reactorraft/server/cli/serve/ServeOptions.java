@@ -4,7 +4,7 @@ import io.reactorraft.server.cli.console.Logging;
 import io.reactorraft.server.cli.options.FlagValues;
 import io.reactorraft.server.cli.options.SecurityOptions;
 import io.reactorraft.server.member.ServerConfig;
-import io.reactorraft.spi.HostPort;
+import io.reactorraft.spi.internal.HostPort;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;

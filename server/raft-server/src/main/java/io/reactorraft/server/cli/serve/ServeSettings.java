@@ -8,7 +8,7 @@ import io.reactorraft.server.member.ServerConfig;
 import io.reactorraft.server.text.Addresses;
 import io.reactorraft.server.text.Durations;
 import io.reactorraft.server.text.SettingText;
-import io.reactorraft.spi.HostPort;
+import io.reactorraft.spi.internal.HostPort;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

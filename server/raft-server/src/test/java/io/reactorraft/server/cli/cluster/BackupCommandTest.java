@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.reactorraft.Committed;
-import io.reactorraft.coordination.store.Commands;
-import io.reactorraft.coordination.store.Key;
-import io.reactorraft.coordination.store.KeyValueStore;
+import io.reactorraft.coordination.internal.store.Commands;
+import io.reactorraft.coordination.internal.store.Key;
+import io.reactorraft.coordination.internal.store.KeyValueStore;
 import io.reactorraft.server.backup.BackupStream;
 import io.reactorraft.server.cli.CommandLineInterface;
 import io.reactorraft.server.cli.Ran;

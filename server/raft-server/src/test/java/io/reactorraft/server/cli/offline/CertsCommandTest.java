@@ -3,8 +3,8 @@ package io.reactorraft.server.cli.offline;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 
-import io.reactorraft.rsocket.CertificateNames;
-import io.reactorraft.rsocket.Credentials;
+import io.reactorraft.rsocket.internal.tls.CertificateNames;
+import io.reactorraft.rsocket.internal.tls.Credentials;
 import io.reactorraft.server.access.SecurityFiles;
 import io.reactorraft.server.certs.CertificateAuthority;
 import io.reactorraft.server.cli.Ran;

@@ -9,7 +9,7 @@ import io.reactorraft.server.cli.console.ExitCode;
 import io.reactorraft.server.cli.console.RequestFailedException;
 import io.reactorraft.server.cli.options.ClientOptions;
 import io.reactorraft.server.text.Durations;
-import io.reactorraft.testkit.FreePorts;
+import io.reactorraft.testkit.internal.fixtures.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.reactorraft.server.member.ServerConfig;
-import io.reactorraft.spi.HostPort;
-import io.reactorraft.testkit.FreePorts;
+import io.reactorraft.spi.internal.HostPort;
+import io.reactorraft.testkit.internal.fixtures.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

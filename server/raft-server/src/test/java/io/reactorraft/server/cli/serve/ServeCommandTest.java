@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.Ending;
 import io.reactorraft.RaftException;
-import io.reactorraft.coordination.store.KeyValueStore;
+import io.reactorraft.coordination.internal.store.KeyValueStore;
 import io.reactorraft.server.cli.console.Results;
 import io.reactorraft.server.cli.console.RootCommand;
 import io.reactorraft.server.member.FakeNode;

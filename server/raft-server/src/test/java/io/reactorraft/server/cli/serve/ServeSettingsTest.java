@@ -8,7 +8,7 @@ import io.reactorraft.Member;
 import io.reactorraft.server.access.SecurityFiles;
 import io.reactorraft.server.cli.options.FlagValues;
 import io.reactorraft.server.member.ServerConfig;
-import io.reactorraft.spi.HostPort;
+import io.reactorraft.spi.internal.HostPort;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -18,7 +18,7 @@ import io.reactorraft.harness.Java;
 import io.reactorraft.server.RaftServer;
 import io.reactorraft.server.Tools;
 import io.reactorraft.server.cli.console.ExitCode;
-import io.reactorraft.testkit.FreePorts;
+import io.reactorraft.testkit.internal.fixtures.FreePorts;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -16,6 +16,8 @@ import io.reactorraft.spring.boot.internal.lifecycle.Leaving;
 import io.reactorraft.spring.boot.internal.lifecycle.NodeShutdown;
 import io.reactorraft.spring.boot.internal.lifecycle.Shutdown;
 import io.reactorraft.spring.boot.internal.node.NodeConfig;
+import io.reactorraft.spring.boot.internal.properties.RaftProperties;
+import io.reactorraft.spring.boot.internal.properties.RaftTuning;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -35,6 +35,7 @@ import io.reactorraft.spring.boot.internal.node.NodeReadiness;
 import io.reactorraft.spring.boot.internal.node.NodeRunner;
 import io.reactorraft.spring.boot.internal.node.NodeTypes;
 import io.reactorraft.spring.boot.internal.node.OutcomeProperties;
+import io.reactorraft.spring.boot.internal.properties.RaftProperties;
 import java.util.List;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;

@@ -23,6 +23,7 @@ import io.reactorraft.spring.boot.internal.lifecycle.LeadershipStreams;
 import io.reactorraft.spring.boot.internal.lifecycle.Leaving;
 import io.reactorraft.spring.boot.internal.lifecycle.Shutdown;
 import io.reactorraft.spring.boot.internal.node.EarlyStart;
+import io.reactorraft.spring.boot.internal.properties.RaftProperties;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;

@@ -20,6 +20,7 @@ import io.reactorraft.spring.boot.internal.lifecycle.Shutdown;
 import io.reactorraft.spring.boot.internal.node.DifferingInstance;
 import io.reactorraft.spring.boot.internal.node.NodeReadiness;
 import io.reactorraft.spring.boot.internal.node.NodeRunner;
+import io.reactorraft.spring.boot.internal.properties.RaftProperties;
 import java.util.Map;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;

@@ -9,6 +9,7 @@ import io.reactorraft.spring.boot.internal.integration.IntegrationProperties;
 import io.reactorraft.spring.boot.internal.lifecycle.LeadershipEvents;
 import io.reactorraft.spring.boot.internal.lifecycle.LeadershipStreams;
 import io.reactorraft.spring.boot.internal.node.Handover;
+import io.reactorraft.spring.boot.internal.properties.RaftProperties;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;

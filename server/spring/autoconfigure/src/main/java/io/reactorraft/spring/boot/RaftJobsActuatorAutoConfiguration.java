@@ -2,7 +2,7 @@ package io.reactorraft.spring.boot;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.reactorraft.coordination.Coordination;
-import io.reactorraft.coordination.placement.JobList;
+import io.reactorraft.coordination.internal.placement.JobList;
 import io.reactorraft.spring.boot.internal.form.Instance;
 import io.reactorraft.spring.boot.internal.jobs.JobProperties;
 import io.reactorraft.spring.boot.internal.jobs.RememberedJobs;

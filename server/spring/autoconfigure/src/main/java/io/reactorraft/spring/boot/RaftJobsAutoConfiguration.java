@@ -2,7 +2,7 @@ package io.reactorraft.spring.boot;
 
 import io.reactorraft.RaftNode;
 import io.reactorraft.coordination.Coordination;
-import io.reactorraft.coordination.placement.LeaderMoves;
+import io.reactorraft.coordination.internal.placement.LeaderMoves;
 import io.reactorraft.spring.RaftLeadership;
 import io.reactorraft.spring.boot.internal.client.ApplicationLeadership;
 import io.reactorraft.spring.boot.internal.form.Form;

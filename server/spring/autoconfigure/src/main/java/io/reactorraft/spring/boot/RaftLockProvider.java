@@ -7,6 +7,7 @@ import io.reactorraft.spring.boot.internal.host.FallbackBean;
 import io.reactorraft.spring.boot.internal.lifecycle.Shutdown;
 import io.reactorraft.spring.boot.internal.node.EarlyStart;
 import io.reactorraft.spring.boot.internal.node.NodeAssembly;
+import io.reactorraft.spring.boot.internal.properties.RaftProperties;
 import io.reactorraft.spring.boot.internal.shedlock.MapLockProvider;
 import io.reactorraft.spring.boot.internal.shedlock.OnlyWrappingLockProviders;
 import java.nio.file.Path;

@@ -8,6 +8,7 @@ import io.reactorraft.spring.boot.internal.form.Form;
 import io.reactorraft.spring.boot.internal.form.OnForm;
 import io.reactorraft.spring.boot.internal.form.OnRaftEnabled;
 import io.reactorraft.spring.boot.internal.host.FallbackBean;
+import io.reactorraft.spring.boot.internal.properties.RaftProperties;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;

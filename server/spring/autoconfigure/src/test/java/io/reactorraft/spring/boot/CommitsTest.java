@@ -12,7 +12,7 @@ import io.reactorraft.RaftPart;
 import io.reactorraft.StateMachine;
 import io.reactorraft.stream.Position;
 import io.reactorraft.stream.Positioned;
-import io.reactorraft.testkit.FreePorts;
+import io.reactorraft.testkit.internal.fixtures.FreePorts;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;

@@ -2,6 +2,7 @@ package io.reactorraft.spring.boot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.reactorraft.spring.boot.internal.properties.RaftProperties;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.DirectoryStream;

@@ -7,7 +7,7 @@ import io.reactorraft.harness.Java;
 import io.reactorraft.rsocket.RSocketTransport;
 import io.reactorraft.rsocket.RSocketTransportConfig;
 import io.reactorraft.rsocket.TlsFiles;
-import io.reactorraft.testkit.FreePorts;
+import io.reactorraft.testkit.internal.fixtures.FreePorts;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

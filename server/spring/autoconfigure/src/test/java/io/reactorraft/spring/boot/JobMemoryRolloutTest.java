@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.reactorraft.RaftNode;
 import io.reactorraft.coordination.Firing;
 import io.reactorraft.spring.LeaderOnly;
-import io.reactorraft.testkit.FreePorts;
+import io.reactorraft.testkit.internal.fixtures.FreePorts;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;

@@ -3,6 +3,7 @@ package io.reactorraft.spring.boot;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.spring.LeaderOnly;
+import io.reactorraft.spring.boot.internal.aot.FrozenChoices;
 import io.reactorraft.spring.boot.internal.jobs.JobSchedulingProcessor;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;

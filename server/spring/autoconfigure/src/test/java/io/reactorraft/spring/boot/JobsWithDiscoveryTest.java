@@ -10,7 +10,7 @@ import io.reactorraft.coordination.Firing;
 import io.reactorraft.coordination.JobStatus;
 import io.reactorraft.harness.FullCampaign;
 import io.reactorraft.spring.LeaderOnly;
-import io.reactorraft.testkit.InMemoryNetwork;
+import io.reactorraft.testkit.internal.memory.InMemoryNetwork;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

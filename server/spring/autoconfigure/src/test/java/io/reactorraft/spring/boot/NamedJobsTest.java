@@ -6,7 +6,7 @@ import io.reactorraft.RaftNode;
 import io.reactorraft.coordination.Coordination;
 import io.reactorraft.coordination.Grant;
 import io.reactorraft.spring.LeaderOnly;
-import io.reactorraft.testkit.FreePorts;
+import io.reactorraft.testkit.internal.fixtures.FreePorts;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

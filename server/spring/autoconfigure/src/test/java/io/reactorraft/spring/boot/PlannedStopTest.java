@@ -8,7 +8,7 @@ import io.reactorraft.spring.LeaderOnly;
 import io.reactorraft.spring.LeadershipGranted;
 import io.reactorraft.spring.LeadershipRevoked;
 import io.reactorraft.spring.RaftLeadership;
-import io.reactorraft.testkit.FreePorts;
+import io.reactorraft.testkit.internal.fixtures.FreePorts;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -3,7 +3,7 @@ package io.reactorraft.spring.boot;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.RaftNode;
-import io.reactorraft.testkit.FreePorts;
+import io.reactorraft.testkit.internal.fixtures.FreePorts;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

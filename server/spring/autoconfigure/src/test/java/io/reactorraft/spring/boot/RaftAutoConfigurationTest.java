@@ -7,7 +7,7 @@ import io.reactorraft.Ending;
 import io.reactorraft.Leadership;
 import io.reactorraft.RaftConfig;
 import io.reactorraft.RaftNode;
-import io.reactorraft.testkit.FreePorts;
+import io.reactorraft.testkit.internal.fixtures.FreePorts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

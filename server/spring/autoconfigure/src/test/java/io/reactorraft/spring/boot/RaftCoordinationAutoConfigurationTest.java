@@ -9,7 +9,7 @@ import io.reactorraft.RaftException;
 import io.reactorraft.RaftNode;
 import io.reactorraft.coordination.Coordination;
 import io.reactorraft.coordination.Grant;
-import io.reactorraft.testkit.FreePorts;
+import io.reactorraft.testkit.internal.fixtures.FreePorts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.Member;
 import io.reactorraft.RaftNode;
-import io.reactorraft.testkit.FreePorts;
+import io.reactorraft.testkit.internal.fixtures.FreePorts;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -9,7 +9,7 @@ import io.reactorraft.Discovery;
 import io.reactorraft.DiskStateMachine;
 import io.reactorraft.RaftNode;
 import io.reactorraft.spi.LogStore;
-import io.reactorraft.testkit.FreePorts;
+import io.reactorraft.testkit.internal.fixtures.FreePorts;
 import io.reactorraft.wal.ChronicleLogStore;
 import io.reactorraft.wal.WalConfig;
 import java.nio.ByteBuffer;

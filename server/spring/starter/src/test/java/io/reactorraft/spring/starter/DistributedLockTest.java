@@ -8,7 +8,7 @@ import io.reactorraft.RaftNode;
 import io.reactorraft.spring.boot.RaftAutoConfiguration;
 import io.reactorraft.spring.boot.RaftCoordinationAutoConfiguration;
 import io.reactorraft.spring.boot.RaftLockRegistryAutoConfiguration;
-import io.reactorraft.testkit.FreePorts;
+import io.reactorraft.testkit.internal.fixtures.FreePorts;
 import java.lang.reflect.Method;
 import java.nio.file.Path;
 import java.time.Duration;

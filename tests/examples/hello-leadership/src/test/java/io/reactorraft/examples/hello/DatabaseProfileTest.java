@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.reactorraft.Leadership;
 import io.reactorraft.harness.DatabaseServer;
 import io.reactorraft.harness.Java;
-import io.reactorraft.testkit.FreePorts;
+import io.reactorraft.testkit.internal.fixtures.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

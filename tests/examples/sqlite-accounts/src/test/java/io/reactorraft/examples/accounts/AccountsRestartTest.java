@@ -7,7 +7,7 @@ import static io.reactorraft.examples.accounts.AccountsApplicationTest.transfer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.harness.FullCampaign;
-import io.reactorraft.testkit.FreePorts;
+import io.reactorraft.testkit.internal.fixtures.FreePorts;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

@@ -4,8 +4,8 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.spring.test.AutoConfigureTestRaft;
-import io.reactorraft.testkit.NothingBlocks;
 import io.reactorraft.testkit.TestRaft;
+import io.reactorraft.testkit.internal.fixtures.NothingBlocks;
 import java.time.Duration;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Order;

@@ -3,7 +3,7 @@ package io.reactorraft.examples.leadership;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.RaftNode;
-import io.reactorraft.testkit.FreePorts;
+import io.reactorraft.testkit.internal.fixtures.FreePorts;
 import java.io.IOException;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;

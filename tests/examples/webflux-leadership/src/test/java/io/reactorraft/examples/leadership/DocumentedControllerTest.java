@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.RaftNode;
 import io.reactorraft.spring.test.TestRaftAutoConfiguration;
-import io.reactorraft.testkit.NothingBlocks;
 import io.reactorraft.testkit.TestRaft;
+import io.reactorraft.testkit.internal.fixtures.NothingBlocks;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.net.URL;

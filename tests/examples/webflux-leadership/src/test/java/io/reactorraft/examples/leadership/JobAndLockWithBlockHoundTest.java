@@ -1,6 +1,6 @@
 package io.reactorraft.examples.leadership;
 
-import io.reactorraft.testkit.NothingBlocks;
+import io.reactorraft.testkit.internal.fixtures.NothingBlocks;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;

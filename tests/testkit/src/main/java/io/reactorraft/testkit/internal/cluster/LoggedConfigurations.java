@@ -1,10 +1,10 @@
 package io.reactorraft.testkit.internal.cluster;
 
 import com.google.protobuf.ByteString;
-import io.reactorraft.LoggedMembers;
 import io.reactorraft.proto.ConfState;
 import io.reactorraft.proto.Entry;
 import io.reactorraft.testkit.Happening;
+import io.reactorraft.testkit.internal.world.LoggedMembers;
 import io.reactorraft.testkit.internal.world.Story;
 import java.util.ArrayList;
 import java.util.HashSet;

@@ -1,11 +1,11 @@
 package io.reactorraft.testkit.internal.cluster;
 
-import io.reactorraft.LoggedMembers;
 import io.reactorraft.Member;
 import io.reactorraft.Membership;
 import io.reactorraft.RaftException;
 import io.reactorraft.testkit.Happening;
 import io.reactorraft.testkit.internal.world.Dice;
+import io.reactorraft.testkit.internal.world.LoggedMembers;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

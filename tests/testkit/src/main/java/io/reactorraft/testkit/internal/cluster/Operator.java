@@ -1,10 +1,10 @@
 package io.reactorraft.testkit.internal.cluster;
 
 import com.google.protobuf.ByteString;
-import io.reactorraft.LoggedMembers;
 import io.reactorraft.Member;
 import io.reactorraft.Membership;
 import io.reactorraft.testkit.internal.world.Dice;
+import io.reactorraft.testkit.internal.world.LoggedMembers;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

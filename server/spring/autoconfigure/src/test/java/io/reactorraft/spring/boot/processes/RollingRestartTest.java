@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.reactorraft.harness.FullCampaign;
 import io.reactorraft.harness.Java;
 import io.reactorraft.spring.boot.Soon;
-import io.reactorraft.testkit.FreePorts;
+import io.reactorraft.testkit.internal.fixtures.FreePorts;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -3,7 +3,7 @@ package io.reactorraft.spring.boot.internal.discovery;
 import io.reactorraft.GroupBegan;
 import io.reactorraft.RaftNode;
 import io.reactorraft.SelfManagedGroup;
-import io.reactorraft.coordination.leadership.LeaderThreads;
+import io.reactorraft.coordination.internal.leadership.LeaderThreads;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.context.ApplicationEventPublisher;

@@ -2,7 +2,7 @@ package io.reactorraft.spring.boot.internal.form;
 
 import io.reactorraft.rsocket.TlsManagers;
 import io.reactorraft.spring.boot.InvalidRaftPropertyException;
-import io.reactorraft.spring.boot.RaftProperties;
+import io.reactorraft.spring.boot.internal.properties.RaftProperties;
 import java.security.KeyStore;
 import java.security.KeyStoreException;
 import java.util.Collections;

@@ -1,7 +1,7 @@
 package io.reactorraft.spring.boot.internal.form;
 
 import io.reactorraft.RaftNode;
-import io.reactorraft.spi.RaftSchedulers;
+import io.reactorraft.spi.internal.RaftSchedulers;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.NetworkInterface;

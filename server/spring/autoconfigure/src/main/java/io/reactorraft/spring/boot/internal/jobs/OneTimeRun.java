@@ -1,6 +1,6 @@
 package io.reactorraft.spring.boot.internal.jobs;
 
-import io.reactorraft.coordination.leadership.HeldLeadership;
+import io.reactorraft.coordination.internal.leadership.HeldLeadership;
 import io.reactorraft.spring.boot.internal.leader.LeaderGuards;
 import io.reactorraft.spring.boot.internal.schedules.ScheduledMethod;
 import java.time.Duration;

@@ -2,8 +2,8 @@ package io.reactorraft.spring.boot.internal.jobs;
 
 import io.reactorraft.coordination.Firing;
 import io.reactorraft.coordination.Job;
-import io.reactorraft.coordination.leadership.HeldLeadership;
-import io.reactorraft.coordination.leadership.LeaderThreads;
+import io.reactorraft.coordination.internal.leadership.HeldLeadership;
+import io.reactorraft.coordination.internal.leadership.LeaderThreads;
 import io.reactorraft.spring.boot.RaftJobs;
 import io.reactorraft.spring.boot.internal.leader.LeaderGuards;
 import io.reactorraft.spring.boot.internal.runs.Interruptions;

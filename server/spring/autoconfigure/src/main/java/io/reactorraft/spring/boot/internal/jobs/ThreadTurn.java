@@ -2,7 +2,7 @@ package io.reactorraft.spring.boot.internal.jobs;
 
 import io.reactorraft.coordination.Firing;
 import io.reactorraft.coordination.JobTurn;
-import io.reactorraft.coordination.leadership.HeldLeadership;
+import io.reactorraft.coordination.internal.leadership.HeldLeadership;
 import io.reactorraft.spring.boot.internal.leader.ClaimedRun;
 import io.reactorraft.spring.boot.internal.runs.Interruptions;
 import io.reactorraft.spring.boot.internal.runs.JobThreads;

@@ -1,7 +1,7 @@
 package io.reactorraft.spring.boot.internal.leader;
 
 import io.reactorraft.coordination.Firing;
-import io.reactorraft.coordination.leadership.HeldLeadership;
+import io.reactorraft.coordination.internal.leadership.HeldLeadership;
 import io.reactorraft.spring.boot.internal.runs.ThreadFiring;
 import io.reactorraft.spring.boot.internal.runs.ThreadLocals;
 import java.lang.reflect.Method;

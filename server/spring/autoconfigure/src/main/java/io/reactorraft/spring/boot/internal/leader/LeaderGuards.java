@@ -1,11 +1,11 @@
 package io.reactorraft.spring.boot.internal.leader;
 
 import io.reactorraft.Leadership;
-import io.reactorraft.coordination.leadership.Campaign;
-import io.reactorraft.coordination.leadership.HeldLeadership;
-import io.reactorraft.coordination.leadership.LeaderThreads;
-import io.reactorraft.coordination.leadership.RaftTerms;
-import io.reactorraft.coordination.placement.JobPlacement;
+import io.reactorraft.coordination.internal.leadership.Campaign;
+import io.reactorraft.coordination.internal.leadership.HeldLeadership;
+import io.reactorraft.coordination.internal.leadership.LeaderThreads;
+import io.reactorraft.coordination.internal.leadership.RaftTerms;
+import io.reactorraft.coordination.internal.placement.JobPlacement;
 import io.reactorraft.spring.LeaderOnly;
 import io.reactorraft.spring.RaftLeadership;
 import java.lang.reflect.Method;

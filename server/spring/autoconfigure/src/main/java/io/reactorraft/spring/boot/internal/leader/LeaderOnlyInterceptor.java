@@ -1,6 +1,6 @@
 package io.reactorraft.spring.boot.internal.leader;
 
-import io.reactorraft.coordination.leadership.HeldLeadership;
+import io.reactorraft.coordination.internal.leadership.HeldLeadership;
 import io.reactorraft.spring.LeaderOnly;
 import java.lang.reflect.Method;
 import java.util.Optional;

@@ -1,8 +1,8 @@
 package io.reactorraft.spring.boot.internal.lifecycle;
 
 import io.reactorraft.Leadership;
-import io.reactorraft.coordination.leadership.LeaderThreads;
-import io.reactorraft.coordination.leadership.RaftTerms;
+import io.reactorraft.coordination.internal.leadership.LeaderThreads;
+import io.reactorraft.coordination.internal.leadership.RaftTerms;
 import io.reactorraft.spring.LeadershipChanged;
 import io.reactorraft.spring.LeadershipGranted;
 import io.reactorraft.spring.LeadershipRevoked;

@@ -1,7 +1,7 @@
 package io.reactorraft.spring.boot.internal.locks;
 
 import io.reactorraft.coordination.Coordination;
-import io.reactorraft.coordination.backend.OnBackend;
+import io.reactorraft.coordination.internal.backend.OnBackend;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 

@@ -4,7 +4,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.reactorraft.coordination.Job;
 import io.reactorraft.coordination.JobEvent;
 import io.reactorraft.coordination.JobStatus;
-import io.reactorraft.coordination.placement.JobList;
+import io.reactorraft.coordination.internal.placement.JobList;
 import io.reactorraft.spring.boot.internal.jobs.JobListener;
 import java.time.Duration;
 import java.time.Instant;

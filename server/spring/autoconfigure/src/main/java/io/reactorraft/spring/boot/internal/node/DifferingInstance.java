@@ -2,7 +2,7 @@ package io.reactorraft.spring.boot.internal.node;
 
 import io.reactorraft.Alarm;
 import io.reactorraft.RaftNode;
-import io.reactorraft.spi.RaftSchedulers;
+import io.reactorraft.spi.internal.RaftSchedulers;
 import io.reactorraft.spring.boot.internal.host.ReadinessEvents;
 import io.reactorraft.spring.boot.internal.lifecycle.Shutdown;
 import java.time.Duration;

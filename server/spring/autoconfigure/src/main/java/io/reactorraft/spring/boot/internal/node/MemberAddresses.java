@@ -1,8 +1,8 @@
 package io.reactorraft.spring.boot.internal.node;
 
 import io.reactorraft.spring.boot.InvalidRaftPropertyException;
-import io.reactorraft.spring.boot.RaftProperties;
 import io.reactorraft.spring.boot.internal.form.Form;
+import io.reactorraft.spring.boot.internal.properties.RaftProperties;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;

@@ -3,7 +3,7 @@ package io.reactorraft.spring.boot.internal.node;
 import io.reactorraft.RaftConfig;
 import io.reactorraft.spi.SettingRefusedException;
 import io.reactorraft.spring.boot.InvalidRaftPropertyException;
-import io.reactorraft.spring.boot.RaftTuning;
+import io.reactorraft.spring.boot.internal.properties.RaftTuning;
 import java.util.Locale;
 import java.util.function.Predicate;
 import org.springframework.beans.factory.ObjectProvider;

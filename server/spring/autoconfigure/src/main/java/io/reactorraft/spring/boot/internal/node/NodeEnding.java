@@ -1,8 +1,8 @@
 package io.reactorraft.spring.boot.internal.node;
 
 import io.reactorraft.spring.NodeEnded;
-import io.reactorraft.spring.boot.RaftProperties;
 import io.reactorraft.spring.boot.internal.host.OrderedEvents;
+import io.reactorraft.spring.boot.internal.properties.RaftProperties;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;

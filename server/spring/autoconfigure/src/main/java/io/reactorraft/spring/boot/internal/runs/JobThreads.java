@@ -1,6 +1,6 @@
 package io.reactorraft.spring.boot.internal.runs;
 
-import io.reactorraft.coordination.leadership.LeaderThreads;
+import io.reactorraft.coordination.internal.leadership.LeaderThreads;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.Set;

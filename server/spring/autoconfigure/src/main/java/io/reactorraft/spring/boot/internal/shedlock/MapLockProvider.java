@@ -1,7 +1,7 @@
 package io.reactorraft.spring.boot.internal.shedlock;
 
 import io.reactorraft.coordination.Coordination;
-import io.reactorraft.spi.RaftSchedulers;
+import io.reactorraft.spi.internal.RaftSchedulers;
 import io.reactorraft.spring.boot.internal.shedlock.ShedLockHolds.Hold;
 import java.nio.file.Path;
 import java.time.Duration;

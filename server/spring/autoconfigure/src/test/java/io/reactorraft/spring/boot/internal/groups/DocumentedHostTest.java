@@ -14,7 +14,7 @@ import io.reactorraft.spring.boot.RaftHostAutoConfiguration;
 import io.reactorraft.spring.boot.RaftMetricsAutoConfiguration;
 import io.reactorraft.spring.boot.Soon;
 import io.reactorraft.spring.boot.Total;
-import io.reactorraft.testkit.FreePorts;
+import io.reactorraft.testkit.internal.fixtures.FreePorts;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.URL;

@@ -17,7 +17,7 @@ import io.reactorraft.spring.boot.Boot;
 import io.reactorraft.spring.boot.Soon;
 import io.reactorraft.spring.boot.Total;
 import io.reactorraft.spring.boot.internal.monitoring.HostEndpoint;
-import io.reactorraft.testkit.FreePorts;
+import io.reactorraft.testkit.internal.fixtures.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

@@ -3,7 +3,7 @@ package io.reactorraft.spring.boot.internal.groups;
 import io.reactorraft.RaftHost;
 import io.reactorraft.spring.boot.Boot;
 import io.reactorraft.spring.boot.Soon;
-import io.reactorraft.testkit.FreePorts;
+import io.reactorraft.testkit.internal.fixtures.FreePorts;
 import java.nio.file.Path;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;

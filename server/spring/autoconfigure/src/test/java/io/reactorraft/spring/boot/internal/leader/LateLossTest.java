@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.RaftNode;
 import io.reactorraft.coordination.Coordination;
-import io.reactorraft.coordination.leadership.LeaderThreads;
+import io.reactorraft.coordination.internal.leadership.LeaderThreads;
 import io.reactorraft.spring.LeaderOnly;
 import io.reactorraft.spring.LeadershipGranted;
 import io.reactorraft.spring.LeadershipRevoked;

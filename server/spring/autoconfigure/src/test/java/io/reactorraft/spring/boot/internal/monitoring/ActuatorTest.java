@@ -13,7 +13,7 @@ import io.reactorraft.spring.boot.RaftEndpointAutoConfiguration;
 import io.reactorraft.spring.boot.RaftMetricsAutoConfiguration;
 import io.reactorraft.spring.boot.Soon;
 import io.reactorraft.spring.boot.Total;
-import io.reactorraft.testkit.FreePorts;
+import io.reactorraft.testkit.internal.fixtures.FreePorts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

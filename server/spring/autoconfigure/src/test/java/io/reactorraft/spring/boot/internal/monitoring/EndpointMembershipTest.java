@@ -7,7 +7,7 @@ import io.reactorraft.RaftNode;
 import io.reactorraft.spring.boot.RaftAutoConfiguration;
 import io.reactorraft.spring.boot.RaftEndpointAutoConfiguration;
 import io.reactorraft.spring.boot.Soon;
-import io.reactorraft.testkit.FreePorts;
+import io.reactorraft.testkit.internal.fixtures.FreePorts;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;

@@ -10,7 +10,7 @@ import io.reactorraft.coordination.Job;
 import io.reactorraft.coordination.JobEvent;
 import io.reactorraft.coordination.JobStatus;
 import io.reactorraft.coordination.Schedule;
-import io.reactorraft.coordination.placement.JobList;
+import io.reactorraft.coordination.internal.placement.JobList;
 import java.io.File;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

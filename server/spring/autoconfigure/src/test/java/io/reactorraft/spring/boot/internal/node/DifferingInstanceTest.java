@@ -13,7 +13,7 @@ import io.reactorraft.spring.boot.RaftAutoConfiguration;
 import io.reactorraft.spring.boot.RaftHostAutoConfiguration;
 import io.reactorraft.spring.boot.Soon;
 import io.reactorraft.spring.boot.internal.groups.HostRunner;
-import io.reactorraft.testkit.FreePorts;
+import io.reactorraft.testkit.internal.fixtures.FreePorts;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

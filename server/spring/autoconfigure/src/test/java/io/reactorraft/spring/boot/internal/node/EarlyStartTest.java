@@ -13,7 +13,7 @@ import io.reactorraft.spring.boot.RaftCoordinationAutoConfiguration;
 import io.reactorraft.spring.boot.RaftShedLockAutoConfiguration;
 import io.reactorraft.spring.boot.Soon;
 import io.reactorraft.spring.boot.TestMember;
-import io.reactorraft.testkit.FreePorts;
+import io.reactorraft.testkit.internal.fixtures.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

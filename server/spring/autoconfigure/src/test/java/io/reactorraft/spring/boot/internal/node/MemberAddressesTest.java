@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.reactorraft.spring.boot.InvalidRaftPropertyException;
-import io.reactorraft.spring.boot.RaftProperties;
+import io.reactorraft.spring.boot.internal.properties.RaftProperties;
 import java.util.HashMap;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

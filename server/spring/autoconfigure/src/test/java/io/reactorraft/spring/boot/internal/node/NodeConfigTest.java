@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.reactorraft.RaftConfig;
 import io.reactorraft.spring.boot.InvalidRaftPropertyException;
-import io.reactorraft.spring.boot.RaftTuning;
+import io.reactorraft.spring.boot.internal.properties.RaftTuning;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.RecordComponent;

@@ -9,7 +9,7 @@ import io.reactorraft.spi.StartRefusedException;
 import io.reactorraft.spring.boot.RaftAutoConfiguration;
 import io.reactorraft.spring.boot.Total;
 import io.reactorraft.spring.boot.internal.form.HealthReport;
-import io.reactorraft.testkit.FreePorts;
+import io.reactorraft.testkit.internal.fixtures.FreePorts;
 import io.reactorraft.wal.ChronicleLogStore;
 import java.io.IOException;
 import java.lang.reflect.Proxy;

@@ -7,7 +7,7 @@ import io.reactorraft.spi.Transport;
 import io.reactorraft.spring.boot.RaftAutoConfiguration;
 import io.reactorraft.spring.boot.Soon;
 import io.reactorraft.spring.boot.internal.form.HealthReport;
-import io.reactorraft.testkit.InMemoryNetwork;
+import io.reactorraft.testkit.internal.memory.InMemoryNetwork;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;

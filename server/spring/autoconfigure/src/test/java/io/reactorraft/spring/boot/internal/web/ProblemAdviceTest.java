@@ -7,7 +7,7 @@ import io.reactorraft.spring.boot.RaftClientAutoConfiguration;
 import io.reactorraft.spring.boot.Soon;
 import io.reactorraft.spring.boot.TestMember;
 import io.reactorraft.stream.GapException;
-import io.reactorraft.testkit.FreePorts;
+import io.reactorraft.testkit.internal.fixtures.FreePorts;
 import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

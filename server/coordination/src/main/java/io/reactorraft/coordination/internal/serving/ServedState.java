@@ -1,0 +1,49 @@
+package io.reactorraft.coordination.internal.serving;
+
+import io.reactorraft.RaftNode;
+import io.reactorraft.StateMachine;
+import io.reactorraft.coordination.internal.replica.PartGroup;
+import io.reactorraft.coordination.internal.state.CoordinationState;
+import io.reactorraft.coordination.internal.state.StateListener;
+import io.reactorraft.coordination.internal.store.KeyValueStore;
+import io.reactorraft.coordination.internal.threads.Workers;
+import io.reactorraft.coordination.proto.Command;
+import io.reactorraft.coordination.proto.Result;
+
+/** The state of the coordination, with what only a server asks of it. */
+public final class ServedState {
+    private final CoordinationState state = new CoordinationState();
+
+    /** Lets the transactions of the store depend on locks, and ends its keys with their sessions. Call it before the node starts. */
+    public void serve(KeyValueStore served) {
+        served.consult(state.owners());
+        state.listen(new StateListener() {
+            @Override
+            public void ended(long session) {
+                served.endSession(session);
+            }
+        });
+    }
+
+    /** For {@link io.reactorraft.RaftNodeBuilder#part}. */
+    public StateMachine<Command, Result> machine() {
+        return state;
+    }
+
+    /**
+     * The sessions of clients, as the node with this state offers them. Make them once. They end with the node.
+     *
+     * @throws IllegalArgumentException if the node was built without the coordination
+     */
+    public ClientSessions clientSessions(RaftNode<?, ?> node) {
+        return new GroupSessions(new PartGroup(node), Workers.start(node.id())).start();
+    }
+
+    /**
+     * The hash of the whole state; equal on replicas that applied the same entries. It is 0 until the coordination is first used, so a
+     * replica agrees with those of a release that has none. Reads all of the state, on the apply thread.
+     */
+    public long hash() {
+        return state.hash();
+    }
+}

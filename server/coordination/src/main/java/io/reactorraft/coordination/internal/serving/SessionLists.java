@@ -1,0 +1,139 @@
+package io.reactorraft.coordination.internal.serving;
+
+import io.reactorraft.Consistency;
+import io.reactorraft.RaftNode;
+import io.reactorraft.coordination.internal.replica.Group;
+import io.reactorraft.coordination.internal.rules.Limits;
+import io.reactorraft.coordination.internal.rules.Rules;
+import io.reactorraft.coordination.internal.serving.ClientSessions.Owner;
+import io.reactorraft.coordination.internal.state.LockTable;
+import io.reactorraft.coordination.internal.state.OwnerSession;
+import io.reactorraft.coordination.proto.Kind;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiPredicate;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import reactor.core.publisher.Mono;
+
+/**
+ * Shows operators the sessions, locks and leaderships in the replica of one node, a page at a time. Thread-safe.
+ * Errors: as {@link RaftNode#read}.
+ */
+public final class SessionLists {
+    private final Group group;
+    private volatile Usage counted = new Usage(0, 0, 0);
+
+    SessionLists(Group group) {
+        this.group = group;
+    }
+
+    /**
+     * The visible sessions above the number {@code after} whose client's name begins with the prefix, oldest first.
+     *
+     * @param visible is given the client's name and the caller of each session
+     */
+    public Mono<Page<ListedSession>> sessions(
+            BiPredicate<String, Long> visible, String prefix, long after, int limit, Consistency consistency) {
+        return group.read(consistency, state -> {
+            List<OwnerSession> all = state.sessions().values().stream()
+                    .filter(session -> visible.test(session.instance(), session.caller()))
+                    .toList();
+            Stream<ListedSession> sessions = all.stream()
+                    .filter(session ->
+                            session.id() > after && session.instance().startsWith(prefix))
+                    .map(session -> new ListedSession(
+                            session.id(),
+                            session.instance(),
+                            Duration.ofMillis(session.millis()),
+                            state.requestsOf(session.id())));
+            return page(sessions, all.size(), limit);
+        });
+    }
+
+    /** The visible held names behind the name {@code after} that begin with the prefix, in their order. */
+    public Mono<Page<HeldName>> names(
+            Predicate<String> visible,
+            ClientSessions.Kind kind,
+            String prefix,
+            String after,
+            int limit,
+            Consistency consistency) {
+        return group.read(consistency, state -> {
+            List<Map.Entry<String, LockTable.Holding>> all =
+                    state.names(ClientRequests.kind(kind)).all().entrySet().stream()
+                            .filter(held -> visible.test(held.getKey()))
+                            .toList();
+            Stream<HeldName> names = all.stream()
+                    .filter(held ->
+                            held.getKey().startsWith(prefix) && held.getKey().compareTo(after) > 0)
+                    .map(held -> new HeldName(
+                            held.getKey(),
+                            GroupSessions.owner(state, held.getValue().owner()),
+                            held.getValue().fence(),
+                            held.getValue().waiting().size()));
+            return page(names, all.size(), limit);
+        });
+    }
+
+    private static <T> Page<T> page(Stream<T> items, int total, int limit) {
+        List<T> first = items.limit(limit + 1L).toList();
+        return new Page<>(first.subList(0, Math.min(limit, first.size())), total, first.size() > limit);
+    }
+
+    /** Counts what this replica has now. */
+    public Mono<Usage> count() {
+        return group.read(Consistency.STALE, state -> {
+            long idle = state.sessions().keySet().stream()
+                    .filter(id -> state.requestsOf(id) == 0)
+                    .count();
+            int requests = state.names(Kind.LOCK).requests()
+                    + state.names(Kind.LEADERSHIP).requests();
+            counted = new Usage(state.sessions().size(), (int) idle, requests);
+            return counted;
+        });
+    }
+
+    /** What {@link #count} found last. */
+    public Usage counted() {
+        return counted;
+    }
+
+    /** How many sessions the group takes under this version of its rules. */
+    public int maxSessions(int version) {
+        return Rules.of(version) == Rules.FIRST ? Limits.FIRST_MAX_SESSIONS : Limits.MAX_SESSIONS;
+    }
+
+    /** How many held names and waiting requests the group takes. */
+    public int maxRequests() {
+        return Limits.MAX_REQUESTS;
+    }
+
+    /**
+     * A part of a list.
+     *
+     * @param total how many are visible under all prefixes
+     * @param more whether the list goes on behind this page
+     */
+    public record Page<T>(List<T> items, int total, boolean more) {}
+
+    /**
+     * A session that lives.
+     *
+     * @param time without a heartbeat until the session ends
+     * @param requests how many names it holds or waits for
+     */
+    public record ListedSession(long id, String client, Duration time, int requests) {}
+
+    /** A lock or a leadership, with its holder and the number of requests that wait. */
+    public record HeldName(String name, Owner owner, long fence, int waitingCount) {}
+
+    /**
+     * The numbers of sessions and requests that count against the group's limits.
+     *
+     * @param idleSessions those of the sessions that neither hold a name nor wait for one
+     * @param requests names that are held, and requests that wait for one
+     */
+    public record Usage(int sessions, int idleSessions, int requests) {}
+}
