@@ -29,8 +29,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.reactivestreams.Subscription;
-import reactor.core.publisher.BaseSubscriber;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -311,7 +309,7 @@ public abstract class SnapshotStoreContract {
         List<ByteString> buffers =
                 LongStream.range(0, 50).mapToObj(i -> bytes(1_000, i)).toList();
         SnapshotMetadata saved = save(store, snapshot(5), buffers);
-        Paced reader = new Paced();
+        PacedSubscriber reader = new PacedSubscriber();
 
         store.load(saved).subscribe(reader);
         reader.ask(2);
@@ -463,39 +461,5 @@ public abstract class SnapshotStoreContract {
             assertThat(refused.kind()).isEqualTo(kind);
             assertThat(refused.getMessage()).isNotBlank().doesNotContain("\n");
         });
-    }
-
-    /** Asks for some, and waits for just those. */
-    private static final class Paced extends BaseSubscriber<ByteBuffer> {
-        private final List<ByteString> received = new ArrayList<>();
-        private CompletableFuture<Void> reached = new CompletableFuture<>();
-        private int expected;
-
-        void ask(int count) throws Exception {
-            CompletableFuture<Void> next = new CompletableFuture<>();
-            synchronized (this) {
-                expected += count;
-                reached = next;
-            }
-            request(count);
-            next.get(SOON.toSeconds(), TimeUnit.SECONDS);
-        }
-
-        synchronized List<ByteString> received() {
-            return List.copyOf(received);
-        }
-
-        @Override
-        protected void hookOnSubscribe(Subscription subscription) {
-            // asked for later
-        }
-
-        @Override
-        protected synchronized void hookOnNext(ByteBuffer buffer) {
-            received.add(ByteString.copyFrom(buffer));
-            if (received.size() == expected) {
-                reached.complete(null);
-            }
-        }
     }
 }
