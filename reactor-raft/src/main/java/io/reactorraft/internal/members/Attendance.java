@@ -39,7 +39,6 @@ final class Attendance {
     private static final int QUIET_TIMEOUTS = 2;
     private static final int SILENT_TIMEOUTS = 5;
 
-    private final NodeContext node;
     private final String selfId;
     private final MemberDirectory directory;
     private final PeerWatch peers;
@@ -51,7 +50,6 @@ final class Attendance {
     private long listensSinceNanos;
 
     Attendance(NodeContext node, MemberDirectory directory, PeerWatch peers, Successors successors) {
-        this.node = node;
         this.successors = successors;
         this.selfId = node.settings().id();
         this.directory = directory;

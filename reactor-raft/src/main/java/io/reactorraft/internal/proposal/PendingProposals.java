@@ -223,7 +223,7 @@ public final class PendingProposals<R> implements RunLoop.Turn {
             if (objection != null) {
                 refuse(proposal, objection);
             } else if (earlyCommands.isEarly(proposal.drafts(), node.settings().id())) {
-                awaitRules(proposal, node.settings().id());
+                awaitRules(proposal);
             } else if (admission.delaysSkip(proposal)) {
                 parkOr(proposal, () -> budget.overloaded("the leader still reads its latest snapshot"));
             } else if (core.isTransferring()) {
@@ -270,7 +270,7 @@ public final class PendingProposals<R> implements RunLoop.Turn {
     }
 
     /** It is tried again at the next tick, unless the group has been without its part or its version for too long. */
-    private void awaitRules(PendingProposal<R> proposal, String leaderId) {
+    private void awaitRules(PendingProposal<R> proposal) {
         parkOr(proposal, () -> earlyCommands.refusal(proposal.drafts()));
     }
 
@@ -286,7 +286,7 @@ public final class PendingProposals<R> implements RunLoop.Turn {
             if (early != null) {
                 refuse(proposal, early);
             } else if (earlyCommands.isEarly(proposal.drafts(), leaderId)) {
-                awaitRules(proposal, leaderId);
+                awaitRules(proposal);
             } else if (!guard.holds(proposal)) {
                 outgoing.send(proposal, leader);
             }
