@@ -12,11 +12,14 @@ import io.reactorraft.server.cli.console.ExitCode;
 import io.reactorraft.server.cli.console.RequestFailedException;
 import io.reactorraft.server.cli.options.FlagValues;
 import io.reactorraft.server.text.SettingText;
+import java.io.BufferedInputStream;
 import java.io.CharConversionException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -37,6 +40,7 @@ final class JsonInput implements AutoCloseable {
             "(: was expecting \\(JSON|: expected a valid|: enable | \\(for \\w+ starting at| \\(not recognized as).*";
 
     private static final int MAX_SHOWN = 60;
+    private static final byte[] UTF_8_MARK = "\uFEFF".getBytes(StandardCharsets.UTF_8);
 
     private final String name;
     private final String expected;
@@ -47,11 +51,21 @@ final class JsonInput implements AutoCloseable {
         this.name = name;
         this.expected = expected;
         try {
-            this.parser = MAPPER.createParser(content);
+            this.parser = MAPPER.createParser(emptyIfOnlyMark(content));
         } catch (CharConversionException noKnownEncoding) {
             content.close();
             throw notJson(Json.reason(noKnownEncoding));
         }
+    }
+
+    /** The parser recognizes a byte-order mark only if more follows, but editors on Windows also put one in an empty file. */
+    private static InputStream emptyIfOnlyMark(InputStream content) throws IOException {
+        InputStream in = new BufferedInputStream(content);
+        in.mark(UTF_8_MARK.length + 1);
+        if (!Arrays.equals(in.readNBytes(UTF_8_MARK.length + 1), UTF_8_MARK)) {
+            in.reset();
+        }
+        return in;
     }
 
     /**

@@ -140,7 +140,7 @@ class ExportReaderTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "\r\n", "\uFEFF\r\n", "[]", "{'header':{'revision':1}}"})
+    @ValueSource(strings = {"", "\r\n", "\uFEFF", "\uFEFF\r\n", "[]", "{'header':{'revision':1}}"})
     void aFileWithoutKeysGetsAWarning(String json) throws IOException {
         assertThat(read(json)).isEmpty();
         assertThat(told()).contains("keys.json is empty");
@@ -162,7 +162,6 @@ class ExportReaderTest {
     @Test
     void aFileOfAnotherKindIsRefused() throws IOException {
         assertRefused(bytes("RRBACKUP\0\0"), "is not JSON");
-        assertRefused("\uFEFF".getBytes(StandardCharsets.UTF_8), "0xfeff");
         assertRefused(gzip("[]"), "is packed or binary");
         assertRefused(HexFormat.of().parseHex("28b52ffd00"), "is not JSON");
         assertRefused(HexFormat.of().parseHex("00000000000000000400000000000000edda0ced"), "is packed or binary");
