@@ -2,6 +2,7 @@ package io.reactorraft.testkit;
 
 import com.google.protobuf.ByteString;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -15,14 +16,14 @@ final class PacedSubscriber extends BaseSubscriber<ByteBuffer> {
     private CompletableFuture<Void> reached = new CompletableFuture<>();
     private int expected;
 
-    void ask(int count) throws Exception {
+    void ask(int count, Duration patience) throws Exception {
         CompletableFuture<Void> next = new CompletableFuture<>();
         synchronized (this) {
             expected += count;
             reached = next;
         }
         request(count);
-        next.get(SnapshotStoreContract.SOON.toSeconds(), TimeUnit.SECONDS);
+        next.get(patience.toSeconds(), TimeUnit.SECONDS);
     }
 
     synchronized List<ByteString> received() {

@@ -312,8 +312,8 @@ public abstract class SnapshotStoreContract {
         PacedSubscriber reader = new PacedSubscriber();
 
         store.load(saved).subscribe(reader);
-        reader.ask(2);
-        reader.ask(1);
+        reader.ask(2, SOON);
+        reader.ask(1, SOON);
         assertThat(reader.received()).isEqualTo(buffers.subList(0, 3));
         reader.cancel();
 
