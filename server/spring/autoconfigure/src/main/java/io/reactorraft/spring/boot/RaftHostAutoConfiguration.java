@@ -25,18 +25,18 @@ import java.util.Map;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
-import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
+import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.core.env.Environment;
 
 /** Gives the application's {@link RaftHost} bean the life cycle, health and meters that a node has. */
 @AutoConfiguration(after = {RaftAutoConfiguration.class, RaftClientAutoConfiguration.class})
 @Conditional({OnRaftEnabled.class, OnHostBean.class})
-@EnableConfigurationProperties(RaftProperties.class)
+@Import(PropertyBeans.class)
 public class RaftHostAutoConfiguration {
 
     @Bean

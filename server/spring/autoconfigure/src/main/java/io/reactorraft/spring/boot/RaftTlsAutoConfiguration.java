@@ -20,10 +20,10 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
-import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
+import org.springframework.context.annotation.Import;
 import org.springframework.core.annotation.Order;
 import org.springframework.core.env.Environment;
 
@@ -34,7 +34,7 @@ import org.springframework.core.env.Environment;
 @AutoConfiguration(before = RaftAutoConfiguration.class, after = SslAutoConfiguration.class)
 @ConditionalOnClass(RSocketTransport.class)
 @Conditional({OnRaftEnabled.class, OnForm.Node.class})
-@EnableConfigurationProperties(RaftProperties.class)
+@Import(PropertyBeans.class)
 public class RaftTlsAutoConfiguration {
     private static final String BUNDLE = BundleManagers.BUNDLE;
 

@@ -28,7 +28,8 @@
  * <li>{@code internal.leader}: finding, checking and guarding {@code @LeaderOnly} methods.
  * <li>{@code internal.host}: the application's libraries, beans and listeners.
  * <li>{@code internal.form}: the choice between fixed members, discovery, a group of one, and servers.
- * <li>This package's API: {@code RaftProperties}, {@code RaftTuning} and {@code RaftJobs}.
+ * <li>{@code internal.properties}: the node's properties.
+ * <li>This package's API: {@code RaftJobs}.
  * <li>{@code internal.schedules}: reading schedules and options from annotations.
  * <li>{@code internal.runs}: the threads of jobs, and runs that a shutdown ends.
  * </ul>
