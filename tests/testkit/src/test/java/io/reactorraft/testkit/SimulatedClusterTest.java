@@ -205,6 +205,7 @@ class SimulatedClusterTest {
     void aTestCanCutOffTheLeaderAndSeeAnotherOneTakeOver() {
         Simulation<Long, Long> simulation = SimulatedCluster.of(Counter::new).start(9);
         RaftNode<Long, Long> old = simulation.leader();
+        simulation.advance(Duration.ofSeconds(1)); // a member votes for another leader only once it has an entry
         simulation.isolate(old.id());
         simulation.advance(Duration.ofSeconds(4));
         RaftNode<Long, Long> next = simulation.leader();
