@@ -1,6 +1,5 @@
 package io.reactorraft.simulation.deployment;
 
-import io.reactorraft.RaftStatus;
 import io.reactorraft.coordination.CoordinationAdmin;
 import io.reactorraft.coordination.proto.RunOutcome;
 import io.reactorraft.coordination.proto.StoredJob;
@@ -12,9 +11,6 @@ import reactor.core.publisher.Mono;
 final class JobRaces {
     private static final long TAKEOVER_MILLIS = 30_000;
     private static final long RETRY_MILLIS = 10_000;
-
-    /** Of the coordination's rules, since which a late outcome counts. */
-    private static final int LATE_OUTCOMES_VERSION = 4;
 
     private JobRaces() {}
 
@@ -41,7 +37,6 @@ final class JobRaces {
 
     /** The run's instance is cut off three times. The outcome counts the first time, and then meets a later run, open or broken off. */
     static boolean outcomeMeetsAnotherOwner(StoreScene scene) {
-        scene.stage.expect("the way back is open", 0, () -> rulesOf(scene) < LATE_OUTCOMES_VERSION);
         Runs.Run counts = cutOffUntilBrokenOff(scene);
         if (counts == null) {
             return false;
@@ -49,7 +44,6 @@ final class JobRaces {
         scene.faults.heal();
         expectOutcomeAndRetry(scene, counts, RunOutcome.RUN_FAILED);
         scene.recover();
-        scene.stage.expect("the rules of a late outcome", 0, () -> rulesOf(scene) >= LATE_OUTCOMES_VERSION);
         for (RunOutcome later : List.of(RunOutcome.RUN_SUCCEEDED, RunOutcome.RUN_BROKEN_OFF)) {
             Runs.Run overtaken = cutOffUntilBrokenOff(scene);
             long millis = later == RunOutcome.RUN_SUCCEEDED ? 12_000 : 0;
@@ -161,12 +155,5 @@ final class JobRaces {
 
     private static RunOutcome anyEnding(StoreScene scene) {
         return scene.world.percent(50) ? RunOutcome.RUN_SUCCEEDED : RunOutcome.RUN_FAILED;
-    }
-
-    private static int rulesOf(StoreScene scene) {
-        return scene.leader().node().status().parts().stream()
-                .mapToInt(RaftStatus.Part::version)
-                .max()
-                .orElse(0);
     }
 }
