@@ -27,6 +27,14 @@ public interface Codec<T> {
     /** Decodes a value. The buffer is read-only and valid only during the call, so copy any bytes that you keep. */
     T decode(ByteBuffer bytes);
 
+    /**
+     * Decodes a value that is only handed to a caller: the result of a command, or a value that is read from a map. The replicated state
+     * does not depend on it, so a codec may ignore what a newer release of the application has added, where {@link #decode} must fail.
+     */
+    default T decodeResult(ByteBuffer bytes) {
+        return decode(bytes);
+    }
+
     /** Creates a codec from an encoding function and a decoding function. */
     static <T> Codec<T> of(Function<? super T, ByteBuffer> toBytes, Function<ByteBuffer, ? extends T> fromBytes) {
         return new Codec<>() {
