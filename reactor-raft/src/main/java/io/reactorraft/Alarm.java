@@ -95,7 +95,10 @@ public record Alarm(Kind kind, String message) {
          * unless {@link RaftConfig#haltOnOtherOutcome} is off.
          */
         OUTCOME_DIFFERS,
-        /** The {@linkplain HashedState hash} of this member's state differs from the leader's. Either of the two may be wrong. */
+        /**
+         * The {@linkplain HashedState hash} of this member's state differs from the leader's. Either of the two may be wrong, so no member
+         * halts. The usual causes are a clock, a random number or a change in place in {@code apply}, and an incomplete snapshot.
+         */
         STATE_DIFFERS,
         /**
          * This node proposed a command with a property that a member running another release drops when decoding. See

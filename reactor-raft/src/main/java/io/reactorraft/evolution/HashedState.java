@@ -11,6 +11,10 @@ import io.reactorraft.StateMachine;
  * <p>The members hash their states at the same log index, at most once a minute, and only after new commands. A member
  * whose hash differs from the leader's raises {@link Alarm.Kind#STATE_DIFFERS}. It does not halt, because the leader's
  * state may be the incorrect one.
+ *
+ * <p>A {@link io.reactorraft.machine.PureMachine} whose state codec is an {@link io.reactorraft.codec.ExactCodec}, such
+ * as the starter's {@code JsonMachine}, is compared without this interface. If it implements this interface, its own
+ * hash replaces the codec's.
  */
 public interface HashedState {
 

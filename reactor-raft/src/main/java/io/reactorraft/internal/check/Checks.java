@@ -153,9 +153,11 @@ public final class Checks {
     }
 
     private String wayOut(String leader) {
-        return node.settings().isSelfManaged()
+        String ofOtherCode = node.settings().isSelfManaged()
                 ? "Restart this instance with the leader's code while the leader runs, so that it gets the group's state"
                 : "Start this member with the code that " + leader + " ran then, and replace it if it differs again";
+        return ofOtherCode + ". If it already runs that code, then a snapshot has not brought back the whole state, or"
+                + " apply() is not deterministic. Fix that first, or a new member will differ in the same way";
     }
 
     /** Whether this member has something to say as the leader. A member that differs would halt those that are right. Any thread. */

@@ -2,6 +2,7 @@ package io.reactorraft.internal.check;
 
 import io.reactorraft.Alarm;
 import io.reactorraft.evolution.HashedState;
+import io.reactorraft.internal.check.HashRound.Hash;
 import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.state.AppliedView;
 import io.reactorraft.internal.state.PartState;
@@ -9,18 +10,22 @@ import io.reactorraft.internal.state.ReplicatedState;
 import io.reactorraft.internal.state.Wrapper;
 import io.reactorraft.proto.Check;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Compares the states of the state machines that implement {@link HashedState}. One check has every member hash its state, and a later
- * check carries the leader's hashes.
+ * Compares the states of the state machines that implement {@link HashedState} or have a {@link DefaultHash}. One check has every member
+ * hash its state, and a later check carries the leader's hashes.
  *
- * <p><b>Threads.</b> Apply thread, but for {@link #hasWork}, {@link #addTo} and {@link #alarm}.
+ * <p><b>Threads.</b> The apply thread calls {@link #apply}, and any thread the other methods. The {@link HashQueue} computes default hashes.
  */
 final class StateHashes {
     private static final Logger LOG = LoggerFactory.getLogger(StateHashes.class);
@@ -33,26 +38,34 @@ final class StateHashes {
     private final NodeContext node;
     private final ReplicatedState state;
     private final Map<PartState, HashedState> hashed = new LinkedHashMap<>();
+    private final Map<PartState, DefaultHash<?>> byDefault = new LinkedHashMap<>();
+    private final HashQueue queue;
     private volatile @Nullable Asked asked;
 
-    /** The hashes that no check has answered yet. */
-    private volatile @Nullable Noted noted;
+    /** The latest request, until a check answers it. */
+    private volatile @Nullable HashRound open;
 
     private @Nullable Long hashedNanos;
+
+    // Guarded by this.
+    private final Map<String, Alarm> alarmsByPart = new TreeMap<>();
     private long compared;
+
     private volatile @Nullable Alarm alarm;
 
     private record Asked(long index, long nanos) {}
 
-    private record Noted(long index, long skippedIndex, Map<String, Long> byPart) {}
-
     StateHashes(NodeContext node, ReplicatedState state) {
         this.node = node;
         this.state = state;
+        this.queue = new HashQueue(node.threads().timers());
         state.machines().all().forEach(part -> {
-            HashedState machine = Wrapper.find(part.machine().state(), HashedState.class);
-            if (machine != null) {
-                hashed.put(part, machine);
+            HashedState own = Wrapper.find(part.machine().state(), HashedState.class);
+            DefaultHash<?> ofCodec = DefaultHash.of(part.machine().state());
+            if (own != null) {
+                hashed.put(part, own);
+            } else if (ofCodec != null) {
+                byDefault.put(part, ofCodec);
             }
         });
     }
@@ -63,37 +76,44 @@ final class StateHashes {
 
     /** Adds this leader's hashes to a check, or else a request for hashes if that is due. */
     void addTo(Check.Builder check, AppliedView view, long lastCommand) {
-        Noted own = unanswered(view);
+        HashRound own = unanswered(view);
         if (own == null) {
             check.setAsksForHashes(isRequestDue(lastCommand));
         } else {
-            check.setHashedIndex(own.index).putAllHashes(own.byPart);
+            check.setHashedIndex(own.index).putAllHashes(new TreeMap<>(own.byKey()));
         }
     }
 
-    private @Nullable Noted unanswered(AppliedView view) {
-        Noted own = noted;
-        return own != null && own.skippedIndex == view.skippedIndex() ? own : null;
+    private @Nullable HashRound unanswered(AppliedView view) {
+        HashRound own = open;
+        return own != null
+                        && own.skippedIndex == view.skippedIndex()
+                        && !own.byKey().isEmpty()
+                ? own
+                : null;
     }
 
+    /** A new request would replace the open one, so a hash that takes longer than the interval would never be compared. */
     private boolean isRequestDue(long lastCommand) {
         Asked last = asked;
-        return !hashed.isEmpty()
+        HashRound own = open;
+        return !(hashed.isEmpty() && byDefault.isEmpty())
+                && (own == null || !own.isHashing())
                 && lastCommand > (last == null ? 0 : last.index)
                 && (last == null || node.nanoTime() - last.nanos >= INTERVAL.toNanos());
     }
 
     void apply(Check check, long index, long doubtfulUpTo) {
-        Noted own = noted;
+        HashRound own = open;
         if (own != null && own.index == check.getHashedIndex()) {
-            noted = null;
+            open = null;
             if (own.skippedIndex == check.getSkippedIndex() && state.effects().undoneAt(own.index) == 0) {
-                compare(own, check);
+                compare(own.answered(check), check);
             }
         }
         if (check.getAsksForHashes()) {
             asked = new Asked(index, node.nanoTime());
-            noted = index > doubtfulUpTo && isWorthHashing(index) ? hash(index) : null;
+            open = index > doubtfulUpTo && isWorthHashing(index) ? beginRound(index) : null;
         }
     }
 
@@ -104,59 +124,103 @@ final class StateHashes {
                 || node.services().log().view(node.groupId()).lastIndex() - index < NEAR_THE_END;
     }
 
-    private @Nullable Noted hash(long index) {
-        Map<String, Long> byPart = new TreeMap<>();
+    private HashRound beginRound(long index) {
+        HashRound round = new HashRound(index, state.runtime().skippedIndex());
+        List<Hash> hashes = new ArrayList<>();
         hashed.forEach((part, machine) -> {
-            int version = part.name().isEmpty()
-                    ? state.runtime().rulesVersion()
-                    : state.runtime().parts().getOrDefault(part.name(), 0);
-            state.machines().calls().check();
-            try {
-                if (version > 0) { // else the group has not begun with the part
-                    byPart.put(part.name(), machine.stateHash(version));
-                }
-            } catch (RuntimeException | AssertionError | StackOverflowError failed) { // it has changed nothing
-                LOG.warn("{} cannot hash {}", node.settings().logPrefix(), part.description(), failed);
+            if (isBegun(part)) {
+                add(hashes, part, () -> new Hash(part, part.name(), machine.stateHash(version(part))));
+            }
+        });
+        List<Runnable> later = new ArrayList<>();
+        byDefault.forEach((part, codec) -> {
+            if (isBegun(part)) {
+                LongSupplier captured = codec.capture();
+                later.add(() -> add(hashes, part, () -> new Hash(part, key(part, codec), captured.getAsLong())));
             }
         });
         hashedNanos = node.nanoTime();
-        return byPart.isEmpty() ? null : new Noted(index, state.runtime().skippedIndex(), byPart);
+        if (later.isEmpty()) {
+            round.hashed(hashes);
+        } else {
+            queue.offer(() -> finish(round, hashes, later));
+        }
+        return round;
     }
 
-    private void compare(Noted own, Check check) {
-        if (check.getLeaderId().equals(node.settings().id()) && own.byPart.equals(check.getHashesMap())) {
-            return; // a member that agrees with itself has learned nothing
+    /** Whether the group has begun with the part. Throws if the node has stopped, since the state machine is called next. */
+    private boolean isBegun(PartState part) {
+        state.machines().calls().check();
+        return version(part) > 0;
+    }
+
+    private int version(PartState part) {
+        return part.name().isEmpty()
+                ? state.runtime().rulesVersion()
+                : state.runtime().parts().getOrDefault(part.name(), 0);
+    }
+
+    /** A member of another shape, or of release 0.7, looks for another key. So it compares nothing. */
+    private static String key(PartState part, DefaultHash<?> codec) {
+        return part.name() + '\0' + Long.toHexString(codec.shape());
+    }
+
+    private void add(List<Hash> hashes, PartState part, Supplier<Hash> hash) {
+        try {
+            hashes.add(hash.get());
+        } catch (RuntimeException | AssertionError | StackOverflowError failed) { // it has changed nothing
+            LOG.warn("{} cannot hash {}", node.settings().logPrefix(), part.description(), failed);
         }
-        for (PartState part : hashed.keySet()) {
-            Long here = own.byPart.get(part.name());
-            Long ofLeader = check.getHashesMap().get(part.name());
-            if (here == null || ofLeader == null) {
+    }
+
+    /** On the thread of the queue. */
+    private void finish(HashRound round, List<Hash> hashes, List<Runnable> later) {
+        try {
+            later.forEach(state.machines().calls()::run);
+        } finally {
+            compare(hashes, round.hashed(hashes));
+            node.loop().wake(); // a sleeping node needs a tick to append its check, or to show the alarm
+        }
+    }
+
+    /** Does nothing until both sides are there. */
+    private synchronized void compare(@Nullable List<Hash> own, @Nullable Check check) {
+        if (own == null || check == null) {
+            return;
+        }
+        boolean isOwnCheck = check.getLeaderId().equals(node.settings().id());
+        for (Hash here : own) {
+            Long ofLeader = check.getHashesMap().get(here.key());
+            // A member that agrees with itself has learned nothing.
+            if (ofLeader == null || (isOwnCheck && ofLeader == here.value())) {
                 continue;
             }
             compared++;
-            if (!here.equals(ofLeader)) {
-                raise(
-                        "the hash of " + part.description() + " at index " + own.index + " is " + here
-                                + " on this member, and was " + ofLeader + " on the leader " + check.getLeaderId()
-                                + ". Either of the two may be wrong: compare what they read, and replace the member whose state is wrong");
-                return;
+            if (ofLeader == here.value()) {
+                alarmsByPart.remove(here.part().name());
+            } else {
+                raise(here, ofLeader, check);
             }
         }
-        alarm = null;
+        alarm = alarmsByPart.values().stream().findFirst().orElse(null);
     }
 
-    long compared() {
+    synchronized long compared() {
         return compared;
     }
 
-    private void raise(String message) {
-        if (alarm == null) {
+    private void raise(Hash here, long ofLeader, Check check) {
+        String message = "the hash of " + here.part().description() + " at index " + check.getHashedIndex() + " is "
+                + here.value() + " on this member, and was " + ofLeader + " on the leader " + check.getLeaderId()
+                + ". The likely causes are that apply() reads a clock, draws a random number or changes the state in"
+                + " place, or that a member began from a snapshot that lacks a part of the state. Either of the two may"
+                + " be wrong: fix the cause, compare what they read, and replace the member whose state is wrong";
+        if (alarmsByPart.put(here.part().name(), new Alarm(Alarm.Kind.STATE_DIFFERS, message)) == null) {
             LOG.error("{}: {}", node.settings().logPrefix(), message);
         }
-        alarm = new Alarm(Alarm.Kind.STATE_DIFFERS, message);
     }
 
-    /** It lasts until the hashes of another leader equal this member's. */
+    /** It lasts until another leader's hash of the same state machine equals this member's. */
     @Nullable
     Alarm alarm() {
         return alarm;

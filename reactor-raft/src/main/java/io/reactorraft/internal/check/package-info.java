@@ -19,9 +19,9 @@
  * </ul>
  *
  * <p>Results are not compared, because equal results need not have equal bytes. For different effects of an accepted command, there are
- * the optional {@code StateHashes}.
+ * the {@code StateHashes}.
  *
- * <p><b>Threads.</b> The apply thread compares, and the loop asks for the next check.
+ * <p><b>Threads.</b> The apply thread compares, and the loop asks for the next check. A thread that may block computes default hashes.
  */
 @NullMarked
 package io.reactorraft.internal.check;

@@ -113,6 +113,11 @@ final class SharedResults<C, R> {
         }
 
         @Override
+        public boolean sharesState() {
+            return true;
+        }
+
+        @Override
         public int wantedVersion() {
             return machine.wantedVersion();
         }

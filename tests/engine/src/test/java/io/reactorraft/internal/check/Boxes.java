@@ -22,7 +22,7 @@ final class Boxes {
     final VirtualCluster cluster;
     final List<String> ids;
     private final Map<String, RaftNode<Long, Long>> nodes = new TreeMap<>();
-    private final Map<String, Box> boxes = new TreeMap<>();
+    private final Map<String, StateMachine<Long, Long>> boxes = new TreeMap<>();
 
     Boxes(int size) {
         this.cluster = new VirtualCluster(1, size);
@@ -30,17 +30,17 @@ final class Boxes {
         this.ids = IntStream.rangeClosed(1, size).mapToObj(n -> "n" + n).toList();
     }
 
-    Boxes startAll(Supplier<Box> program) {
+    Boxes startAll(Supplier<StateMachine<Long, Long>> program) {
         ids.forEach(id -> start(id, program.get()));
         pass(4);
         return this;
     }
 
-    void start(String id, Box box) {
+    void start(String id, StateMachine<Long, Long> box) {
         start(id, box, Map.of());
     }
 
-    void start(String id, Box box, Map<String, StateMachine<?, ?>> parts) {
+    void start(String id, StateMachine<Long, Long> box, Map<String, StateMachine<?, ?>> parts) {
         boxes.put(id, box);
         nodes.put(id, cluster.create(id, new Machines<>(box, parts)));
         node(id).start().subscribe();
@@ -50,7 +50,7 @@ final class Boxes {
         await(node(id).stop());
     }
 
-    void restart(String id, Box box) {
+    void restart(String id, StateMachine<Long, Long> box) {
         stop(id);
         start(id, box);
         pass(4);
@@ -61,7 +61,7 @@ final class Boxes {
     }
 
     Box box(String id) {
-        return Objects.requireNonNull(boxes.get(id));
+        return (Box) Objects.requireNonNull(boxes.get(id));
     }
 
     String leader() {
