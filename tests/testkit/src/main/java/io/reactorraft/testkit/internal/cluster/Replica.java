@@ -62,7 +62,7 @@ public final class Replica<C, R> implements StateMachine<C, R>, Wrapper {
     }
 
     private ByteBuffer encode(C command) {
-        ByteBuffer bytes = commands.encode(command);
+        ByteBuffer bytes = commands.encodeCommand(command);
         return ByteBuffer.allocate(Long.BYTES + bytes.remaining())
                 .putLong(outcomes.nextTag())
                 .put(bytes)

@@ -9,6 +9,7 @@ import io.reactorraft.testkit.SequentialModel;
 import io.reactorraft.testkit.Verdict;
 import io.reactorraft.testkit.internal.faults.PhasedFaults;
 import io.reactorraft.testkit.internal.faults.UniformFaults;
+import io.reactorraft.testkit.internal.replay.Rehearsal;
 import io.reactorraft.testkit.internal.world.ByteCounts;
 import io.reactorraft.testkit.internal.world.Outcomes;
 import java.util.ArrayList;
@@ -148,16 +149,19 @@ public final class Trial<C, R> {
 
     /** The same commands in the same order make the same state. A hash map may write its entries in any order. */
     private void checkEquality() {
-        ByteCounts first = null;
+        record Seen(ByteCounts snapshot, long hash) {}
+        Seen first = null;
         for (String id : group.members()) {
-            ByteCounts snapshot = snapshot(id);
-            if (first != null && !first.equals(snapshot)) {
+            Seen seen = new Seen(
+                    snapshot(id),
+                    Rehearsal.defaultHash(group.member(id).replica()).getAsLong());
+            if (first != null && !first.equals(seen)) {
                 group.story()
                         .violation("the state machine is not deterministic: after the same commands the"
                                 + " snapshot of " + id + " is not that of "
                                 + group.members().get(0));
             }
-            first = first == null ? snapshot : first;
+            first = first == null ? seen : first;
         }
     }
 

@@ -152,9 +152,10 @@ public final class JvmCheck<C, R> {
         List<Step> steps = new ArrayList<>();
         try (Replay<?, ?> replay = new Replay<>(machines.create())) {
             for (GeneratedLog.Entry entry : log.entries()) {
+                ChildJvm.progressed();
                 Decision decision = replay.apply(entry);
                 if (decision.halts()) {
-                    steps.add(new Step(decision, new Replay.State(List.of(), 0, null)));
+                    steps.add(new Step(decision, new Replay.State(List.of(), 0, null, null)));
                     break;
                 }
                 steps.add(new Step(decision, replay.state(log.version()).cutAfter(MAX_KEPT_BYTES)));

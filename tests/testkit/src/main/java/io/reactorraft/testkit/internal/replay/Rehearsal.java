@@ -6,6 +6,7 @@ import io.reactorraft.DiskStateMachine;
 import io.reactorraft.RaftException;
 import io.reactorraft.StateMachine;
 import io.reactorraft.evolution.HashedState;
+import io.reactorraft.internal.check.DefaultHash;
 import io.reactorraft.internal.state.Wrapper;
 import io.reactorraft.machine.PureMachine;
 import io.reactorraft.testkit.internal.world.ByteCounts;
@@ -15,6 +16,7 @@ import io.reactorraft.testkit.internal.world.Story;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
@@ -24,12 +26,15 @@ import reactor.core.publisher.Flux;
  * and names them; the cluster finds some of them by chance, and sees only that replicas differ.
  */
 public final class Rehearsal<C, R> {
+    private static final String CHANGED_IN_PLACE =
+            "apply() changes the state that it is given. Copy each collection before you change it";
+
     private final Supplier<? extends StateMachine<C, R>> machines;
     private final Recording recording;
     private final List<RehearsedStore<C, R>> stores = new ArrayList<>();
 
-    /** What a state machine made of all commands: its results, and the snapshot behind them. */
-    public record Outcome(List<ByteString> results, ByteCounts state) {}
+    /** What a state machine made of all commands: its results, and the snapshot and the {@link DefaultHash} behind them. */
+    public record Outcome(List<ByteString> results, ByteCounts state, long hash) {}
 
     /**
      * The content of a snapshot.
@@ -101,7 +106,7 @@ public final class Rehearsal<C, R> {
         int last = lastVersion(commands);
         try {
             StateMachine<C, R> first = opened(made);
-            List<ByteString> results = apply(first, commands.subList(0, half));
+            List<ByteString> results = applyWatched(first, commands.subList(0, half));
             Flux<ByteBuffer> captured = first.snapshot(version);
             Content then = Content.of(first.snapshot(version));
             requireEqual(
@@ -109,27 +114,49 @@ public final class Rehearsal<C, R> {
                     Content.of(first.snapshot(version)),
                     "snapshot() is not deterministic: two snapshots of the same"
                             + " state differ. It has to depend on the state alone");
-            results.addAll(apply(first, commands.subList(half, commands.size())));
+            results.addAll(applyWatched(first, commands.subList(half, commands.size())));
             Content now = Content.of(first.snapshot(last));
             then.requireUnchanged();
             requireEqual(
                     then,
                     Content.of(captured),
                     made instanceof PureMachine
-                            ? "apply() changes the state that it is given. Copy each collection before you change it"
+                            ? CHANGED_IN_PLACE
                             : "snapshot() reads the state too late: its Flux shows commands that were"
                                     + " applied after snapshot() had returned. Copy the state first, and return a Flux of the copy");
+            Outcome outcome =
+                    new Outcome(results, now.counts(), defaultHash(first).getAsLong());
             requireRestored(first, now, last);
             requireReplaced(first, then, version);
             if (first instanceof RehearsedStore<C, R> store) {
                 requireDropped(store, then, commands.subList(half, commands.size()), version);
             }
-            return new Outcome(results, now.counts()).equals(outcome()) ? null : unequal();
+            return outcome.equals(outcome()) ? null : unequal();
         } catch (MistakeException found) {
             return found.getMessage();
         } catch (RuntimeException thrown) {
             return "the state machine throws " + thrown + Story.at(thrown);
         }
+    }
+
+    /** Captures the state for its {@link DefaultHash}, which sees values that have only changed places. Without such a hash, it is 0. */
+    public static LongSupplier defaultHash(StateMachine<?, ?> machine) {
+        DefaultHash<?> hash = DefaultHash.of(machine);
+        return hash == null ? () -> 0 : hash.capture();
+    }
+
+    /** Looks after each command, since a later one may no longer touch the state that was captured. */
+    private List<ByteString> applyWatched(StateMachine<C, R> machine, List<Committed<C>> commands) {
+        List<ByteString> results = new ArrayList<>();
+        for (Committed<C> each : commands) {
+            LongSupplier given = defaultHash(machine);
+            long before = given.getAsLong();
+            results.addAll(apply(machine, List.of(each)));
+            if (given.getAsLong() != before) {
+                throw new MistakeException(CHANGED_IN_PLACE);
+            }
+        }
+        return results;
     }
 
     private StateMachine<C, R> opened(StateMachine<C, R> machine) {
@@ -181,6 +208,9 @@ public final class Rehearsal<C, R> {
                 loaded.counts().equals(untouched)
                         ? "restore() does nothing: a new state machine is the same after it as before"
                         : "restore() does not bring back what snapshot() wrote: the next snapshot differs");
+        if (defaultHash(used).getAsLong() != defaultHash(empty).getAsLong()) {
+            throw new MistakeException("restore() does not bring back what snapshot() wrote: the state's hash differs");
+        }
         HashedState hashed = Wrapper.find(used, HashedState.class);
         HashedState restored = Wrapper.find(empty, HashedState.class);
         if (hashed != null && restored != null && hashed.stateHash(version) != restored.stateHash(version)) {
@@ -212,7 +242,9 @@ public final class Rehearsal<C, R> {
             List<Committed<C>> commands = recording.decoded(machine.commandCodec());
             List<ByteString> results = apply(machine, commands);
             return new Outcome(
-                    results, Content.of(machine.snapshot(lastVersion(commands))).counts());
+                    results,
+                    Content.of(machine.snapshot(lastVersion(commands))).counts(),
+                    defaultHash(machine).getAsLong());
         } finally {
             endStores();
         }

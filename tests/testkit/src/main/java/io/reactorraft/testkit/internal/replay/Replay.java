@@ -6,6 +6,7 @@ import io.reactorraft.DiskStateMachine;
 import io.reactorraft.RaftException;
 import io.reactorraft.StateMachine;
 import io.reactorraft.evolution.HashedState;
+import io.reactorraft.internal.check.DefaultHash;
 import io.reactorraft.internal.state.Wrapper;
 import io.reactorraft.testkit.internal.world.ByteCounts;
 import io.reactorraft.testkit.internal.world.StateMachineTrial;
@@ -31,20 +32,28 @@ final class Replay<C, R> implements AutoCloseable {
      * A state, as far as it can be seen from outside.
      *
      * @param fingerprint equal for snapshots that list the same things in another order
-     * @param hash null unless the state machine is a {@link HashedState}
+     * @param hash null unless the state machine is a {@link HashedState} or has a {@link DefaultHash}
+     * @param shape of a default hash; otherwise null
      */
     record State(
             List<byte[]> snapshot,
             long fingerprint,
-            @Nullable Long hash) implements Serializable {
+            @Nullable Long hash,
+            @Nullable Long shape) implements Serializable {
+        /** For two states of one release. */
         boolean isSame(State other) {
             return fingerprint == other.fingerprint && Objects.equals(hash, other.hash);
+        }
+
+        /** Whether members of two releases would compare these hashes, and find them different. */
+        boolean raisesAlarm(State other) {
+            return hash != null && other.hash != null && Objects.equals(shape, other.shape) && !hash.equals(other.hash);
         }
 
         /** Can still be compared and shown, but not restored. */
         State cutAfter(int maxBytes) {
             byte[] all = bytes();
-            return new State(List.of(Arrays.copyOf(all, Math.min(all.length, maxBytes))), fingerprint, hash);
+            return new State(List.of(Arrays.copyOf(all, Math.min(all.length, maxBytes))), fingerprint, hash, shape);
         }
 
         byte[] bytes() {
@@ -55,7 +64,7 @@ final class Replay<C, R> implements AutoCloseable {
 
         String against(State other) {
             return "snapshot " + Excerpts.aroundDifference(bytes(), other.bytes())
-                    + (hash == null ? "" : ", stateHash " + hash);
+                    + (hash == null ? "" : (shape == null ? ", stateHash " : ", hash ") + hash);
         }
     }
 
@@ -98,8 +107,12 @@ final class Replay<C, R> implements AutoCloseable {
                 .doOnNext(counts::add)
                 .doOnNext(buffer -> snapshot.add(Codec.bytes().decode(buffer.duplicate())))
                 .blockLast(PATIENCE);
+        DefaultHash<?> byDefault = DefaultHash.of(machine);
+        if (byDefault != null) {
+            return new State(snapshot, counts.fingerprint(), byDefault.capture().getAsLong(), byDefault.shape());
+        }
         HashedState hashed = Wrapper.find(machine, HashedState.class);
-        return new State(snapshot, counts.fingerprint(), hashed == null ? null : hashed.stateHash(version));
+        return new State(snapshot, counts.fingerprint(), hashed == null ? null : hashed.stateHash(version), null);
     }
 
     /** Why a node would end at this snapshot; null: it is restored. */

@@ -9,7 +9,6 @@ import io.reactorraft.testkit.internal.replay.GeneratedLog.Command;
 import io.reactorraft.testkit.internal.replay.GeneratedLog.Entry;
 import io.reactorraft.testkit.internal.replay.Replay.State;
 import java.util.Arrays;
-import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -191,9 +190,11 @@ public final class UpgradeCheck {
             if (!isBackSame || !isForwardSame) {
                 throw explain(old, next, isBackSame, isForwardSame);
             }
-            if (old.hash() != null && next.hash() != null && !old.hash().equals(next.hash())) {
+            if (old.raisesAlarm(next)) {
                 throw new MistakeException(
-                        "the releases answer stateHash(" + version + ") differently for the same state, " + place,
+                        "the releases answer "
+                                + (old.shape() == null ? "stateHash(" + version + ")" : "the codec's hash()")
+                                + " differently for the same state, " + place,
                         String.valueOf(old.hash()),
                         String.valueOf(next.hash()),
                         "Keep the old hash function for this version");
@@ -212,7 +213,7 @@ public final class UpgradeCheck {
                         "the releases have different states under version " + version + ", " + place,
                         old.against(next),
                         next.against(old),
-                        (Arrays.equals(old.bytes(), next.bytes()) && Objects.equals(old.hash(), next.hash())
+                        (Arrays.equals(old.bytes(), next.bytes()) && !old.raisesAlarm(next)
                                         ? "The new release has changed state that only snapshot(" + latest + ") shows. "
                                         : "")
                                 + keepOldRules());
