@@ -153,9 +153,9 @@ public final class SimulatedCluster<C, R> {
      * This check applies the same commands in three child JVMs with different clocks and iteration orders, and compares
      * the outcome and the state after each command.
      *
-     * <p>The check uses the first 20 seeds, or 2 for a {@link DiskStateMachine}. Each child JVM has a frozen clock and
-     * a timeout of two minutes. A snapshot may list its content in any order, unless it is compressed or has a
-     * checksum.
+     * <p>The check uses the first 20 seeds, or 2 for a {@link DiskStateMachine}. Each child JVM has a frozen clock, and
+     * fails if it finishes no command for two minutes. A snapshot may list its content in any order, unless it is
+     * compressed or has a checksum.
      *
      * @param replica creates the same state machine as the supplier passed to {@link #of}, such as {@code Seats::new}
      */

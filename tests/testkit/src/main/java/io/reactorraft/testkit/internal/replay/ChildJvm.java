@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import java.util.jar.Attributes;
 import java.util.jar.JarEntry;
 import java.util.jar.JarOutputStream;
@@ -34,12 +35,16 @@ import java.util.jar.Manifest;
 public final class ChildJvm {
     private static final String TASK = "task";
     private static final String ANSWER = "answer";
+    private static final String PROGRESS = "progress";
     private static final int SHOWN_OUTPUT_BYTES = 4_000;
 
     /** Agents, debuggers and JMX are not passed on, since they hold ports and files. */
     private static final String PASSED_ON =
             "(?s)(--add-(opens|exports|modules)=|--enable-(preview|native-access)|-Xss|-Xmx|-ea"
                     + "|-D(?!com\\.sun\\.management|java\\.(class\\.path|security\\.manager))).*";
+
+    /** In a child, a file that grows by one byte with each step. */
+    private static volatile OutputStream progress = OutputStream.nullOutputStream();
 
     private ChildJvm() {}
 
@@ -52,7 +57,7 @@ public final class ChildJvm {
      * The task's answer.
      *
      * @param loader finds the classes of the test
-     * @throws IllegalStateException if the child fails, or does not end within the limit
+     * @throws IllegalStateException if the child fails, or neither ends nor {@linkplain #progressed progresses} within the limit
      */
     @SuppressWarnings("unchecked") // the task has written it
     static <T extends Serializable> T run(Task<T> task, ClassLoader loader, List<String> options, Duration limit) {
@@ -78,10 +83,38 @@ public final class ChildJvm {
         }
     }
 
+    /** A task calls this after each of its steps, so that a slow child is not taken for one that hangs. */
+    static void progressed() {
+        try {
+            progress.write(0);
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        }
+    }
+
+    /** Waits for the end as long as each wait sees more steps. Returns false if one wait sees none. */
+    static boolean endsInSteps(Wait end, LongSupplier steps) throws InterruptedException {
+        long before = 0;
+        while (!end.hasCome()) {
+            long now = steps.getAsLong();
+            if (now == before) {
+                return false;
+            }
+            before = now;
+        }
+        return true;
+    }
+
+    /** A wait with a time limit. */
+    interface Wait {
+        boolean hasCome() throws InterruptedException;
+    }
+
     private static void await(Process child, Path directory, Duration limit) throws IOException {
         try {
-            if (!child.waitFor(limit.toMillis(), TimeUnit.MILLISECONDS)) {
-                throw failure("has not ended within " + limit.toSeconds() + " s, and was killed", directory);
+            File steps = directory.resolve(PROGRESS).toFile();
+            if (!endsInSteps(() -> child.waitFor(limit.toMillis(), TimeUnit.MILLISECONDS), steps::length)) {
+                throw failure("has made no progress for " + limit.toSeconds() + " s, and was killed", directory);
             }
             if (child.exitValue() != 0 || !Files.exists(directory.resolve(ANSWER))) {
                 throw failure("has ended without an answer, with the status " + child.exitValue(), directory);
@@ -193,6 +226,7 @@ public final class ChildJvm {
         int status = 1;
         try {
             Path directory = Path.of(arguments[0]);
+            progress = Files.newOutputStream(directory.resolve(PROGRESS));
             write(((Task<?>) read(directory.resolve(TASK))).run(), directory.resolve(ANSWER));
             status = 0;
         } catch (IOException | RuntimeException | Error failed) {

@@ -29,7 +29,7 @@ public final class JvmCheck<C, R> {
     /** Of each snapshot, so many bytes are kept for a message. The fingerprint covers all. */
     static final int MAX_KEPT_BYTES = 4_096;
 
-    /** For each child. */
+    /** A child must finish a command within this time. Its whole work has no limit, since the machine may be busy. */
     static final Duration TIME_LIMIT = Duration.ofMinutes(2);
 
     private static final List<String> CONSECUTIVE_HASHES =

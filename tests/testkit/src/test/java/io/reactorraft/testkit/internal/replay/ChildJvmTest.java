@@ -8,6 +8,7 @@ import java.io.Serializable;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -54,7 +55,15 @@ class ChildJvmTest {
     @Test
     void aChildThatHangsIsKilled() {
         assertThatThrownBy(() -> run(ChildJvmTest::hang, Duration.ofSeconds(1)))
-                .hasMessageContaining("has not ended within 1 s");
+                .hasMessageContaining("has made no progress for 1 s");
+    }
+
+    @Test
+    void aSlowChildHasTimeAsLongAsItProgresses() throws InterruptedException {
+        AtomicLong waits = new AtomicLong();
+        assertThat(ChildJvm.endsInSteps(() -> waits.incrementAndGet() == 10, waits::get))
+                .isTrue();
+        assertThat(ChildJvm.endsInSteps(() -> false, () -> 3)).isFalse();
     }
 
     @Test
