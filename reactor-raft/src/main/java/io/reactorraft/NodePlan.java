@@ -14,6 +14,7 @@ import io.reactorraft.internal.discovery.InstanceSettings;
 import io.reactorraft.internal.discovery.TemporaryDirectories;
 import io.reactorraft.internal.discovery.node.SelfManagedNode;
 import io.reactorraft.internal.node.NodeFactory;
+import io.reactorraft.internal.state.KnownVersion;
 import io.reactorraft.spi.LogStore;
 import io.reactorraft.spi.RaftMetrics;
 import io.reactorraft.spi.SettingRefusedException;
@@ -26,7 +27,9 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
@@ -137,13 +140,16 @@ final class NodePlan<C, R> {
                     "members", "node '" + id + "' is not among members(...), which start the group");
         }
         BuilderChecks.transportIfAny(transport).ifPresent(peers -> TypedAddresses.check(settings, peers, () -> false));
-        return new Founding(settings, stateMachine.version(), ofParts)
+        Map<String, Flux<ByteBuffer>> guarded = new TreeMap<>(ofParts);
+        guarded.replaceAll((name, ofPart) ->
+                new KnownVersion(name, Objects.requireNonNull(parts.get(name)).version()).guard(ofPart));
+        return new Founding(settings, stateMachine.version(), guarded)
                 .write(
                         logStore == null ? theOne(LogStore.class) : logStore,
                         ownsLogStore,
                         snapshotStore == null ? theOne(SnapshotStore.class) : snapshotStore,
                         snapshotStore == null,
-                        state);
+                        new KnownVersion("", stateMachine.version()).guard(state));
     }
 
     private RaftNode<C, R> buildSelfManaged() {

@@ -311,6 +311,9 @@ public final class RaftNodeBuilder<C, R> {
      * <p>Fails with {@link io.reactorraft.spi.StartRefusedException} if the directory is not empty or not usable, or with the error of
      * {@code state}. Do not use a partly written directory: empty it, and try again.
      *
+     * <p>It also fails with that exception if {@link SavedState} reads a state from a backup that was written under a later
+     * {@link StateMachine#version} than this node's state machine or part knows.
+     *
      * @param state the bytes that {@link StateMachine#snapshot} has emitted
      * @throws IllegalArgumentException in the same cases as {@link #build}
      */

@@ -1,5 +1,6 @@
 package io.reactorraft;
 
+import io.reactorraft.internal.state.KnownVersion;
 import io.reactorraft.spi.internal.RaftSchedulers;
 import java.io.IOException;
 import java.io.InputStream;
@@ -21,8 +22,9 @@ import reactor.core.publisher.Mono;
  *
  * <p>The file is a ZIP archive with one entry for each buffer of {@link StateMachine#snapshot}, named
  * {@code application/N} or {@code parts/NAME/N}. A backup instead has one entry for each state machine, such as
- * {@code backup-1/application/buffers}, in which each buffer has a four-byte length prefix. The returned streams signal
- * on a thread that may block.
+ * {@code backup-1/application/buffers}, in which each buffer has a four-byte length prefix. The entry {@code version}
+ * beside it holds the {@linkplain Committed#version version} in effect as decimal text, unless release 0.7 or earlier wrote
+ * the backup. The returned streams signal on a thread that may block.
  */
 public final class SavedState {
 
@@ -44,12 +46,22 @@ public final class SavedState {
                         zip -> {
                             ZipEntry all = zip.getEntry("backup-1/" + folder + "buffers");
                             return all != null
-                                    ? ofBackup(zip, all)
+                                    ? requireKnownVersion(zip, folder).thenMany(ofBackup(zip, all))
                                     : Flux.fromIterable(entries(zip, folder))
                                             .concatMap(entry -> Mono.fromCallable(() -> bytes(zip, entry)), 0);
                         },
                         SavedState::close)
                 .subscribeOn(RaftSchedulers.blocking());
+    }
+
+    private static Mono<Void> requireKnownVersion(ZipFile zip, String folder) {
+        return Mono.justOrEmpty(zip.getEntry("backup-1/" + folder + "version"))
+                .flatMap(entry -> Mono.fromCallable(() -> bytes(zip, entry)))
+                .map(text -> Integer.parseInt(Codec.utf8().decode(text)))
+                .flatMap(version -> Mono.deferContextual(subscriber -> {
+                    KnownVersion.require(subscriber, zip.getName(), version);
+                    return Mono.empty();
+                }));
     }
 
     /** Reads one state machine's buffers from a backup. The entry's input stream is closed together with the ZIP file. */

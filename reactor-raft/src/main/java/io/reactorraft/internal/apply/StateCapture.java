@@ -1,12 +1,14 @@
 package io.reactorraft.internal.apply;
 
 import io.reactorraft.internal.context.NodeContext;
+import io.reactorraft.internal.state.AppliedView;
 import io.reactorraft.internal.state.Note;
 import io.reactorraft.internal.state.ReplicatedState;
+import io.reactorraft.internal.state.StateArchive;
 import io.reactorraft.internal.threads.SerialQueue;
-import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Objects;
-import java.util.SortedMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -69,9 +71,14 @@ public final class StateCapture {
         });
     }
 
-    /** What each state machine writes, by the name of its part. */
-    public Mono<SortedMap<String, Flux<ByteBuffer>>> ofMachines() {
-        return afterCommit(() -> state.machines().capture(state.view()));
+    /** What each state machine writes, and under which version. */
+    public Mono<StateArchive.Backup> ofMachines() {
+        return afterCommit(() -> {
+            AppliedView view = state.view();
+            Map<String, Integer> versions = new HashMap<>(view.parts());
+            versions.put("", view.rulesVersion());
+            return new StateArchive.Backup(state.machines().capture(view), versions);
+        });
     }
 
     private <T> Mono<T> afterCommit(Supplier<T> capture) {

@@ -59,11 +59,11 @@ public final class Backups {
                                 .switchIfEmpty(Mono.error(() -> later("there is no state to back up just now")))));
     }
 
-    private SortedMap<String, Flux<ByteBuffer>> withPatience(SortedMap<String, Flux<ByteBuffer>> states) {
-        SortedMap<String, Flux<ByteBuffer>> limited = new TreeMap<>(states);
+    private StateArchive.Backup withPatience(StateArchive.Backup backup) {
+        SortedMap<String, Flux<ByteBuffer>> limited = new TreeMap<>(backup.states());
         limited.replaceAll((part, buffers) -> withPatience(
                 BufferLimits.ofBackup(part, buffers), node.threads().timers()));
-        return limited;
+        return new StateArchive.Backup(limited, backup.versions());
     }
 
     static Flux<ByteBuffer> withPatience(Flux<ByteBuffer> buffers, Scheduler timers) {

@@ -1,5 +1,6 @@
 package io.reactorraft.internal.state;
 
+import io.reactorraft.Codec;
 import io.reactorraft.spi.internal.RaftSchedulers;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
@@ -10,8 +11,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
+import java.util.function.Function;
 import java.util.zip.Deflater;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
@@ -29,6 +32,13 @@ public final class StateArchive {
     private final ZipOutputStream zip;
     private volatile boolean isWhole;
 
+    /**
+     * What a backup holds, by the name of the part.
+     *
+     * @param versions of the rules that were in effect when the states were captured
+     */
+    public record Backup(SortedMap<String, Flux<ByteBuffer>> states, Map<String, Integer> versions) {}
+
     /** Only the owner can read the file. */
     private StateArchive(Path directory, String prefix) throws IOException {
         file = Files.createTempFile(directory, prefix, ".zip");
@@ -39,25 +49,28 @@ public final class StateArchive {
 
     /** Emits the new file once it is durable. A file that is not whole is removed. */
     public static Mono<Path> write(Path directory, String prefix, SortedMap<String, Flux<ByteBuffer>> states) {
-        return write(directory, prefix, Mono.just(states), null);
+        return write(directory, prefix, archive -> CapturedStates.readEach(states, archive::add), null);
     }
 
     /** Replaces this file by a whole, durable backup. The states are captured only if a file can be made. */
-    public static Mono<Void> writeTo(Path file, Mono<SortedMap<String, Flux<ByteBuffer>>> states) {
-        return write(directoryOf(file), file.getFileName() + ".unfinished-", states, file)
+    public static Mono<Void> writeTo(Path file, Mono<Backup> backup) {
+        return write(
+                        directoryOf(file),
+                        file.getFileName() + ".unfinished-",
+                        archive -> backup.flatMap(archive::addBackup),
+                        file)
                 .then();
     }
 
     private static Mono<Path> write(
-            Path directory, String prefix, Mono<SortedMap<String, Flux<ByteBuffer>>> states, @Nullable Path backup) {
+            Path directory, String prefix, Function<StateArchive, Mono<Void>> fill, @Nullable Path backup) {
         return Mono.usingWhen(
                 Mono.fromCallable(() -> new StateArchive(directory, prefix))
                         .subscribeOn(RaftSchedulers.blocking())
                         .doOnDiscard(
                                 StateArchive.class,
                                 unused -> step(unused::close).onErrorComplete().subscribe()),
-                archive -> states.flatMap(captured ->
-                                CapturedStates.readEach(captured, backup == null ? archive::add : archive::addAsOne))
+                archive -> fill.apply(archive)
                         .then(step(() -> archive.finish(backup == null ? archive.file : backup)))
                         .thenReturn(archive.file),
                 archive -> step(archive::close));
@@ -79,10 +92,18 @@ public final class StateArchive {
         put(buffer);
     }
 
+    private Mono<Void> addBackup(Backup backup) {
+        return CapturedStates.readEach(
+                backup.states, (part, buffers) -> addAsOne(part, backup.versions.getOrDefault(part, 0), buffers));
+    }
+
     /** Whoever writes or reads an archive keeps all its entries in memory, and a store may emit millions of buffers. */
-    private Mono<Void> addAsOne(String part, Flux<ByteBuffer> buffers) {
-        String name = "backup-1/" + (part.isEmpty() ? "application/" : "parts/" + part + "/") + "buffers";
-        return step(() -> zip.putNextEntry(new ZipEntry(name)))
+    private Mono<Void> addAsOne(String part, int version, Flux<ByteBuffer> buffers) {
+        String folder = "backup-1/" + (part.isEmpty() ? "application/" : "parts/" + part + "/");
+        return step(() -> {
+                    put(folder + "version", Codec.utf8().encode(String.valueOf(version))); // 0.7 ignores this entry
+                    zip.putNextEntry(new ZipEntry(folder + "buffers"));
+                })
                 .thenMany(buffers.concatMap(buffer -> step(() -> putWithLength(buffer))))
                 .then();
     }
