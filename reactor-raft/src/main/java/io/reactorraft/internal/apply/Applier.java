@@ -267,7 +267,7 @@ public final class Applier<C, R> {
 
     private void halt(ApplierJob job, Entry entry, Throwable failure) {
         haltedState.forget();
-        ApplierHalt at = skipping.haltAt(entry, failure);
+        ApplierHalt at = skipping.haltAt(entry, failure, application.couldNotDecode(entry));
         reads.fail(at.refusal());
         renewView();
         if (!job.isRepeated) {

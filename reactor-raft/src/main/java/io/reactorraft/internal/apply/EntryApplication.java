@@ -35,6 +35,7 @@ public final class EntryApplication<R> {
     private final TaskWatchdog watchdog;
     private final PayloadReader payloads = new PayloadReader();
     private volatile String part = ""; // that the latest command was for
+    private long decodingIndex; // of the command that the codec was given and has not returned; 0: none
 
     EntryApplication(
             NodeContext node,
@@ -92,6 +93,11 @@ public final class EntryApplication<R> {
         }
         state.applied(entry);
         return awaitsAnswer;
+    }
+
+    /** Whether {@link #apply} has failed on this entry in the codec of the commands. */
+    boolean couldNotDecode(Entry entry) {
+        return decodingIndex == entry.getIndex();
     }
 
     private boolean applyData(Entry entry) throws InvalidProtocolBufferException {
@@ -242,7 +248,9 @@ public final class EntryApplication<R> {
     }
 
     private <T> R apply(Machine<T, R> machine, Entry entry, Payload payload, int version) {
+        decodingIndex = entry.getIndex();
         T command = machine.commands().decode(payloads.command(entry, payload));
+        decodingIndex = 0;
         machines.calls().check(); // the codec may have hung until after the stop
         Instant time = Instant.ofEpochMilli(shared.timeMillis());
         return machine.state().apply(new Committed<>(entry.getTerm(), entry.getIndex(), time, version, command));

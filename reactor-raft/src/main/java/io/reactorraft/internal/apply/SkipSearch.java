@@ -1,8 +1,10 @@
 package io.reactorraft.internal.apply;
 
+import io.reactorraft.proto.Check;
 import io.reactorraft.proto.Entry;
 import io.reactorraft.proto.EntryType;
 import io.reactorraft.replicated.RuntimeState;
+import java.util.BitSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -13,6 +15,7 @@ final class SkipSearch {
     private long searchedTo;
     private boolean seesChange;
     private boolean isInVain;
+    private boolean isAccepted;
 
     /** {@code differingIndex} is the command that this member decided otherwise, if the poison is a check. Otherwise it is 0. */
     SkipSearch(Entry poison, long differingIndex) {
@@ -42,6 +45,7 @@ final class SkipSearch {
         for (Entry entry : entries) {
             searchedTo = entry.getIndex();
             seesChange |= entry.getType() != EntryType.ENTRY_NORMAL;
+            isAccepted |= acceptsPoison(EntryApplication.payloadOf(entry).getCheck());
             long undone = EntryApplication.undone(entry);
             boolean voidsTheCheck = undone > 0 && undone <= differingIndex && !state.isPassedOver(undone);
             if (voidsTheCheck || EntryApplication.frees(entry, poison.getIndex())) {
@@ -49,6 +53,19 @@ final class SkipSearch {
             }
         }
         return null;
+    }
+
+    private boolean acceptsPoison(Check check) {
+        long index = poison.getIndex();
+        return check.getAfter() < index
+                && index <= check.getLast()
+                && BitSet.valueOf(check.getAccepted().asReadOnlyByteBuffer())
+                        .get(Math.toIntExact(index - check.getAfter() - 1));
+    }
+
+    /** Whether a check among the searched entries says that a leader has applied the poison. */
+    boolean isAccepted() {
+        return isAccepted;
     }
 
     /** The poison may itself undo an entry that the others had halted at, and that was applied here. Which one; 0: none. */

@@ -1,6 +1,8 @@
 package io.reactorraft.internal.apply;
 
 import io.reactorraft.RaftNode;
+import io.reactorraft.core.LogView;
+import io.reactorraft.internal.apply.ApplierHalt.Write;
 import io.reactorraft.internal.check.OtherOutcomeException;
 import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.state.AppliedView;
@@ -32,6 +34,7 @@ final class Skipping {
     private volatile ApplierHalt.@Nullable WayBack wayBack;
     private SnapshotMetadata examinedMark = SnapshotMetadata.getDefaultInstance();
     private long lastIndexAtStart;
+    private long termAtStart;
     private long lookedAheadTo;
 
     /** The operations of the applier that are needed to skip an entry. */
@@ -59,7 +62,9 @@ final class Skipping {
 
     /** The loop begins. */
     void begin() {
-        lastIndexAtStart = node.services().log().view(node.groupId()).lastIndex();
+        LogView log = node.services().log().view(node.groupId());
+        lastIndexAtStart = log.lastIndex();
+        termAtStart = log.term(lastIndexAtStart);
     }
 
     /** Where the applier halted; null once it goes on. Any thread. */
@@ -68,9 +73,12 @@ final class Skipping {
         return halt;
     }
 
-    ApplierHalt haltAt(Entry entry, Throwable failure) {
+    ApplierHalt haltAt(Entry entry, Throwable failure, boolean isUnreadable) {
         stages.moveTo(ApplierStage.HALTED); // first: there may be no memory for the rest
-        ApplierHalt at = ApplierHalt.at(node.settings().logPrefix(), entry, failure);
+        boolean isReplayed = (entry.getIndex() <= lastIndexAtStart && entry.getTerm() <= termAtStart)
+                || entry.getIndex() <= applier.view().index();
+        Write write = isUnreadable ? Write.UNREADABLE : isReplayed ? Write.REPLAYED : Write.NEW;
+        ApplierHalt at = ApplierHalt.at(node.settings().logPrefix(), entry, failure, write);
         halt = at;
         long differingIndex = failure instanceof OtherOutcomeException other ? other.commandIndex() : 0;
         LOG.error("{}", at.message(), differingIndex > 0 ? null : failure); // the stack of a check says nothing
@@ -190,6 +198,7 @@ final class Skipping {
         stages.moveTo(ApplierStage.HALTED);
         Entry found = search.find(entries, state.runtime());
         if (found == null) {
+            warnIfAccepted();
             reportConfiguration();
             return;
         }
@@ -206,6 +215,18 @@ final class Skipping {
             rewind(skipped);
         } else { // a SKIP, which releases up to 0.7 could write, continues with the state as it is
             applier.goOnAfter(search.poison());
+        }
+    }
+
+    /** Takes back the advice to skip, once the log shows that the entry was applied elsewhere. */
+    private void warnIfAccepted() {
+        ApplierHalt at = halt;
+        if (at != null && at.write() == Write.NEW && at.isFreedBy(at.index()) && search.isAccepted()) {
+            ApplierHalt accepted = new ApplierHalt(at.name(), at.index(), at.part(), at.cause(), Write.ACCEPTED);
+            halt = accepted;
+            LOG.error("{}", accepted.message());
+            node.loop().wake();
+            examineWayBack(accepted);
         }
     }
 

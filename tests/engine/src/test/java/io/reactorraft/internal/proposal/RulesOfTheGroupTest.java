@@ -100,8 +100,9 @@ class RulesOfTheGroupTest {
 
     @Test
     void anEntryThatOnlyThisMemberKnowsTooLittleForIsNoPoison() {
-        ApplierHalt tooOld = new ApplierHalt("n1", 7, "", new NewerRulesException(2, 1));
-        ApplierHalt poisoned = new ApplierHalt("n1", 7, "", new IllegalStateException("poisoned"));
+        ApplierHalt tooOld = new ApplierHalt("n1", 7, "", new NewerRulesException(2, 1), ApplierHalt.Write.NEW);
+        ApplierHalt poisoned =
+                new ApplierHalt("n1", 7, "", new IllegalStateException("poisoned"), ApplierHalt.Write.NEW);
         assertThat(tooOld.isFreedBy(7)).isFalse();
         assertThat(poisoned.isFreedBy(7)).isTrue();
         assertThat(poisoned.isFreedBy(8)).isFalse();
