@@ -35,7 +35,8 @@ public interface SharedMap<V> {
     /**
      * Atomically updates the key's value and emits the new entry. If another writer changes the key first, the function
      * is called again with the newer value. Within a process, updates of the same key run one at a time. The key keeps
-     * its expiry time or session.
+     * its expiry time or session. The value is read with the codec's {@code decode}, and not {@code decodeResult}, so an
+     * update fails rather than drop a property that a newer release has added.
      *
      * @param change receives the current value, or null if there is none. If it returns null, the key is removed and
      *     the Mono is empty. If its result encodes to the same bytes as the stored value, nothing is written

@@ -271,7 +271,7 @@ public final class RemoteKeys<V> implements Keys<V> {
     }
 
     private byte[] encode(String key, V value) {
-        ByteBuffer encoded = codec.encodeCommand(value);
+        ByteBuffer encoded = codec.encode(value);
         if (encoded.remaining() > Commands.MAX_VALUE_BYTES) {
             throw new RaftException.Rejected("the value of '" + key + "' has " + encoded.remaining()
                     + " bytes, and may have " + Commands.MAX_VALUE_BYTES);
@@ -283,7 +283,7 @@ public final class RemoteKeys<V> implements Keys<V> {
 
     private V decode(String key, ByteString value) {
         try {
-            return codec.decode(value.asReadOnlyByteBuffer());
+            return codec.decodeResult(value.asReadOnlyByteBuffer());
         } catch (RuntimeException unreadable) {
             throw new IllegalStateException("the value of '" + key + "' cannot be decoded: " + unreadable, unreadable);
         }

@@ -11,6 +11,7 @@ import io.reactorraft.coordination.Transaction;
 import io.reactorraft.coordination.TransactionResult;
 import io.reactorraft.coordination.internal.backend.MapStore;
 import io.reactorraft.coordination.internal.store.Versioned;
+import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -78,8 +79,9 @@ public final class LocalMap<V> implements SharedMap<V> {
                 .map(Optional::of)
                 .defaultIfEmpty(Optional.empty())
                 .flatMap(stored -> {
-                    Entry<V> before =
-                            stored.map(found -> decode(key, found.value())).orElse(null);
+                    // Not decodeResult: the value is written back, and would lose what that ignores.
+                    Entry<V> before = stored.map(found -> decode(key, found.value(), codec::decode))
+                            .orElse(null);
                     V next = change.apply(before == null ? null : before.value());
                     if (stored.map(found -> found.value().value())
                             .equals(Optional.ofNullable(next).map(this::encode))) {
@@ -154,14 +156,18 @@ public final class LocalMap<V> implements SharedMap<V> {
     }
 
     private ByteString encode(V value) {
-        return ByteString.copyFrom(codec.encodeCommand(value));
+        return ByteString.copyFrom(codec.encode(value));
     }
 
     private Entry<V> decode(String key, Versioned stored) {
+        return decode(key, stored, codec::decodeResult);
+    }
+
+    private Entry<V> decode(String key, Versioned stored, Function<ByteBuffer, V> decoder) {
         try {
             // A slice, because the value shares its array with the key.
             return new Entry<>(
-                    codec.decode(stored.value().asReadOnlyByteBuffer().slice()), stored.revision());
+                    decoder.apply(stored.value().asReadOnlyByteBuffer().slice()), stored.revision());
         } catch (RuntimeException unreadable) {
             throw new IllegalStateException(
                     "the value of '" + key + "' in the map '" + prefix.substring(0, prefix.length() - 1)

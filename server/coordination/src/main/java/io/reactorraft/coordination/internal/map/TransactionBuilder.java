@@ -92,7 +92,7 @@ public final class TransactionBuilder<V> implements Transaction<V> {
     }
 
     static <V> Step.Builder encodePut(String key, V value, Codec<V> codec) {
-        return Transactions.put(bytesOf(key), ByteString.copyFrom(codec.encodeCommand(value)));
+        return Transactions.put(bytesOf(key), ByteString.copyFrom(codec.encode(value)));
     }
 
     private static ByteString bytesOf(String key) {

@@ -17,6 +17,7 @@ import io.reactorraft.coordination.internal.rules.Limits;
 import io.reactorraft.coordination.internal.store.SortedTree;
 import io.reactorraft.coordination.internal.store.Versioned;
 import io.reactorraft.coordination.proto.Kind;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -82,6 +83,35 @@ class SharedMapTest {
         absolute.put("a", 7L).block(PATIENCE);
 
         assertThat(absolute.get("a").map(Entry::value).block(PATIENCE)).isEqualTo(7);
+    }
+
+    @Test
+    void aReadMayIgnoreWhatANewerReleaseHasAddedButAnUpdateMayNot() {
+        SharedMap<Long> ofOlderRelease = other.map("limits", new Codec<Long>() {
+            @Override
+            public ByteBuffer encode(Long value) {
+                return Codec.int64().encode(value);
+            }
+
+            @Override
+            public Long decode(ByteBuffer bytes) {
+                throw new IllegalArgumentException("unknown property");
+            }
+
+            @Override
+            public Long decodeResult(ByteBuffer bytes) {
+                return Codec.int64().decode(bytes);
+            }
+        });
+        limits.put("orders", 5L).block(PATIENCE);
+
+        StepVerifier.create(ofOlderRelease.get("orders").map(Entry::value))
+                .expectNext(5L)
+                .expectComplete()
+                .verify(PATIENCE);
+        StepVerifier.create(ofOlderRelease.update("orders", value -> 6L))
+                .expectErrorSatisfies(error -> assertThat(error).hasMessageContaining("unknown property"))
+                .verify(PATIENCE);
     }
 
     @Test
