@@ -19,7 +19,8 @@ public interface Session<C, R> {
     /**
      * Proposes a command. Each returned Mono applies its command only <em>once</em>, so {@code retry()} is safe even
      * after {@link RaftException.OutcomeUnknown}. Subscribing again after the outcome is known returns the same
-     * outcome.
+     * outcome. If the command was applied but its result cannot be encoded or decoded, every retry fails with
+     * {@link RaftException.OutcomeUnknown}, so limit the retries.
      *
      * <p>A session may have 256 commands whose outcome is not yet known. Further commands fail with
      * {@link RaftException.Overloaded}.

@@ -36,6 +36,9 @@ public final class SessionTable {
         long lastSequence;
         long settled;
         final ArrayDeque<SessionOutcome> outcomes = new ArrayDeque<>();
+
+        /** The sequences of the outcomes whose result is lost. A mark in the outcome would change its size, which 0.7 counts too. */
+        final List<Long> lostResults = new ArrayList<>();
     }
 
     /** The status of a command in its session before the command is applied. */
@@ -112,6 +115,7 @@ public final class SessionTable {
     }
 
     private void dropSettled(Open session) {
+        session.lostResults.removeIf(sequence -> sequence <= session.settled);
         session.outcomes.removeIf(each -> {
             boolean gone = each.getSequence() <= session.settled;
             if (gone) {
@@ -158,6 +162,20 @@ public final class SessionTable {
         }
     }
 
+    /** Notes that the outcome that was just kept lacks its result, because that could not be encoded. */
+    public void loseResult(long id, long sequence) {
+        Open session = sessions.get(id);
+        if (session != null) {
+            session.lostResults.add(sequence);
+        }
+    }
+
+    /** Tells a lost result from a result that was null. A snapshot that release 0.7 has written does not know the difference. */
+    public boolean isResultLost(long id, long sequence) {
+        Open session = sessions.get(id);
+        return session != null && session.lostResults.contains(sequence);
+    }
+
     /** Everything, for a snapshot. */
     public List<Session> capture() {
         List<Session> all = new ArrayList<>(sessions.size());
@@ -167,6 +185,7 @@ public final class SessionTable {
                 .setLastSequence(session.lastSequence)
                 .setSettled(session.settled)
                 .addAllOutcomes(session.outcomes)
+                .addAllLostResults(session.lostResults)
                 .build()));
         return all;
     }
@@ -181,6 +200,7 @@ public final class SessionTable {
             session.lastSequence = each.getLastSequence();
             session.settled = each.getSettled();
             session.outcomes.addAll(each.getOutcomesList());
+            session.lostResults.addAll(each.getLostResultsList());
             each.getOutcomesList().forEach(outcome -> outcomeBytes += outcome.getSerializedSize());
             sessions.put(each.getId(), session);
         }

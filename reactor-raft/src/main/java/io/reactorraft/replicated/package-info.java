@@ -32,7 +32,7 @@
  * the configurations no longer count for that setting.
  *
  * <p><b>A command of a session stays applied even if its result cannot be encoded.</b> The leader marks such commands
- * once all members know that rule.
+ * once all members know that rule. A retry is told that the result is lost.
  */
 @NullMarked
 package io.reactorraft.replicated;

@@ -27,6 +27,20 @@ class SessionTableTest {
     }
 
     @Test
+    void aLostResultIsKnownAfterASnapshotUntilItsCallerHasHeardOfIt() {
+        table.open(7, 0, 10);
+        table.keep(7, SessionOutcome.newBuilder().setSequence(1).build());
+        table.loseResult(7, 1);
+
+        SessionTable restored = new SessionTable();
+        restored.restore(table.capture());
+
+        assertThat(restored.isResultLost(7, 1)).isTrue();
+        restored.use(7, 2, 1, 0);
+        assertThat(restored.isResultLost(7, 1)).isFalse();
+    }
+
+    @Test
     void commandsMayArriveOutOfOrder() {
         table.open(7, 0, 10);
         table.keep(7, outcome(3, "three"));

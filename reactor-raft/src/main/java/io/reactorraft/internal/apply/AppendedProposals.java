@@ -87,6 +87,12 @@ public final class AppendedProposals<R> {
         return find(entry) != null;
     }
 
+    /** Whether the one who waits is in this process, so that the result does not travel to another member. */
+    boolean isAwaitedHere(Entry entry) {
+        Waiting<R> waiting = find(entry);
+        return waiting != null && !waiting.proposal.forwarded();
+    }
+
     void applied(Entry entry, @Nullable R result) {
         applied(entry, entry.getTerm(), entry.getIndex(), result);
     }

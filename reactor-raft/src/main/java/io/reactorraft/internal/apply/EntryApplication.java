@@ -5,6 +5,7 @@ import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.reactorraft.Committed;
 import io.reactorraft.RaftException;
+import io.reactorraft.codec.LossyValueException;
 import io.reactorraft.internal.check.Checks;
 import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.state.Machine;
@@ -20,10 +21,12 @@ import io.reactorraft.proto.SessionOutcome;
 import io.reactorraft.replicated.NewerRulesException;
 import io.reactorraft.replicated.RuntimeState;
 import io.reactorraft.replicated.SessionTable;
+import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /** Applies one committed entry to the state, and answers the proposal that waits for it. Apply thread. */
 public final class EntryApplication<R> {
@@ -228,11 +231,39 @@ public final class EntryApplication<R> {
 
     private void applyCommand(Entry entry, Payload payload) {
         try {
-            proposals.applied(entry, toMachine(entry, payload));
+            answer(entry, payload, toMachine(entry, payload), null);
         } catch (RaftException.Rejected rejected) {
             shared.rejected(entry.getTerm(), entry.getIndex(), payload.getFollowers());
             proposals.fail(entry, rejected);
         }
+    }
+
+    /**
+     * With an exact codec, a proposer on the leader gets a decoded copy, as one on a follower does. So a group of one member already shows
+     * a result that cannot travel.
+     *
+     * @param encoded the result, if a session has encoded it already
+     */
+    private void answer(Entry entry, Payload payload, @Nullable R result, @Nullable ByteString encoded) {
+        Machine<?, R> machine = machines.of(payload);
+        if (result == null || !machine.hasExactResults() || !proposals.isAwaitedHere(entry)) {
+            proposals.applied(entry, result);
+            return;
+        }
+        R copy;
+        try {
+            ByteBuffer bytes = encoded == null ? machine.results().encode(result) : encoded.asReadOnlyByteBuffer();
+            copy = machine.results().decodeResult(bytes.asReadOnlyBuffer());
+        } catch (RuntimeException | VirtualMachineError unwritable) { // no reason to halt: the state has the command
+            proposals.fail(
+                    entry,
+                    new RaftException.OutcomeUnknown(
+                            "applied at index " + entry.getIndex() + ", but its result could not be encoded: "
+                                    + unwritable,
+                            unwritable));
+            return;
+        }
+        proposals.applied(entry, copy);
     }
 
     private R toMachine(Entry entry, Payload payload) {
@@ -274,11 +305,12 @@ public final class EntryApplication<R> {
                 SessionOutcome.Builder outcome = outcome(entry, payload);
                 try {
                     R result = toMachine(entry, payload);
-                    if (result != null) {
-                        keep(result, outcome, payload);
-                    }
+                    boolean isLost = result != null && !keep(result, outcome, payload);
                     shared.sessions().keep(session, outcome.build());
-                    proposals.applied(entry, result);
+                    if (isLost) {
+                        shared.sessions().loseResult(session, sequence);
+                    }
+                    answer(entry, payload, result, outcome.hasResult() ? outcome.getResult() : null);
                 } catch (RaftException.Rejected rejected) {
                     outcome.setRejected(String.valueOf(rejected.getMessage()));
                     shared.sessions().keep(session, outcome.build());
@@ -288,15 +320,19 @@ public final class EntryApplication<R> {
         }
     }
 
-    /** A result that cannot be encoded is forgotten: the state has the command, and a retry must not apply it again. */
-    private void keep(R result, SessionOutcome.Builder outcome, Payload payload) {
+    /** Returns false if the result cannot be encoded. The state has the command anyway, and a retry must not apply it again. */
+    private boolean keep(R result, SessionOutcome.Builder outcome, Payload payload) {
         try {
             outcome.setResult(
                     ByteString.copyFrom(machines.<R>of(payload).results().encode(result)));
+            return true;
+        } catch (LossyValueException lossy) { // 0.7 encoded such a result, so none of its replicas halts here
+            return false;
         } catch (RuntimeException unwritable) {
             if (!payload.getStands()) { // releases up to 0.7 could write such an entry, and their replicas halt here
                 throw unwritable;
             }
+            return false;
         }
     }
 
@@ -305,13 +341,20 @@ public final class EntryApplication<R> {
         if (!proposals.isAwaited(entry)) {
             return;
         }
+        if (shared.sessions().isResultLost(payload.getSessionId(), known.getSequence())) {
+            proposals.fail(
+                    entry,
+                    new RaftException.OutcomeUnknown("the command was applied at index " + known.getIndex()
+                            + ", but its result could not be encoded. The error of the first try names the cause"));
+            return;
+        }
         switch (known.getOutcomeCase()) {
             case RESULT -> {
                 R result;
                 try {
                     result = machines.<R>of(payload)
                             .results()
-                            .decode(known.getResult().asReadOnlyByteBuffer());
+                            .decodeResult(known.getResult().asReadOnlyByteBuffer());
                 } catch (RuntimeException unreadable) { // no reason to halt: the state has the command
                     proposals.fail(
                             entry,

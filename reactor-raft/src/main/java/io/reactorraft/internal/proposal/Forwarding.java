@@ -91,7 +91,7 @@ public final class Forwarding<R> {
                 reply.getHasResult()
                         ? machines.<R>of(proposal.drafts().get(0))
                                 .results()
-                                .decode(reply.getResult().asReadOnlyByteBuffer())
+                                .decodeResult(reply.getResult().asReadOnlyByteBuffer())
                         : null);
     }
 

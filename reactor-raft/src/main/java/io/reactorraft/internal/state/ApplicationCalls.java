@@ -66,6 +66,12 @@ public final class ApplicationCalls {
                 check();
                 return codec.decode(bytes);
             }
+
+            @Override
+            public T decodeResult(ByteBuffer bytes) {
+                check();
+                return codec.decodeResult(bytes);
+            }
         };
     }
 

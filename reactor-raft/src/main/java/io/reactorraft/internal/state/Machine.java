@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.reactorraft.Codec;
 import io.reactorraft.StateMachine;
 import io.reactorraft.codec.EvolvingCodec;
+import io.reactorraft.codec.ExactCodec;
 import io.reactorraft.evolution.VersionedCommands;
 import io.reactorraft.proto.Payload;
 import org.jspecify.annotations.Nullable;
@@ -12,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * A state machine of the node, and how its commands and results travel.
  *
  * @param part the name of the part that it is; empty: it is the application's own
+ * @param hasExactResults whether the codec of its results is an {@link ExactCodec}
  * @param evolving the codec of its commands, if that is of this kind. Unlike {@code commands}, it is not behind the gate
  * @param versions null unless the state machine declares the versions of its commands
  */
@@ -20,17 +22,20 @@ public record Machine<C, R>(
         StateMachine<C, R> state,
         Codec<C> commands,
         Codec<R> results,
+        boolean hasExactResults,
         @Nullable EvolvingCodec<C> evolving,
         @Nullable VersionedCommands<C> versions) {
 
     @SuppressWarnings("unchecked") // a state machine declares the versions of its own commands
     static <C, R> Machine<C, R> of(String part, StateMachine<C, R> state, ApplicationCalls calls) {
         Codec<C> commands = state.commandCodec();
+        Codec<R> results = state.resultCodec();
         return new Machine<>(
                 part,
                 state,
                 calls.guard(commands),
-                calls.guard(state.resultCodec()),
+                calls.guard(results),
+                results instanceof ExactCodec,
                 commands instanceof EvolvingCodec<C> evolving ? evolving : null,
                 (VersionedCommands<C>) Wrapper.find(state, VersionedCommands.class));
     }

@@ -148,7 +148,11 @@ class UndoneEntryTest {
             Mono<Applied<Long>> command = session.propose(WITHOUT_RESULT);
             Told.of(command).after(cluster);
             Told<Applied<Long>> again = Told.of(command).after(cluster);
-            assertThat(again.value().index()).isPositive();
+            if (id.equals(cluster.leader())) { // an ordinary codec's result need not travel there
+                assertThat(again.value().index()).isPositive();
+            } else {
+                assertThat(again.error()).hasMessageContaining("the command was applied at index");
+            }
         }
         assertThatAllApplied(List.of(WITHOUT_RESULT, WITHOUT_RESULT));
     }

@@ -36,8 +36,8 @@ record Decision(Kind kind, byte[] result, String text) implements Serializable {
             return kind == other.kind;
         }
         try {
-            R own = codec.decode(ByteBuffer.wrap(result).asReadOnlyBuffer());
-            R others = codec.decode(ByteBuffer.wrap(other.result).asReadOnlyBuffer());
+            R own = codec.decodeResult(ByteBuffer.wrap(result).asReadOnlyBuffer());
+            R others = codec.decodeResult(ByteBuffer.wrap(other.result).asReadOnlyBuffer());
             return Objects.deepEquals(own, others) || codec.encode(own).equals(codec.encode(others));
         } catch (RuntimeException unreadable) {
             return false;
