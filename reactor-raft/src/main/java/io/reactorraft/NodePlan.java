@@ -14,7 +14,7 @@ import io.reactorraft.internal.discovery.InstanceSettings;
 import io.reactorraft.internal.discovery.TemporaryDirectories;
 import io.reactorraft.internal.discovery.node.SelfManagedNode;
 import io.reactorraft.internal.node.NodeFactory;
-import io.reactorraft.internal.state.KnownVersion;
+import io.reactorraft.internal.state.Machine;
 import io.reactorraft.spi.LogStore;
 import io.reactorraft.spi.RaftMetrics;
 import io.reactorraft.spi.SettingRefusedException;
@@ -141,15 +141,17 @@ final class NodePlan<C, R> {
         }
         BuilderChecks.transportIfAny(transport).ifPresent(peers -> TypedAddresses.check(settings, peers, () -> false));
         Map<String, Flux<ByteBuffer>> guarded = new TreeMap<>(ofParts);
-        guarded.replaceAll((name, ofPart) ->
-                new KnownVersion(name, Objects.requireNonNull(parts.get(name)).version()).guard(ofPart));
+        guarded.replaceAll((name, ofPart) -> new KnownVersion(
+                        Machine.describe(name),
+                        Objects.requireNonNull(parts.get(name)).version())
+                .guard(ofPart));
         return new Founding(settings, stateMachine.version(), guarded)
                 .write(
                         logStore == null ? theOne(LogStore.class) : logStore,
                         ownsLogStore,
                         snapshotStore == null ? theOne(SnapshotStore.class) : snapshotStore,
                         snapshotStore == null,
-                        new KnownVersion("", stateMachine.version()).guard(state));
+                        new KnownVersion(Machine.describe(""), stateMachine.version()).guard(state));
     }
 
     private RaftNode<C, R> buildSelfManaged() {

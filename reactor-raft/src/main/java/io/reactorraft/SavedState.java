@@ -1,6 +1,5 @@
 package io.reactorraft;
 
-import io.reactorraft.internal.state.KnownVersion;
 import io.reactorraft.spi.internal.RaftSchedulers;
 import java.io.IOException;
 import java.io.InputStream;
