@@ -2,9 +2,9 @@ package io.reactorraft.machine;
 
 import io.reactorraft.Codec;
 import io.reactorraft.RaftException;
+import io.reactorraft.codec.LossyValueException;
 import java.nio.ByteBuffer;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -36,12 +36,8 @@ final class EarlyChecks {
         }
     }
 
-    /**
-     * Applies the command to a copy, if the checks still run, and throws what the command throws.
-     *
-     * @param saving throws if a snapshot would not hold that state whole
-     */
-    <S> void check(Codec<S> codec, S state, UnaryOperator<S> command, Consumer<S> saving) {
+    /** Applies the command to a copy, if the checks still run, and throws what the command throws. */
+    <S> void check(Codec<S> codec, S state, UnaryOperator<S> command) {
         S copy = commandsLeft.get() > 0 ? copyIfSmall(codec, state) : null;
         if (copy == null) {
             return;
@@ -54,21 +50,10 @@ final class EarlyChecks {
             requireUnchanged(codec, copy, before);
             countCommand();
         }
-        RuntimeException failure = failureOf(saving, next);
-        // A command is not to blame for a state that was unfit before, and may be the cure.
-        if (failure != null && failureOf(saving, state) == null) {
-            Mistake mistake = new Mistake("a snapshot could not hold the state after this command");
-            mistake.initCause(failure);
-            throw mistake;
-        }
-    }
-
-    private static <S> @Nullable RuntimeException failureOf(Consumer<S> saving, S state) {
         try {
-            saving.accept(state);
-            return null;
-        } catch (RuntimeException failure) {
-            return failure;
+            StateBytes.encode(codec, next);
+        } catch (RuntimeException unfit) {
+            throw new Mistake("a snapshot could not hold the state after this command", unfit);
         }
     }
 
@@ -77,7 +62,7 @@ final class EarlyChecks {
             ByteBuffer bytes = codec.encode(state);
             measured(bytes);
             return commandsLeft.get() > 0 ? codec.decode(bytes.asReadOnlyBuffer()) : null;
-        } catch (RuntimeException unfit) {
+        } catch (RuntimeException unfit) { // a command is not to blame for a state that was unfit before, and may be the cure
             countCommand();
             return null;
         }
@@ -98,6 +83,10 @@ final class EarlyChecks {
 
         Mistake(String message) {
             super(message);
+        }
+
+        Mistake(String message, RuntimeException ofCodec) {
+            super(ofCodec instanceof LossyValueException ? message + ": " + ofCodec.getMessage() : message, ofCodec);
         }
 
         RaftException.Rejected asRefusal() {

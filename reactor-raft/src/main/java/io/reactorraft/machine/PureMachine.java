@@ -4,10 +4,12 @@ import io.reactorraft.Codec;
 import io.reactorraft.Committed;
 import io.reactorraft.RaftException;
 import io.reactorraft.StateMachine;
+import io.reactorraft.codec.ExactCodec;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.Objects;
 import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Flux;
@@ -31,9 +33,6 @@ import reactor.core.publisher.Mono;
  * @param <R> the type of the results
  */
 public abstract class PureMachine<S, C, R> implements StateMachine<C, R> {
-    /** A comparison of a state with its decoded copy takes many times the state's memory. */
-    static final int MAX_COMPARED_BYTES = 1024 * 1024;
-
     private static final Logger LOG = LoggerFactory.getLogger(PureMachine.class);
 
     private final S first;
@@ -125,24 +124,25 @@ public abstract class PureMachine<S, C, R> implements StateMachine<C, R> {
     }
 
     /**
-     * Performs a dry run of a command on this member's state. Discards the result and rethrows any exception except a
-     * rejection. The node calls this before proposing, so a command that triggers a bug rarely enters the log, and you
-     * can fix the bug without a new {@link #version}. The state does not include commands that are still in flight. If
-     * a command depends on an earlier command, wait for the earlier result or use {@code proposeAll}, which performs no
-     * dry runs.
+     * Performs a dry run of a command on this member's state. Encodes and discards the result, and rethrows any
+     * exception except a rejection. The node calls this before proposing, so a command that triggers a bug rarely
+     * enters the log, and you can fix the bug without a new {@link #version}. The state does not include commands that
+     * are still in flight. If a command depends on an earlier command, wait for the earlier result or use
+     * {@code proposeAll}, which performs no dry runs.
      *
-     * <p>While the state is new and small, the function first runs on a decoded copy, to detect these mistakes early.
+     * <p>Unless the state codec is an {@link ExactCodec}, the function first runs on a decoded copy while the state is
+     * new and small, to detect mistakes early.
      *
-     * @throws RaftException.Rejected if the function modified the copy, or its new state cannot be encoded and decoded
+     * @throws RaftException.Rejected if the result cannot be encoded and decoded. Also if the function modified the
+     *     copy, or the state that it made of the copy cannot be encoded and decoded
      */
     public void tryOut(Committed<C> entry) {
         try {
             S now = state;
-            checks.check(stateCodec(), now, copy -> step(copy, entry).state(), next -> {
-                StateBytes.encode(stateCodec(), next);
-                requireSavedWhole(next);
-            });
-            step(now, entry);
+            if (!(stateCodec() instanceof ExactCodec)) {
+                checks.check(stateCodec(), now, copy -> step(copy, entry).state());
+            }
+            requireReturnable(step(now, entry).result());
         } catch (EarlyChecks.Mistake mistake) {
             throw mistake.asRefusal();
         } catch (RaftException.Rejected rejected) {
@@ -150,12 +150,21 @@ public abstract class PureMachine<S, C, R> implements StateMachine<C, R> {
         }
     }
 
-    /**
-     * Throws if encoding and decoding this state would succeed but lose data. In {@link #tryOut}, the exception rejects
-     * the command. In a snapshot, it is only logged, because a group without snapshots could lose more. Not called for
-     * states above 1 MiB.
-     */
-    protected void requireSavedWhole(S state) {}
+    /** Otherwise only a caller on a follower would notice, after the command has taken effect. */
+    private void requireReturnable(@Nullable R result) {
+        if (result == null) {
+            return;
+        }
+        Codec<R> codec = resultCodec();
+        try {
+            ByteBuffer bytes = codec.encode(result);
+            if (!(codec instanceof ExactCodec)) {
+                codec.decodeResult(bytes.asReadOnlyBuffer());
+            }
+        } catch (RuntimeException unfit) {
+            throw new EarlyChecks.Mistake("its result cannot be encoded and decoded", unfit);
+        }
+    }
 
     /** Returns the state to use after {@link StateMachine#begunAnew}. By default, the state is unchanged. */
     protected S begunAnew(S state, int version) {
@@ -177,28 +186,14 @@ public abstract class PureMachine<S, C, R> implements StateMachine<C, R> {
         state = Objects.requireNonNull(timeSetBack(state, time), "timeSetBack() returned null instead of a state");
     }
 
-    /** Encodes the state with {@link #stateCodec} in the background. Fails if the result cannot be decoded. */
+    /**
+     * Encodes the state with {@link #stateCodec} in the background. Fails if the codec throws, or cannot decode what it
+     * wrote. The leader then accepts only a command after which the state can be saved again.
+     */
     @Override
     public Flux<ByteBuffer> snapshot() {
         S captured = state;
-        return Flux.defer(() -> {
-            ByteBuffer bytes = StateBytes.encode(stateCodec(), captured);
-            if (bytes.remaining() <= MAX_COMPARED_BYTES) {
-                logIfNotWhole(captured);
-            }
-            return StateBytes.split(bytes);
-        });
-    }
-
-    private void logIfNotWhole(S saved) {
-        try {
-            requireSavedWhole(saved);
-        } catch (RuntimeException loss) {
-            LOG.error(
-                    "The snapshot of {} lacks a part of the state, so a member that loads it may differ from the others",
-                    getClass().getName(),
-                    loss);
-        }
+        return Flux.defer(() -> StateBytes.split(StateBytes.encode(stateCodec(), captured)));
     }
 
     @Override

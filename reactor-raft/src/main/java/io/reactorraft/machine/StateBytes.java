@@ -2,6 +2,7 @@ package io.reactorraft.machine;
 
 import com.google.protobuf.ByteString;
 import io.reactorraft.Codec;
+import io.reactorraft.codec.ExactCodec;
 import java.nio.ByteBuffer;
 import java.util.Objects;
 import reactor.core.publisher.Flux;
@@ -13,10 +14,15 @@ final class StateBytes {
 
     private StateBytes() {}
 
-    /** Also decodes the bytes, because a snapshot replaces the log: an unreadable snapshot would lose the state at the next start. */
+    /**
+     * Also decodes the bytes, unless the codec has done so. A snapshot replaces the log, so an unreadable snapshot would lose the state at
+     * the next start.
+     */
     static <S> ByteBuffer encode(Codec<S> codec, S state) {
         ByteBuffer bytes = codec.encode(state);
-        Objects.requireNonNull(codec.decode(bytes.asReadOnlyBuffer()), "the codec decodes the state as null");
+        if (!(codec instanceof ExactCodec)) {
+            Objects.requireNonNull(codec.decode(bytes.asReadOnlyBuffer()), "the codec decodes the state as null");
+        }
         return bytes;
     }
 

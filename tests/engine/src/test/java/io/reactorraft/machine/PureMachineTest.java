@@ -7,11 +7,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.reactorraft.Applied;
 import io.reactorraft.Codec;
 import io.reactorraft.Committed;
-import io.reactorraft.LogLines;
+import io.reactorraft.PickyCodec;
 import io.reactorraft.RaftException;
 import io.reactorraft.RaftNode;
 import io.reactorraft.Told;
 import io.reactorraft.VirtualCluster;
+import io.reactorraft.codec.LossyValueException;
 import io.reactorraft.internal.state.Machines;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -22,11 +23,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.BiFunction;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import reactor.test.StepVerifier;
 
 /** A function and an immutable state make a whole state machine, and a failing command concerns only its proposer. */
 class PureMachineTest {
@@ -231,19 +234,46 @@ class PureMachineTest {
     }
 
     @Test
-    void aLossRefusesOnlyTheCommandThatCausesItAndNeverStopsASnapshot() {
-        Subclass machine = new Subclass("");
-        assertThatThrownBy(() -> machine.tryOut(entry("lost"))).hasMessageContaining("a snapshot could not hold");
+    void anExactCodecChecksASnapshotByItself() {
+        PickyCodec states = new PickyCodec();
+        var machine = PureMachine.of("a", states, Codec.utf8(), Codec.utf8(), PureMachineTest::edit);
+        machine.tryOut(entry("b"));
+        StepVerifier.create(machine.snapshot()).expectNextCount(1).verifyComplete();
+        assertThat(states.encoded).hasValue(1);
+        assertThat(states.decoded).hasValue(0);
 
-        machine.apply(entry("lost"));
-        machine.tryOut(entry("more"));
-        assertThat(LogLines.of(PureMachine.class, () -> machine.snapshot().blockLast()))
-                .singleElement()
-                .matches(line -> line.getFormattedMessage().contains("lacks a part of the state"));
+        machine.apply(entry("x".repeat(2 << 20) + "?"));
+        StepVerifier.create(machine.snapshot()).verifyError(LossyValueException.class);
+    }
 
-        machine.apply(entry("x".repeat(PureMachine.MAX_COMPARED_BYTES)));
-        assertThat(LogLines.of(PureMachine.class, () -> machine.snapshot().blockLast()))
-                .isEmpty();
+    @Test
+    void aResultThatCannotComeBackKeepsItsCommandOutOfTheLog() {
+        PickyCodec results = new PickyCodec();
+        start(() -> PureMachine.of("", Codec.utf8(), Codec.utf8(), results, PureMachineTest::edit));
+        long last = cluster.log("n1").lastIndex();
+
+        for (String id : ALL) {
+            assertThat(told(node(id).propose("secret?")).error())
+                    .matches(error -> error instanceof RaftException.Rejected rejected && rejected.isNotAppended())
+                    .hasMessageContainingAll("its result", PickyCodec.PATH)
+                    .hasMessageNotContaining("secret");
+        }
+        assertThat(cluster.log("n1").lastIndex()).isEqualTo(last);
+        assertThat(results.decoded).hasValue(0);
+    }
+
+    @Test
+    void anotherCodecMustDecodeTheResultUnlessItIsNull() {
+        Codec<String> numbers = Codec.of(
+                Codec.utf8()::encode,
+                bytes -> Long.toString(Long.parseLong(Codec.utf8().decode(bytes))));
+        var machine = PureMachine.of("", Codec.utf8(), Codec.utf8(), numbers, PureMachineTest::edit);
+        machine.tryOut(entry("1"));
+        assertThatThrownBy(() -> machine.tryOut(entry("secret")))
+                .hasMessageContaining("its result")
+                .hasMessageNotContaining("secret");
+
+        of("", (text, entry) -> new Step<>(text, null)).tryOut(entry("a"));
     }
 
     @Test
@@ -279,13 +309,6 @@ class PureMachineTest {
         }
 
         @Override
-        protected void requireSavedWhole(String state) {
-            if (state.contains("lost")) {
-                throw new IllegalArgumentException("a part is lost");
-            }
-        }
-
-        @Override
         public Codec<String> stateCodec() {
             return Codec.utf8();
         }
@@ -318,8 +341,12 @@ class PureMachineTest {
     }
 
     private void start(String first, BiFunction<String, Committed<String>, Step<String, String>> function) {
+        start(() -> of(first, function));
+    }
+
+    private void start(Supplier<PureMachine<String, String, String>> release) {
         for (String id : ALL) {
-            PureMachine<String, String, String> machine = of(first, function);
+            PureMachine<String, String, String> machine = release.get();
             machines.put(id, machine);
             nodes.put(id, cluster.create(id, Machines.of(machine)));
             Told.of(node(id).start());
