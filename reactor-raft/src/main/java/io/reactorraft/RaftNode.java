@@ -228,7 +228,8 @@ public interface RaftNode<C, R> {
      * Proposes a command and emits its result once it is applied. Each subscription appends one log entry. May be
      * called on any member: a follower forwards the command to the leader.
      *
-     * <p>Cancelling withdraws the command only if it has not been appended to the log yet.
+     * <p>If you subscribe on an event loop, the node encodes the command on another thread. So do not modify the command
+     * until you have the outcome. Cancelling withdraws the command only if it has not been appended to the log yet.
      *
      * <p>The errors {@link RaftException.NotLeader}, {@link RaftException.Overloaded}, {@link RaftException.Rejected}
      * and {@link RaftException.Stopped} mean that the command was not applied and never will be.

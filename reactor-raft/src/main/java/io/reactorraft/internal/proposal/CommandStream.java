@@ -38,7 +38,7 @@ import reactor.util.context.Context;
  * answered yet, and never more than downstream has asked for.
  *
  * <p><b>Threads.</b> All events are posted to the signal thread, which alone uses the plain fields. Commands are
- * encoded on the thread that emits them.
+ * encoded on the thread that emits them, or by the {@link CommandQueue}.
  */
 public final class CommandStream<C, R> extends Flux<Applied<R>> {
 
@@ -136,15 +136,26 @@ public final class CommandStream<C, R> extends Flux<Applied<R>> {
 
             @Override
             protected void hookOnNext(C command) {
+                arriving.incrementAndGet();
+                proposer.inTurn(() -> encode(command), this::abort);
+            }
+
+            private void abort(Throwable failure) {
+                cancel();
+                sourceEnded(failure);
+            }
+
+            private void encode(C command) {
+                if (left) {
+                    return;
+                }
                 Payload draft;
                 try {
                     draft = proposer.draft(command);
-                } catch (RuntimeException unwritable) {
-                    cancel();
-                    sourceEnded(unwritable);
+                } catch (Throwable unwritable) { // on the queue's thread, even an error would reach no caller otherwise
+                    abort(unwritable);
                     return;
                 }
-                arriving.incrementAndGet();
                 post(() -> {
                     arriving.decrementAndGet();
                     if (sourceDone) {
@@ -162,12 +173,12 @@ public final class CommandStream<C, R> extends Flux<Applied<R>> {
 
             @Override
             protected void hookOnError(Throwable failure) {
-                sourceEnded(failure);
+                proposer.inTurn(() -> sourceEnded(failure), this::abort);
             }
 
             @Override
             protected void hookOnComplete() {
-                sourceEnded(null);
+                proposer.inTurn(() -> sourceEnded(null), this::abort);
             }
 
             @Override
@@ -179,6 +190,9 @@ public final class CommandStream<C, R> extends Flux<Applied<R>> {
         /** Commands that came before the end are still proposed. */
         private void sourceEnded(@Nullable Throwable failure) {
             post(() -> {
+                if (sourceDone) {
+                    return; // a command could not be encoded, after the source had emitted its end
+                }
                 sourceDone = true;
                 sourceFailure = failure;
                 proposeNext();

@@ -1,10 +1,8 @@
 package io.reactorraft.internal.proposal;
 
-import io.reactorraft.Codec;
 import io.reactorraft.Committed;
 import io.reactorraft.Consistency;
 import io.reactorraft.RaftException;
-import io.reactorraft.evolution.VersionedCommands;
 import io.reactorraft.internal.apply.Applier;
 import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.read.Reader;
@@ -12,6 +10,7 @@ import io.reactorraft.internal.state.AppliedView;
 import io.reactorraft.internal.state.Machine;
 import io.reactorraft.internal.state.Wrapper;
 import io.reactorraft.machine.PureMachine;
+import io.reactorraft.proto.Payload;
 import io.reactorraft.replicated.RuntimeState;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
@@ -26,7 +25,8 @@ import reactor.core.publisher.Mono;
  *
  * <p>A trial guarantees nothing, since other commands may come before this one.
  *
- * <p><b>Threads.</b> Any. The first trial runs on the subscriber's thread, so that a command which passes it is not overtaken.
+ * <p><b>Threads.</b> Any. The first trial runs on the thread that has encoded the command, so that a command which passes it is not
+ * overtaken.
  */
 public final class CommandTrial<C> {
     private static final Logger LOG = LoggerFactory.getLogger(CommandTrial.class);
@@ -57,26 +57,26 @@ public final class CommandTrial<C> {
     }
 
     /** Subscribes to the proposal unless the command is refused. */
-    <T> Mono<T> before(C command, Mono<T> proposal) {
+    <T> Mono<T> before(Payload draft, Mono<T> proposal) {
         return pure == null
                 ? proposal
-                : refusalOf(command).flatMap(Mono::<T>error).switchIfEmpty(proposal);
+                : refusalOf(draft).flatMap(Mono::<T>error).switchIfEmpty(proposal);
     }
 
     /** Emits a refusal if the command fails twice. The second trial is a linearizable read, since this member's state may be stale. */
-    Mono<RaftException.Rejected> refusalOf(C command) {
+    Mono<RaftException.Rejected> refusalOf(Payload draft) {
         PureMachine<?, C, ?> function = pure;
-        return Mono.defer(() -> function == null || failure(function, command) == null
+        return Mono.defer(() -> function == null || node.lifecycle().refusal() != null || failure(function, draft) == null
                 ? Mono.empty()
-                : reader.<Throwable>read(Consistency.LINEARIZABLE, index -> failure(function, command))
+                : reader.<Throwable>read(Consistency.LINEARIZABLE, index -> failure(function, draft))
                         .map(this::refusal));
     }
 
-    private @Nullable Throwable failure(PureMachine<?, C, ?> function, C command) {
+    private @Nullable Throwable failure(PureMachine<?, C, ?> function, Payload draft) {
         AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
         applier.machines().calls().run(() -> {
-            Committed<C> entry = likelyEntry(function.commandCodec(), command);
             try {
+                Committed<C> entry = likelyEntry(machine, draft, applier.view(), term.getAsLong(), clock);
                 if (entry != null) {
                     function.tryOut(entry);
                 }
@@ -87,15 +87,14 @@ public final class CommandTrial<C> {
         return failure.get();
     }
 
-    /** Null if the codec or {@code versionOf} fails, which the proposal then reports. */
-    private @Nullable Committed<C> likelyEntry(Codec<C> codec, C command) {
-        AppliedView view = applier.view();
-        VersionedCommands<C> versions = machine.versions();
+    /** The entry that the draft would become if it were applied next. Null if the codec cannot decode the command. */
+    static <C> @Nullable Committed<C> likelyEntry(
+            Machine<C, ?> machine, Payload draft, AppliedView view, long term, GroupClock clock) {
+        int needed = Math.max(RuntimeState.FIRST_RULES, draft.getRulesVersion());
+        int version = Math.max(needed, KnownRules.inForce(view, machine.part()));
         try {
-            int needed = versions == null ? RuntimeState.FIRST_RULES : versions.versionOf(command);
-            int version = Math.max(needed, KnownRules.inForce(view, machine.part()));
-            C decoded = codec.decode(codec.encode(command).asReadOnlyBuffer());
-            return new Committed<>(term.getAsLong(), view.index() + 1, clock.estimate(), version, decoded);
+            C decoded = machine.commands().decode(draft.getBody().asReadOnlyByteBuffer());
+            return new Committed<>(term, view.index() + 1, clock.estimate(), version, decoded);
         } catch (RuntimeException unusable) {
             return null;
         }

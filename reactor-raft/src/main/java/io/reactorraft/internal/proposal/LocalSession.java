@@ -101,19 +101,43 @@ public final class LocalSession<C, R> implements Session<C, R> {
 
     @Override
     public Mono<Void> close() {
-        return Mono.defer(() -> {
+        // In its turn, so that it does not overtake the session's commands.
+        return proposer.turn().onErrorComplete().then(Mono.defer(() -> {
             closed = true;
             return proposer.entry(closing(id)).then().onErrorComplete(RaftException.class);
-        });
+        }));
     }
 
     @Override
     public Mono<Applied<R>> propose(C command) {
         Numbered numbered = new Numbered();
-        Mono<Applied<R>> attempt = Mono.create(sink -> attempt(command, numbered, sink));
-        Mono<?> trial = proposer.trial().refusalOf(command).doOnNext(refusal -> refuse(numbered, refusal));
+        Mono<Applied<R>> proposal = proposer.drafted(command, draft -> propose(draft, numbered));
+        Mono<Void> turn = proposer.turn().onErrorMap(refusal -> withoutTurn(numbered, refusal));
+        return Mono.defer(() -> hasOutcome(numbered)
+                ? Mono.create(sink -> node.signals().post(() -> tellOutcome(numbered, sink)))
+                : turn.then(proposal));
+    }
+
+    private synchronized boolean hasOutcome(Numbered numbered) {
+        return numbered.applied != null || numbered.rejected != null;
+    }
+
+    private Mono<Applied<R>> propose(Payload draft, Numbered numbered) {
+        Mono<Applied<R>> attempt = Mono.create(sink -> attempt(draft, numbered, sink));
         // The state may have the effect of an earlier try already, so a trial of a later try would prove nothing.
-        return Mono.defer(() -> isUntried(numbered) ? trial.then(attempt) : attempt);
+        return isUntried(numbered)
+                ? proposer.trial().refusalOf(draft).doOnNext(refusal -> refuse(numbered, refusal)).then(attempt)
+                : attempt;
+    }
+
+    /** The error for a try that was refused before its command was encoded. It says nothing of the tries before it. */
+    private synchronized Throwable withoutTurn(Numbered numbered, Throwable refusal) {
+        return numbered.uncertain || numbered.underWay > 0 || numbered.applied != null ? afterEarlierTry(refusal) : refusal;
+    }
+
+    private static RaftException afterEarlierTry(Throwable failure) {
+        return new RaftException.OutcomeUnknown(
+                "an earlier try may have been applied; this one was not: " + failure.getMessage(), failure);
     }
 
     private synchronized boolean isUntried(Numbered numbered) {
@@ -154,10 +178,10 @@ public final class LocalSession<C, R> implements Session<C, R> {
         RaftException.@Nullable Rejected rejected;
     }
 
-    private void attempt(C command, Numbered numbered, MonoSink<Applied<R>> sink) {
+    private void attempt(Payload unnumbered, Numbered numbered, MonoSink<Applied<R>> sink) {
         Payload draft;
         try {
-            draft = numbered(proposer.draft(command), numbered);
+            draft = numbered(unnumbered, numbered);
         } catch (RuntimeException refused) {
             node.signals().post(() -> sink.error(refused));
             return;
@@ -176,7 +200,7 @@ public final class LocalSession<C, R> implements Session<C, R> {
 
     /** The entry with its number; null if the outcome is known. */
     private synchronized @Nullable Payload numbered(Payload draft, Numbered numbered) {
-        if (numbered.applied != null || numbered.rejected != null) {
+        if (hasOutcome(numbered)) {
             return null;
         }
         if (numbered.forgotten) {
@@ -303,11 +327,7 @@ public final class LocalSession<C, R> implements Session<C, R> {
                     inQuestion.remove(numbered.sequence);
                     return failure;
                 }
-                return before && !unknown
-                        ? new RaftException.OutcomeUnknown(
-                                "an earlier try may have been applied; this one was not: " + failure.getMessage(),
-                                failure)
-                        : failure;
+                return before && !unknown ? afterEarlierTry(failure) : failure;
             }
         }
 

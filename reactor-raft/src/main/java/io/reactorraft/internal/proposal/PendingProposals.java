@@ -53,6 +53,7 @@ public final class PendingProposals<R> implements RunLoop.Turn {
     private final Applier<?, R> applier;
     private final GroupClock clock;
     private final ProposalBudget budget;
+    private final CommandQueue commands;
     private final Forwarding<R> forwarding;
     private final EntryLimit entryLimit;
     private final @Nullable LogPace pace; // of a temporary log
@@ -80,6 +81,7 @@ public final class PendingProposals<R> implements RunLoop.Turn {
         this.clock = clock;
         HostShare share = node.share();
         this.budget = new ProposalBudget(node.config(), share == null ? null : share.proposals());
+        this.commands = new CommandQueue(node, budget);
         this.forwarding = new Forwarding<>(node, members, applier.machines());
         this.outgoing = new OutgoingProposals<>(node, forwarding, this::park);
         this.entryLimit = new EntryLimit(node.settings(), node.services());
@@ -96,6 +98,10 @@ public final class PendingProposals<R> implements RunLoop.Turn {
     /** The room for proposals of this process. */
     ProposalBudget budget() {
         return budget;
+    }
+
+    CommandQueue commands() {
+        return commands;
     }
 
     Forwarding<R> forwarding() {
@@ -381,6 +387,7 @@ public final class PendingProposals<R> implements RunLoop.Turn {
     /** From here on every proposal is refused, but see {@link #servesOthersWhileStopping}. Those that were never appended are told at once. */
     public void refuse(RaftException ended) {
         refusal = ended;
+        commands.end(ended);
     }
 
     /** Loop only, after {@link #refuse(RaftException)}: tells all that still wait. */

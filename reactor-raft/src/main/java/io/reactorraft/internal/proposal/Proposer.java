@@ -13,9 +13,12 @@ import io.reactorraft.proto.Payload;
 import io.reactorraft.replicated.RuntimeState;
 import io.reactorraft.replicated.SharedSettings;
 import io.reactorraft.spi.Metric;
+import io.reactorraft.spi.internal.BuiltIn;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.MonoSink;
@@ -33,6 +36,8 @@ public final class Proposer<C, R> {
     private final CommandTrial<C> trial;
     private final long largestEntryBytes;
     private final int latestVersion;
+    private final boolean isBuiltIn;
+    private final Mono<Void> turn;
 
     public Proposer(
             NodeContext node,
@@ -47,6 +52,8 @@ public final class Proposer<C, R> {
         this.trial = trial;
         this.largestEntryBytes = node.services().log().maxEntryBytes();
         this.latestVersion = applier.machines().program().latest(machine.part());
+        this.isBuiltIn = machine.state() instanceof BuiltIn;
+        this.turn = Mono.defer(() -> mustQueue() ? proposals.commands().turn() : Mono.empty());
     }
 
     /**
@@ -113,16 +120,38 @@ public final class Proposer<C, R> {
 
     /** Each subscription proposes one entry. */
     public Mono<Applied<R>> propose(C command) {
-        return trial.before(command, Mono.create(sink -> {
+        return turn.then(drafted(command, draft -> trial.before(draft, Mono.create(sink -> submit(draft, sink)))));
+    }
+
+    /** Completes on a thread that may call the application, after the caller's earlier commands. See {@link CommandQueue#turn}. */
+    Mono<Void> turn() {
+        return turn;
+    }
+
+    /** The same for a stream, which limits its commands by itself. */
+    void inTurn(Runnable work, Consumer<RaftException> ifStopped) {
+        if (mustQueue()) {
+            proposals.commands().post(work, ifStopped);
+        } else {
+            work.run();
+        }
+    }
+
+    private boolean mustQueue() {
+        return !isBuiltIn && proposals.commands().isNeeded();
+    }
+
+    /** Each subscription encodes the command once, for both the dry run and the log. */
+    <T> Mono<T> drafted(C command, Function<Payload, Mono<T>> proposal) {
+        return Mono.defer(() -> {
             Payload draft;
             try {
                 draft = draft(command);
-            } catch (RuntimeException unwritable) {
-                node.signals().post(() -> sink.error(unwritable));
-                return;
+            } catch (Throwable unwritable) { // on the queue's thread, even an error would reach no caller otherwise
+                return Mono.create(sink -> node.signals().post(() -> sink.error(unwritable)));
             }
-            submit(draft, sink);
-        }));
+            return proposal.apply(draft);
+        });
     }
 
     /** For one more stream. */

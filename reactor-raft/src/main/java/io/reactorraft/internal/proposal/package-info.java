@@ -4,8 +4,8 @@
  *
  * <p>Begin with {@code Proposer}, which the API calls, and {@code PendingProposals}, which the loop calls.
  *
- * <p><b>Threads.</b> A command is encoded on the caller's thread, and appended or forwarded on the loop. The transport's
- * thread writes the request that forwards it.
+ * <p><b>Threads.</b> A command is encoded on the caller's thread, or by the {@code CommandQueue} if that thread is an event
+ * loop. It is appended or forwarded on the loop. The transport's thread writes the request that forwards it.
  *
  * <p><b>Forwarding.</b> A follower forwards a proposal by request and response. The follower tries again only if the
  * request certainly was not carried out. Otherwise the outcome is unknown. A proposal waits while the connection is

@@ -20,8 +20,8 @@ import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
 
 /**
- * The threads that apply commands and tell subscribers, for one node or for all nodes of a host. Each node has these two duties, and each
- * thread does any duty.
+ * The threads that encode commands, apply them and tell subscribers, for one node or for all nodes of a host. Each node has these three
+ * duties, and each thread does any duty.
  *
  * <p>Usually one thread does all duties in turn, because waking another one takes longer than that. But once it has been at one task for
  * {@value #TIMEOUT_NANOS} ns, another thread does what waits. So no duty holds up another one.

@@ -20,6 +20,7 @@ import reactor.core.scheduler.Scheduler;
  *
  * @param loop runs the core; must never be blocked
  * @param apply runs the state machine; may be blocked
+ * @param commands encodes and tries the commands that event loops propose; may be blocked
  * @param signals runs subscribers
  * @param timers runs time limits; must go on while loop, apply or signals are blocked
  * @param owned ends those of them that end with the node
@@ -32,6 +33,7 @@ import reactor.core.scheduler.Scheduler;
 public record NodeThreads(
         Scheduler loop,
         Scheduler apply,
+        Scheduler commands,
         Scheduler signals,
         Scheduler timers,
         Disposable owned,
@@ -40,7 +42,7 @@ public record NodeThreads(
         LongSupplier elapsedNanos,
         long seed) {
 
-    /** With one monotonic clock. */
+    /** With one monotonic clock, and one scheduler for all that may block. */
     public NodeThreads(
             Scheduler loop,
             Scheduler apply,
@@ -50,30 +52,35 @@ public record NodeThreads(
             InstantSource wallClock,
             LongSupplier nanoTime,
             long seed) {
-        this(loop, apply, signals, timers, owned, wallClock, nanoTime, nanoTime, seed);
+        this(loop, apply, apply, signals, timers, owned, wallClock, nanoTime, nanoTime, seed);
     }
 
     /** {@code needsOneThread}: see {@link StateMachine#needsOneThread}. */
     public static NodeThreads real(
             String id, @Nullable Scheduler signals, Transport transport, boolean needsOneThread) {
         Scheduler apply;
+        Scheduler commands;
         Scheduler tell;
         if (signals == null && !needsOneThread && NodeCrew.isSupported()) {
             NodeCrew crew = new NodeCrew("raft-work-" + id, RaftSchedulers.timers());
             apply = crew.duty(true);
+            commands = crew.duty(true);
             tell = crew.duty(false);
         } else {
             apply = new NodeThread("raft-apply-" + id, true);
+            commands = new NodeThread("raft-commands-" + id, true);
             tell = signals == null ? new NodeThread("raft-signal-" + id, false) : signals;
         }
         Scheduler loop = new LoopThread(new NodeThread("raft-loop-" + id, false), transport::loopThread);
         return new NodeThreads(
                 loop,
                 apply,
+                commands,
                 tell,
                 RaftSchedulers.timers(),
-                signals == null ? Disposables.composite(loop, apply, tell) : Disposables.composite(loop, apply),
+                signals == null ? Disposables.composite(loop, apply, commands, tell) : Disposables.composite(loop, apply, commands),
                 InstantSource.system(),
+                System::nanoTime,
                 System::nanoTime,
                 new java.security.SecureRandom().nextLong());
     }
@@ -83,6 +90,7 @@ public record NodeThreads(
         return new NodeThreads(
                 wrapper.apply(loop),
                 wrapper.apply(apply),
+                wrapper.apply(commands),
                 wrapper.apply(signals),
                 wrapper.apply(timers),
                 owned,
@@ -97,6 +105,7 @@ public record NodeThreads(
         return new NodeThreads(
                 loop,
                 apply,
+                commands,
                 signals,
                 timers,
                 owned,
@@ -109,12 +118,12 @@ public record NodeThreads(
     /** The threads that several nodes use one after another. None of those nodes ends them. */
     public NodeThreads shared(Scheduler sharedApply, Scheduler sharedSignals) {
         return new NodeThreads(
-                loop, sharedApply, sharedSignals, timers, Disposables.never(), wallClock, nanoTime, elapsedNanos, seed);
+                loop, sharedApply, commands, sharedSignals, timers, Disposables.never(), wallClock, nanoTime, elapsedNanos, seed);
     }
 
     /** The same threads for the next of those nodes, whose loop may run on the thread of its own transport. */
     public NodeThreads ofMember(Transport transport, long ownSeed) {
         Scheduler ownLoop = loop instanceof LoopThread thread ? thread.borrowing(transport::loopThread) : loop;
-        return new NodeThreads(ownLoop, apply, signals, timers, owned, wallClock, nanoTime, elapsedNanos, ownSeed);
+        return new NodeThreads(ownLoop, apply, commands, signals, timers, owned, wallClock, nanoTime, elapsedNanos, ownSeed);
     }
 }

@@ -44,14 +44,17 @@ public final class SharedThreads implements Disposable {
         // The loop does not end with the node: if it is late, it must still take the node off the shared transport.
         Scheduler loop = loops.get(Math.floorMod(placed.getAndIncrement(), loops.size()));
         Scheduler apply = needsOneThread ? new NodeThread("raft-apply-" + name, true) : crew.duty(true);
+        Scheduler commands = crew.duty(true);
         Scheduler tell = signals == null ? crew.duty(false) : signals;
         return new NodeThreads(
                 loop,
                 apply,
+                commands,
                 tell,
                 RaftSchedulers.timers(),
-                signals == null ? Disposables.composite(apply, tell) : apply,
+                signals == null ? Disposables.composite(apply, commands, tell) : Disposables.composite(apply, commands),
                 InstantSource.system(),
+                System::nanoTime,
                 System::nanoTime,
                 seeds.nextLong());
     }

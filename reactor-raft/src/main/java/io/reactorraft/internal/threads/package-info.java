@@ -11,6 +11,10 @@
  * 20 ms. In comments and in the manual, "the apply thread" and "the signal thread" mean the thread that has this duty
  * at the moment. See {@code NodeCrew}.
  *
+ * <p><b>Commands of event loops.</b> Encoding them and their dry runs are a third duty, so that they do not wait for a
+ * state machine that hangs or loads a snapshot. A node without a crew starts the thread {@code raft-commands} for the
+ * first such command.
+ *
  * <p><b>Small machines.</b> On fewer than four cores, one {@code raft-io} thread carries all connections, and the core
  * runs there. So a message reaches the core, and the answer reaches its socket, without waking another thread.
  * {@code Transport.loopThread} lends that thread.
