@@ -94,7 +94,8 @@ final class Following {
         if (isAhead && configuration == null) {
             return StepOutcome.REFUSED;
         }
-        if (isAhead && configuration != null && configuration.has(node.id())) {
+        boolean isAddedLater = message.getCommit() > snapshot.getIndex(); // see RawNode.sendEarlierSnapshot
+        if (isAhead && configuration != null && (configuration.has(node.id()) || isAddedLater)) {
             catchUpWith(snapshot, configuration);
         }
         outbox.sendOnceDurable(answerTo(message, Math.min(log.commit(), snapshot.getIndex())));

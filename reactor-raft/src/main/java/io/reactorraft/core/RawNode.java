@@ -385,6 +385,16 @@ public final class RawNode {
                 : null;
     }
 
+    /**
+     * Answers a {@linkplain #takeSnapshotWishes wish} with the latest snapshot, if no newer one can be taken. The follower is then like a new
+     * member that reads the log from its beginning: it belongs to no configuration until it reaches the entry that has added it.
+     */
+    public void sendEarlierSnapshot(String peerId) {
+        if (core.role() instanceof Leader leader) {
+            leader.replication.sendEarlier(peerId);
+        }
+    }
+
     /** Members that have turned out to have another history since this was last asked; they do so again and again. */
     public List<OtherHistory> takeOtherHistories() {
         return core.context.histories().take();

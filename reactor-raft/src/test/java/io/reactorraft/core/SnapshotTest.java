@@ -321,6 +321,30 @@ class SnapshotTest {
     }
 
     @Test
+    void aSnapshotThatLacksTheFollowerIsSentAndTakenOnRequest() {
+        TestNode leader = leaderThatWishesASnapshotForN3();
+        leader.raw().step(acknowledge("n2", "n1", 2, leader.raw().lastIndex()));
+        leader.propose("b");
+        leader.settle();
+        leader.raw().step(acknowledge("n2", "n1", 2, leader.raw().lastIndex()));
+        leader.settle();
+        leader.log()
+                .offer(snapshotAt(
+                        4,
+                        2,
+                        ConfState.newBuilder().addVoters("n1").addVoters("n2").build()));
+        List.of("n2", "n3", "n3", "n9").forEach(leader.raw()::sendEarlierSnapshot);
+        List<Message> sent = only(leader.settle(), MessageType.MSG_SNAPSHOT);
+        assertThat(sent).extracting(Message::getTo).containsExactly("n3");
+
+        TestNode added = new TestNode("n3", PaperNodes.THREE, config -> config);
+        added.raw().step(sent.get(0).toBuilder().clearCommit().build());
+        assertThat(added.raw().restoredIndex()).isZero();
+        added.raw().step(sent.get(0));
+        assertThat(added.raw().restoredIndex()).isEqualTo(4);
+    }
+
+    @Test
     void aSnapshotFromBeforeItsTimeIsNotSentToANewMember() {
         Cluster cluster = Cluster.of(1);
         TestNode leader = cluster.elect(1);

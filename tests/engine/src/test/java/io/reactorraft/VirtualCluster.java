@@ -112,9 +112,14 @@ public final class VirtualCluster {
 
     /** A node that is none of those that start the group, with an empty disk; it asks {@code seeds}. */
     public RaftNode<String, Long> join(String id, String... seeds) {
+        prepareToJoin(id, seeds);
+        return start(id);
+    }
+
+    /** The same without the start, for a node with state machines of the test's own. */
+    public void prepareToJoin(String id, String... seeds) {
         giveDisk(id, new MemoryLog(time, id + " " + logs.size()));
         joiners.put(id, List.of(seeds));
-        return start(id);
     }
 
     /** A node with an empty disk that is on its list of first members, and asks {@code seeds}, too. */

@@ -101,6 +101,9 @@ public final class CatchUps implements RunLoop.Turn {
         Set<String> wanting = core.takeSnapshotWishes();
         wanting.forEach(peer -> copies.wantsState(core, peer));
         needsFile = room.hasStore() && !copies.isEmpty() && copies.needsFile();
+        if (!wanting.isEmpty() && !room.hasStore() && applier.machines().whyUnsaved() != null) {
+            wanting.forEach(core::sendEarlierSnapshot); // a new member may bring the release that repairs the state
+        }
         received.tick(
                 core.restoredIndex(),
                 applier.view().index(),

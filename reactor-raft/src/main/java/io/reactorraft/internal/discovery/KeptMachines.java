@@ -110,6 +110,24 @@ public final class KeptMachines {
                 .then(Mono.fromRunnable(() -> held = null));
     }
 
+    /**
+     * Forgets the held state if its codec has just refused it, and returns whether it did. No group can begin with that state, because
+     * other members could never receive it. A state from the store is kept, since the next search would only load it again.
+     */
+    public boolean forgetIfUnsavable(String id) {
+        String why = instance.machines().whyUnsaved();
+        if (why == null || held == null || isSaved) {
+            return false;
+        }
+        LOG.error(
+                "{} cannot bootstrap a group with its state, because {}. It gives that state up and searches again. The writes since the"
+                        + " latest saved state are lost, unless another instance can save them",
+                instance.logPrefix(id),
+                why);
+        held = null;
+        return true;
+    }
+
     private Mono<String> saveIf(Predicate<AppliedView> mayBeLost, String id) {
         return Mono.defer(() -> {
             AppliedView view = held;

@@ -60,10 +60,14 @@ final class CommandQueue {
             int limit = node.config().maxPendingProposals();
             if (proposals.incrementAndGet() > limit) {
                 proposals.decrementAndGet();
-                refuse(sink, budget.overloaded("too many commands wait to be encoded on this node (maxPendingProposals=" + limit + ")"));
+                refuse(
+                        sink,
+                        budget.overloaded("too many commands wait to be encoded on this node (maxPendingProposals="
+                                + limit + ")"));
                 return;
             }
-            long deadlineNanos = node.nanoTime() + node.config().requestTimeout().toNanos();
+            long deadlineNanos =
+                    node.nanoTime() + node.config().requestTimeout().toNanos();
             post(() -> begin(sink, deadlineNanos), why -> refuse(sink, why));
         });
     }
@@ -73,7 +77,9 @@ final class CommandQueue {
         if (node.nanoTime() - deadlineNanos < 0) {
             sink.success();
         } else {
-            refuse(sink, budget.overloaded("the command waited too long for the codec or the dry runs of earlier commands"));
+            refuse(
+                    sink,
+                    budget.overloaded("the command waited too long for the codec or the dry runs of earlier commands"));
         }
     }
 

@@ -66,10 +66,11 @@ public final class CommandTrial<C> {
     /** Emits a refusal if the command fails twice. The second trial is a linearizable read, since this member's state may be stale. */
     Mono<RaftException.Rejected> refusalOf(Payload draft) {
         PureMachine<?, C, ?> function = pure;
-        return Mono.defer(() -> function == null || node.lifecycle().refusal() != null || failure(function, draft) == null
-                ? Mono.empty()
-                : reader.<Throwable>read(Consistency.LINEARIZABLE, index -> failure(function, draft))
-                        .map(this::refusal));
+        return Mono.defer(() ->
+                function == null || node.lifecycle().refusal() != null || failure(function, draft) == null
+                        ? Mono.empty()
+                        : reader.<Throwable>read(Consistency.LINEARIZABLE, index -> failure(function, draft))
+                                .map(this::refusal));
     }
 
     private @Nullable Throwable failure(PureMachine<?, C, ?> function, Payload draft) {

@@ -126,13 +126,18 @@ public final class LocalSession<C, R> implements Session<C, R> {
         Mono<Applied<R>> attempt = Mono.create(sink -> attempt(draft, numbered, sink));
         // The state may have the effect of an earlier try already, so a trial of a later try would prove nothing.
         return isUntried(numbered)
-                ? proposer.trial().refusalOf(draft).doOnNext(refusal -> refuse(numbered, refusal)).then(attempt)
+                ? proposer.trial()
+                        .refusalOf(draft)
+                        .doOnNext(refusal -> refuse(numbered, refusal))
+                        .then(attempt)
                 : attempt;
     }
 
     /** The error for a try that was refused before its command was encoded. It says nothing of the tries before it. */
     private synchronized Throwable withoutTurn(Numbered numbered, Throwable refusal) {
-        return numbered.uncertain || numbered.underWay > 0 || numbered.applied != null ? afterEarlierTry(refusal) : refusal;
+        return numbered.uncertain || numbered.underWay > 0 || numbered.applied != null
+                ? afterEarlierTry(refusal)
+                : refusal;
     }
 
     private static RaftException afterEarlierTry(Throwable failure) {

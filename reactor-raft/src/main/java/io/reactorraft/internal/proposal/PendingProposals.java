@@ -63,6 +63,7 @@ public final class PendingProposals<R> implements RunLoop.Turn {
     private String followedId = "";
     private final EarlyCommands earlyCommands;
     private final CommandGuard<R> guard;
+    private final Repairs<R> repairs;
     private final AppendedProposals<R> appended;
     private final Queue<PendingProposal<R>> incoming =
             Queues.<PendingProposal<R>>unboundedMultiproducer().get();
@@ -89,6 +90,7 @@ public final class PendingProposals<R> implements RunLoop.Turn {
         this.admission = new ProposalAdmission(node, members, applier, budget, entryLimit);
         this.earlyCommands = new EarlyCommands(node, applier::view, rules);
         this.guard = new CommandGuard<>(node, members, applier, incoming);
+        this.repairs = new Repairs<>(node, applier, clock, this::submit);
         this.appended = applier.appended();
         this.pace = node.services().log().isTemporary()
                 ? new LogPace(logBound, node::nanoTime, node.config().electionTimeout())
@@ -191,6 +193,7 @@ public final class PendingProposals<R> implements RunLoop.Turn {
 
     private void refuseWaiting(RaftException ended) {
         unpark();
+        repairs.end(ended);
         guard.releaseAll();
         PendingProposal<R> proposal;
         while ((proposal = guard.next()) != null) {
@@ -236,7 +239,7 @@ public final class PendingProposals<R> implements RunLoop.Turn {
                 parkOr(proposal, () -> budget.overloaded("the leader still hands its leadership over"));
             } else if (!admission.isHalted() && !node.lease().holds(core.term())) {
                 parkOr(proposal, () -> budget.overloaded(node.lease().whyNotHeld()));
-            } else if (!guard.holds(proposal) && proposal.markAppended()) {
+            } else if (!repairs.holds(proposal, core.term()) && !guard.holds(proposal) && proposal.markAppended()) {
                 batch.add(proposal);
                 for (Payload draft : proposal.drafts()) {
                     entries.add(stamp.on(admission.completed(draft)));
@@ -339,7 +342,7 @@ public final class PendingProposals<R> implements RunLoop.Turn {
 
     /** Whether no proposal has a time limit to be watched, as of the latest tick. */
     public boolean isIdle() {
-        return !wasPending && parked.isEmpty() && drained() && guard.isIdle();
+        return !wasPending && parked.isEmpty() && drained() && guard.isIdle() && repairs.isIdle();
     }
 
     /** Once a tick: parked proposals are tried again, late ones told. */
@@ -349,6 +352,7 @@ public final class PendingProposals<R> implements RunLoop.Turn {
         appended.tick(now);
         outgoing.tick(now);
         guard.tick(now);
+        repairs.tick(now);
         unpark();
         long pending = budget.count();
         wasPending = pending > 0;

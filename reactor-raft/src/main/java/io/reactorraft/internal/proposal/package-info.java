@@ -21,6 +21,9 @@
  * {@code SETTING} entry records that fact, and a member without a state machine halts at the next command.
  * See {@code FirstCommands}.
  *
+ * <p><b>A state that cannot be saved takes only its repair.</b> The leader decides, because with a store it is the first
+ * member that notices. See {@code Repairs}.
+ *
  * <p><b>A skip waits for all voters.</b> A voter that has applied the entry may have acknowledged the write. So each
  * member tells its peers where it has halted, and whether it has a state from before that entry. The leader appends
  * {@code UNDO} once every voter has said so, except the voters that the operator has named. The entry lists the members

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Threads.</b> Any.
  */
 final class SnapshotAttempts {
-    /** Failures in a row that raise the alarm: one may be chance. */
+    /** Failures in a row that raise the alarm: one may be chance, unless a codec has refused the state. */
     static final int FAILURES = 3;
 
     /** Failures after which the pause is not doubled any more. */
@@ -21,6 +21,7 @@ final class SnapshotAttempts {
     private final RaftConfig config;
     private final String harm;
     private int failures;
+    private boolean wasRefusal;
     private String cause = "";
     private @Nullable Long endedNanos;
 
@@ -47,14 +48,21 @@ final class SnapshotAttempts {
         failures = 0;
     }
 
-    synchronized void failed(Throwable why) {
+    /** {@code isRefusal}: a codec has refused the state. */
+    synchronized void failed(Throwable why, boolean isRefusal) {
         failures++;
+        wasRefusal = isRefusal;
         cause = why.toString();
     }
 
     /** Whether the latest attempt has failed. */
     synchronized boolean hasFailed() {
         return failures > 0;
+    }
+
+    /** Whether the latest attempt has failed because a codec refused the state. */
+    synchronized boolean isRefused() {
+        return failures > 0 && wasRefusal;
     }
 
     /** {@code progressNanos}: when the snapshot under way got further; null: none is being saved. */
@@ -64,7 +72,7 @@ final class SnapshotAttempts {
             return List.of(alarm("the one under way has stood still for more than " + config.slowApply()
                     + ": see whether the Flux of snapshot() blocks or never completes, and whether the disk answers"));
         }
-        return failures < FAILURES
+        return failures < FAILURES && !isRefused()
                 ? List.of()
                 : List.of(alarm(failures + " failed in a row, the last one with: " + cause));
     }

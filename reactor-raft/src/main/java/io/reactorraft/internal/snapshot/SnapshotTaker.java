@@ -5,6 +5,7 @@ import io.reactorraft.Consistency;
 import io.reactorraft.RaftConfig;
 import io.reactorraft.RaftException;
 import io.reactorraft.SnapshotMeta;
+import io.reactorraft.codec.LossyValueException;
 import io.reactorraft.core.RawNode;
 import io.reactorraft.internal.apply.Applier;
 import io.reactorraft.internal.catchup.CatchUps;
@@ -51,6 +52,7 @@ import reactor.core.publisher.Mono;
  *   <li>when a temporary log has filled its disk;
  *   <li>when a follower needs a file ({@link CatchUps}), or the latest one cannot be read;
  *   <li>when a thin snapshot can take the place of a full one ({@link SnapshotKinds});
+ *   <li>when a state that could not be saved has changed, since it may be repaired;
  *   <li>when somebody asks.
  * </ul>
  *
@@ -76,6 +78,7 @@ public final class SnapshotTaker {
     private final BooleanSupplier hasJoined;
     private final boolean isTemporary;
     private volatile long tidiedBytes; // of the log, when the latest snapshot that has shortened it was captured
+    private volatile long triedIndex; // that was applied when the latest attempt began
 
     private volatile Last last = new Last(SnapshotMetadata.getDefaultInstance(), 0);
 
@@ -111,6 +114,11 @@ public final class SnapshotTaker {
     }
 
     private List<Alarm> ownAlarms() {
+        String unsaved = applier.machines().whyUnsaved();
+        if (unsaved != null) {
+            String cure = ". A leader in this state refuses all its commands but one that repairs the state";
+            return List.of(new Alarm(Alarm.Kind.SNAPSHOTS_FAIL, "takes no snapshots, because " + unsaved + cure));
+        }
         SnapshotRun now = underWay.get();
         for (boolean isFull : new boolean[] {false, true}) {
             Long progressNanos = now != null && now.isFull == isFull ? now.progressNanos() : null;
@@ -211,6 +219,8 @@ public final class SnapshotTaker {
             start(settings.config().snapshotPause());
         } else if ((compaction.mustMakeRoom() || hasNeedlessCopy()) && mayTake()) {
             start(settings.config().electionTimeout());
+        } else if (mayBeRepaired() && mayTake()) {
+            start(settings.config().electionTimeout());
         } else if (services.log().isFull()) {
             startIfDue(); // no further batch may come
         }
@@ -225,7 +235,8 @@ public final class SnapshotTaker {
 
     /** The time until {@link #tick} has work, unless something else happens. Loop only. */
     public long nanosUntilDue() {
-        boolean isDue = isTaking() || hasNews() || applier.view().skippedIndex() > last.snapshot.getIndex();
+        boolean isDue =
+                isTaking() || hasNews() || mayBeRepaired() || applier.view().skippedIndex() > last.snapshot.getIndex();
         return isDue ? 0 : catchUps.nanosUntilDue();
     }
 
@@ -266,6 +277,12 @@ public final class SnapshotTaker {
                 && !kinds.keepsFull()
                 && last.snapshot.getIndex() > 0
                 && !Note.isThin(last.snapshot);
+    }
+
+    private boolean mayBeRepaired() {
+        return (applier.machines().whyUnsaved() != null
+                        || kinds.attempts(kinds.isNextFull()).isRefused())
+                && applier.view().index() > Math.max(triedIndex, last.snapshot.getIndex());
     }
 
     private void start(Duration pause) {
@@ -344,6 +361,7 @@ public final class SnapshotTaker {
 
     private void run(SnapshotRun mine) {
         long begun = node.nanoTime();
+        triedIndex = applier.view().index();
         Mono<SnapshotMetadata> saved = (mine.isFull
                         ? applier.capture().full()
                         : applier.capture().thin())
@@ -442,7 +460,9 @@ public final class SnapshotTaker {
             LOG.debug("{} takes no snapshot: {}", settings.logPrefix(), noState.getMessage());
             return noState;
         }
-        kinds.attempts(which.isFull).failed(failure);
+        boolean isRefusal =
+                failure instanceof LossyValueException || applier.machines().whyUnsaved() != null;
+        kinds.attempts(which.isFull).failed(failure, isRefusal);
         node.record(Metric.SNAPSHOT_SAVE_FAILURES, 1);
         LOG.warn("{} took no snapshot, and tries again later: {}", settings.logPrefix(), failure.toString());
         LOG.debug("why", failure);

@@ -142,6 +142,20 @@ public final class Machines<C, R> {
                 .then();
     }
 
+    /** Why a {@code PureMachine} could not be saved at the latest attempt, or null. */
+    public @Nullable String whyUnsaved() {
+        String why = application.unsaved().reason();
+        for (PartState part : parts.values()) {
+            why = why == null ? part.unsaved().reason() : why;
+        }
+        return why;
+    }
+
+    /** The state machine of this name, or null if this program lacks it. */
+    public @Nullable PartState find(String name) {
+        return name.isEmpty() ? application : parts.get(name);
+    }
+
     /** False for a node that only takes part in elections. */
     public boolean haveState() {
         return all().anyMatch(PartState::isPresent);

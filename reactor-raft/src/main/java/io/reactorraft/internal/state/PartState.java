@@ -3,6 +3,7 @@ package io.reactorraft.internal.state;
 import io.reactorraft.DiskStateMachine;
 import io.reactorraft.StateMachine;
 import io.reactorraft.internal.directory.Genesis;
+import io.reactorraft.machine.PureMachine;
 import io.reactorraft.proto.GroupState;
 import io.reactorraft.proto.SnapshotMetadata;
 import io.reactorraft.replicated.NewerRulesException;
@@ -29,6 +30,7 @@ public final class PartState {
     private final @Nullable DiskStore store;
     private final KeptState first;
     private final KeptState afterEmptySnapshot;
+    private final UnsavedState unsaved;
     private volatile boolean isUsed; // the state machine was given something
     private volatile @Nullable StateMachineUse use;
     private boolean hasCommands;
@@ -39,6 +41,7 @@ public final class PartState {
         this.calls = calls;
         this.knownVersion = Math.max(RuntimeState.FIRST_RULES, machine.state().version());
         this.store = machine.state() instanceof DiskStateMachine<?, ?> onDisk ? new DiskStore(onDisk, calls) : null;
+        this.unsaved = new UnsavedState(Machine.describe(machine.part()));
         this.first = new KeptState(this);
         this.afterEmptySnapshot = new KeptState(this);
     }
@@ -50,6 +53,10 @@ public final class PartState {
     /** Null unless this is a {@link DiskStateMachine}. Its first state is that of a new store, so no state of it is kept or saved. */
     public @Nullable DiskStore store() {
         return store;
+    }
+
+    public UnsavedState unsaved() {
+        return unsaved;
     }
 
     /** The state machine, for one call. Throws once the node has stopped. */
@@ -216,11 +223,15 @@ public final class PartState {
 
     Flux<ByteBuffer> capture(int version) {
         Flux<ByteBuffer> captured = state().snapshot(Math.max(RuntimeState.FIRST_RULES, version));
+        if (Wrapper.find(machine.state(), PureMachine.class) != null) {
+            captured = unsaved.watch(captured);
+        }
         return calls.guard(store == null ? captured : store.guard(captured)).map(ReplicatedState::copy);
     }
 
     /** Replaces the state by what the snapshot has for this part. */
     Mono<Void> restore(SnapshotMetadata snapshot, SnapshotContent content, Scheduler applyThread) {
+        unsaved.forget();
         GroupState group = snapshot.getGroup();
         if (SnapshotShare.dependsOnContent(group, this)) {
             return content.hasState().flatMap(has -> restore(SnapshotShare.of(group, this, has), snapshot, content));

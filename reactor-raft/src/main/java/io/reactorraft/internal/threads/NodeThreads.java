@@ -78,7 +78,9 @@ public record NodeThreads(
                 commands,
                 tell,
                 RaftSchedulers.timers(),
-                signals == null ? Disposables.composite(loop, apply, commands, tell) : Disposables.composite(loop, apply, commands),
+                signals == null
+                        ? Disposables.composite(loop, apply, commands, tell)
+                        : Disposables.composite(loop, apply, commands),
                 InstantSource.system(),
                 System::nanoTime,
                 System::nanoTime,
@@ -118,12 +120,22 @@ public record NodeThreads(
     /** The threads that several nodes use one after another. None of those nodes ends them. */
     public NodeThreads shared(Scheduler sharedApply, Scheduler sharedSignals) {
         return new NodeThreads(
-                loop, sharedApply, commands, sharedSignals, timers, Disposables.never(), wallClock, nanoTime, elapsedNanos, seed);
+                loop,
+                sharedApply,
+                commands,
+                sharedSignals,
+                timers,
+                Disposables.never(),
+                wallClock,
+                nanoTime,
+                elapsedNanos,
+                seed);
     }
 
     /** The same threads for the next of those nodes, whose loop may run on the thread of its own transport. */
     public NodeThreads ofMember(Transport transport, long ownSeed) {
         Scheduler ownLoop = loop instanceof LoopThread thread ? thread.borrowing(transport::loopThread) : loop;
-        return new NodeThreads(ownLoop, apply, commands, signals, timers, owned, wallClock, nanoTime, elapsedNanos, ownSeed);
+        return new NodeThreads(
+                ownLoop, apply, commands, signals, timers, owned, wallClock, nanoTime, elapsedNanos, ownSeed);
     }
 }

@@ -173,7 +173,10 @@ final class MembershipRun<C, R> {
                         .flatMap(ending -> giveUp(node, ending)));
     }
 
-    /** Prepares the state for a join or a bootstrap, and then starts the member's node. */
+    /**
+     * Prepares the state for a join or a bootstrap, and then starts the member's node. Completes empty if the kept state
+     * cannot be saved, so that the next membership searches without it.
+     */
     private Mono<LocalNode<C, R>> enter(MemberResources opened, Decision decision) {
         Mono<Void> prepared;
         List<String> seeds;
@@ -198,16 +201,21 @@ final class MembershipRun<C, R> {
                     .doOnSuccess(done -> bootstrapped(first.origin()));
             seeds = List.of();
         }
-        return prepared.publishOn(instance.control()).then(Mono.defer(() -> {
-            NodeThreads threads = instance.threads().ofMember(opened.services().transport(), random.nextLong());
-            LocalNode<C, R> node =
-                    new LocalNode<>(opened.settings(seeds), opened.services(), machines, threads, source().lease());
-            member = node;
-            source().made(node);
-            owner.made(this, node);
-            // The error of a failed start is dropped here, because node.closed() reports the same failure.
-            return node.start().onErrorComplete().thenReturn(node).publishOn(instance.control());
-        }));
+        return prepared.publishOn(instance.control())
+                .thenReturn(seeds)
+                .onErrorComplete(error -> instanceState.machines().forgetIfUnsavable(id))
+                .flatMap(addresses -> startMember(opened, addresses));
+    }
+
+    private Mono<LocalNode<C, R>> startMember(MemberResources opened, List<String> seeds) {
+        NodeThreads threads = instance.threads().ofMember(opened.services().transport(), random.nextLong());
+        LocalNode<C, R> node =
+                new LocalNode<>(opened.settings(seeds), opened.services(), machines, threads, source().lease());
+        member = node;
+        source().made(node);
+        owner.made(this, node);
+        // The error of a failed start is dropped here, because node.closed() reports the same failure.
+        return node.start().onErrorComplete().thenReturn(node).publishOn(instance.control());
     }
 
     private void bootstrapped(GroupOrigin origin) {

@@ -36,11 +36,12 @@ import reactor.core.scheduler.NonBlocking;
 class CommandQueueTest {
     private static final int LIMIT = 4;
 
-    private final VirtualCluster cluster = new VirtualCluster(11, 1).config(VirtualCluster.CONFIG.withMaxPendingProposals(LIMIT));
+    private final VirtualCluster cluster =
+            new VirtualCluster(11, 1).config(VirtualCluster.CONFIG.withMaxPendingProposals(LIMIT));
     private final PickyCodec picky = new PickyCodec();
     private final List<Thread> callers = new ArrayList<>();
-    private final PureMachine<String, String, String> machine = PureMachine.of(
-            "", Codec.utf8(), Codec.of(this::encode, picky::decode), Codec.utf8(), (text, entry) -> {
+    private final PureMachine<String, String, String> machine =
+            PureMachine.of("", Codec.utf8(), Codec.of(this::encode, picky::decode), Codec.utf8(), (text, entry) -> {
                 callers.add(Thread.currentThread());
                 return new Step<>(text + entry.command(), entry.command());
             });
@@ -76,7 +77,8 @@ class CommandQueueTest {
     }
 
     private static <T> T on(Function<Runnable, Thread> kind, Supplier<T> work) {
-        return CompletableFuture.supplyAsync(work, task -> kind.apply(task).start()).join();
+        return CompletableFuture.supplyAsync(work, task -> kind.apply(task).start())
+                .join();
     }
 
     private static <T> Told<T> fromEventLoop(Mono<T> request) {
@@ -111,8 +113,9 @@ class CommandQueueTest {
 
     @Test
     void theQueueHasALimit() {
-        List<Told<Applied<String>>> waiting =
-                Stream.generate(() -> fromEventLoop(node.propose("a"))).limit(LIMIT).toList();
+        List<Told<Applied<String>>> waiting = Stream.generate(() -> fromEventLoop(node.propose("a")))
+                .limit(LIMIT)
+                .toList();
 
         assertThat(fromEventLoop(node.propose("b")).after(cluster).error())
                 .isInstanceOf(RaftException.Overloaded.class)
@@ -179,7 +182,10 @@ class CommandQueueTest {
         Told<Void> stream = Told.of(node.proposeAll(Flux.just("b")).then());
         Told.of(node.stop()).after(cluster);
 
-        assertThat(List.of(single.error(), stream.error(), fromEventLoop(node.propose("c")).after(cluster).error()))
+        assertThat(List.of(
+                        single.error(),
+                        stream.error(),
+                        fromEventLoop(node.propose("c")).after(cluster).error()))
                 .hasOnlyElementsOfType(RaftException.Stopped.class);
         assertThat(callers).isEmpty();
     }

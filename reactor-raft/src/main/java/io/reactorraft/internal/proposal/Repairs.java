@@ -1,0 +1,176 @@
+package io.reactorraft.internal.proposal;
+
+import io.reactorraft.Codec;
+import io.reactorraft.Committed;
+import io.reactorraft.RaftException;
+import io.reactorraft.codec.ExactCodec;
+import io.reactorraft.internal.apply.Applier;
+import io.reactorraft.internal.apply.EntryApplication;
+import io.reactorraft.internal.apply.PendingProposal;
+import io.reactorraft.internal.context.NodeContext;
+import io.reactorraft.internal.state.Machine;
+import io.reactorraft.internal.state.PartState;
+import io.reactorraft.internal.state.Wrapper;
+import io.reactorraft.machine.PureMachine;
+import io.reactorraft.proto.Payload;
+import io.reactorraft.spi.Metric;
+import io.reactorraft.spi.internal.RaftSchedulers;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * While the state of a {@link PureMachine} cannot be saved, the leader appends only a proposal after which it can. Other commands would
+ * fill the disk, and a group with a store would acknowledge writes that no restart keeps.
+ *
+ * <p>To find out, the leader applies the proposal to its state and encodes the result, which is slow for a large state. So the proposals
+ * are tried in rounds. Once a round has taken a heartbeat interval, it tries only the first command of each class, and refuses the others
+ * at once. So ordinary writes do not crowd out the repair, which is usually of another class.
+ *
+ * <p><b>Threads.</b> Loop only. A round runs on a thread that may block. The budgets of proposals limit those that are held here.
+ */
+final class Repairs<R> {
+    private static final Logger LOG = LoggerFactory.getLogger(Repairs.class);
+
+    private final NodeContext node;
+    private final Applier<?, ?> applier;
+    private final GroupClock clock;
+    private final Consumer<PendingProposal<R>> again;
+    private final List<PendingProposal<R>> held = new ArrayList<>();
+    private boolean isTrying;
+
+    /** {@code again} gets the proposals back that were held and not refused. */
+    Repairs(NodeContext node, Applier<?, ?> applier, GroupClock clock, Consumer<PendingProposal<R>> again) {
+        this.node = node;
+        this.applier = applier;
+        this.clock = clock;
+        this.again = again;
+    }
+
+    /** Whether the proposal must be tried before it is appended. */
+    boolean holds(PendingProposal<R> proposal, long term) {
+        Payload first = proposal.drafts().get(0);
+        PartState part = applier.machines().find(first.getPart());
+        if (part == null || !part.unsaved().awaitsRepair() || !EntryApplication.isCommand(first)) {
+            return false;
+        }
+        held.add(proposal);
+        if (!isTrying) {
+            isTrying = true;
+            node.loop().post(core -> beginRound(term)); // after the other proposals of this turn have joined
+        }
+        return true;
+    }
+
+    private void beginRound(long term) {
+        List<PendingProposal<R>> round = List.copyOf(held);
+        Runnable work = () -> {
+            try {
+                applier.machines().calls().run(() -> tryAll(round, term));
+            } finally {
+                node.loop().post(core -> endRound());
+            }
+        };
+        // By way of the timers, so that virtual time stays on its one thread.
+        node.threads().timers().schedule(() -> RaftSchedulers.offTimers().schedule(work));
+    }
+
+    /** Those that came during the round are held again, unless a repair has passed. */
+    private void endRound() {
+        List<PendingProposal<R>> rest =
+                held.stream().filter(each -> !each.isDone()).toList();
+        held.clear();
+        isTrying = false;
+        rest.forEach(again);
+    }
+
+    private void tryAll(List<PendingProposal<R>> round, long term) {
+        long hurryNanos = node.nanoTime() + node.config().heartbeatInterval().toNanos();
+        Set<Class<?>> tried = new HashSet<>();
+        for (PendingProposal<R> proposal : round) {
+            PartState part = Objects.requireNonNull(
+                    applier.machines().find(proposal.drafts().get(0).getPart()));
+            if (proposal.isDone() || !part.unsaved().awaitsRepair()) {
+                continue;
+            }
+            Predicate<Class<?>> mayTry = type -> tried.add(type) || node.nanoTime() - hurryNanos < 0;
+            if (repairs(part.machine(), proposal.drafts(), term, mayTry)) {
+                part.unsaved().repairComes();
+            } else if (part.unsaved().awaitsRepair()) {
+                refuse(
+                        proposal,
+                        overloaded(part.unsaved().reason()
+                                + ". The leader accepts only a command that repairs the state"));
+            }
+        }
+    }
+
+    @SuppressWarnings("unchecked") // the state machine takes its own commands
+    private <S, C> boolean repairs(Machine<C, ?> machine, List<Payload> drafts, long term, Predicate<Class<?>> mayTry) {
+        PureMachine<S, C, ?> pure = Objects.requireNonNull(Wrapper.find(machine.state(), PureMachine.class));
+        try {
+            List<Committed<C>> entries = drafts.stream()
+                    .map(draft -> Objects.requireNonNull(
+                            CommandTrial.likelyEntry(machine, draft, applier.view(), term, clock)))
+                    .toList();
+            if (!mayTry.test(entries.get(0).command().getClass())) {
+                return false;
+            }
+            Codec<S> codec = pure.stateCodec();
+            ByteBuffer bytes = codec.encode(after(pure, entries));
+            return codec instanceof ExactCodec || codec.decode(bytes.asReadOnlyBuffer()) != null;
+        } catch (Throwable unfit) { // nothing has changed, so even an error concerns this proposal alone
+            LOG.trace("The command does not repair the state", unfit);
+            return false;
+        }
+    }
+
+    private static <S, C> S after(PureMachine<S, C, ?> pure, List<Committed<C>> entries) {
+        S state = pure.state();
+        try {
+            for (Committed<C> entry : entries) {
+                state = pure.apply(state, entry).state();
+            }
+        } catch (RaftException.Rejected rejected) {
+            LOG.trace("A stream ends at a rejected command", rejected);
+        }
+        return state;
+    }
+
+    boolean isIdle() {
+        return !isTrying;
+    }
+
+    /** Once a tick, since a codec may hang. */
+    void tick(long nowNanos) {
+        held.stream()
+                .filter(proposal -> proposal.remainingNanos(nowNanos) <= 0)
+                .forEach(late -> refuse(
+                        late,
+                        overloaded("the leader still tries whether commands repair a state that cannot be saved")));
+        held.removeIf(PendingProposal::isDone);
+    }
+
+    /** The node stops. */
+    void end(RaftException why) {
+        held.forEach(proposal -> refuse(proposal, why));
+        held.clear();
+    }
+
+    private RaftException overloaded(String why) {
+        return new RaftException.Overloaded(why, node.config().electionTimeout());
+    }
+
+    private void refuse(PendingProposal<R> proposal, RaftException why) {
+        if (proposal.refuse(why)) {
+            node.record(Metric.PROPOSALS_REFUSED, 1);
+        }
+    }
+}
