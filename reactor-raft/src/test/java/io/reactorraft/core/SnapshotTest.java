@@ -322,17 +322,17 @@ class SnapshotTest {
 
     @Test
     void aSnapshotThatLacksTheFollowerIsSentAndTakenOnRequest() {
-        TestNode leader = leaderThatWishesASnapshotForN3();
-        leader.raw().step(acknowledge("n2", "n1", 2, leader.raw().lastIndex()));
+        TestNode leader = compactedLeader();
         leader.propose("b");
         leader.settle();
-        leader.raw().step(acknowledge("n2", "n1", 2, leader.raw().lastIndex()));
+        leader.raw().step(acknowledge("n2", "n1", 2, 5));
         leader.settle();
-        leader.log()
-                .offer(snapshotAt(
-                        4,
-                        2,
-                        ConfState.newBuilder().addVoters("n1").addVoters("n2").build()));
+        ConfState withoutN3 =
+                ConfState.newBuilder().addVoters("n1").addVoters("n2").build();
+        leader.log().offer(snapshotAt(4, 2, withoutN3));
+        leader.raw().step(Messages.reject("n3", "n1", 2, 3, 0));
+        assertThat(leader.raw().takeSnapshotWishes()).containsExactly("n3");
+
         List.of("n2", "n3", "n3", "n9").forEach(leader.raw()::sendEarlierSnapshot);
         List<Message> sent = only(leader.settle(), MessageType.MSG_SNAPSHOT);
         assertThat(sent).extracting(Message::getTo).containsExactly("n3");

@@ -263,6 +263,7 @@ class PureMachineTest {
     }
 
     @Test
+    @SuppressWarnings("NullAway") // it does not see that a result may be null
     void anotherCodecMustDecodeTheResultUnlessItIsNull() {
         Codec<String> numbers = Codec.of(
                 Codec.utf8()::encode,
