@@ -17,6 +17,10 @@ public final class Notes extends PureMachine<String, String, String> {
         return new Step<>(entry.command().equals("repair") ? text.replace("?", "") : text + entry.command(), "done");
     }
 
+    /** No early check keeps the question mark out, as with a large state. */
+    @Override
+    public void tryOut(Committed<String> entry) {}
+
     @Override
     public Codec<String> stateCodec() {
         return states;

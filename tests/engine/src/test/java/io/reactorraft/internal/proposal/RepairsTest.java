@@ -195,8 +195,7 @@ class RepairsTest {
             }
             return text;
         }));
-        told(member(true).proposeAll(Flux.just("secret?", "x".repeat(1_000))).last())
-                .value();
+        spoil();
 
         assertThat(told(member(false).propose("more")).error())
                 .hasMessageContaining("cannot be saved: java.lang.IllegalStateException")

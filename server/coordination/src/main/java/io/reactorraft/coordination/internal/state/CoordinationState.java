@@ -23,7 +23,6 @@ import io.reactorraft.coordination.proto.Open;
 import io.reactorraft.coordination.proto.Result;
 import io.reactorraft.coordination.proto.Result.Outcome;
 import io.reactorraft.coordination.proto.Result.Reason;
-import io.reactorraft.spi.internal.BuiltIn;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
@@ -45,7 +44,7 @@ import reactor.core.publisher.Mono;
  *
  * <p>Whoever changes what a command does adds a version to {@link Rules}.
  */
-public final class CoordinationState implements StateMachine<Command, Result>, Claimant, BuiltIn {
+public final class CoordinationState implements StateMachine<Command, Result>, Claimant {
     private static final Codec<Command> COMMANDS = MessageCodecs.of(Command.parser());
     private static final Codec<Result> RESULTS = MessageCodecs.of(Result.parser());
 
