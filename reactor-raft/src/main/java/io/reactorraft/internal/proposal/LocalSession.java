@@ -16,6 +16,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.MonoSink;
+import reactor.util.context.Context;
 import reactor.util.retry.Retry;
 
 /**
@@ -101,11 +102,16 @@ public final class LocalSession<C, R> implements Session<C, R> {
 
     @Override
     public Mono<Void> close() {
-        // In its turn, so that it does not overtake the session's commands.
-        return proposer.turn().onErrorComplete().then(Mono.defer(() -> {
+        Mono<Void> close = Mono.defer(() -> {
             closed = true;
             return proposer.entry(closing(id)).then().onErrorComplete(RaftException.class);
-        }));
+        });
+        // It waits for its turn, so that it does not overtake the session's commands. A caller that leaves does not
+        // undo it.
+        return Mono.create(sink -> proposer.turn()
+                .onErrorComplete()
+                .then(close)
+                .subscribe(nothing -> {}, sink::error, sink::success, Context.of(sink.contextView())));
     }
 
     @Override
