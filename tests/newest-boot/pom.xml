@@ -15,6 +15,7 @@
 
   <modules>
     <module>autoconfigure</module>
+    <module>kotlin</module>
     <module>starter-test</module>
   </modules>
 

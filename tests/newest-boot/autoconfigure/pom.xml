@@ -15,7 +15,7 @@
     <!-- As in that module. -->
     <surefire.jvm.flags>${mockito.jvm.flags} -XX:SoftRefLRUPolicyMSPerMB=0</surefire.jvm.flags>
     <forkCount>3</forkCount>
-    <jackson-2.tests>**/JsonCodecsTest.java, **/JsonShapeTest.java, **/JsonMachineTest.java, **/DroppedPropertiesTest.java, **/HiddenFieldsTest.java, **/CodecLimitsTest.java, **/RSocketStrategiesFilterTest.java, **/LibraryTest.java</jackson-2.tests>
+    <jackson-2.tests>**/JsonCodecsTest.java, **/JsonShapeTest.java, **/JsonMachineTest.java, **/DroppedPropertiesTest.java, **/RoundTripTest.java, **/TypeCheckTest.java, **/ChangedClassesTest.java, **/ValueHashTest.java, **/GeneratedTypesTest.java, **/CodecLimitsTest.java, **/RSocketStrategiesFilterTest.java, **/LibraryTest.java</jackson-2.tests>
   </properties>
 
   <dependencies>
@@ -151,6 +151,11 @@
     <dependency>
       <groupId>io.projectreactor</groupId>
       <artifactId>reactor-test</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.pcollections</groupId>
+      <artifactId>pcollections</artifactId>
       <scope>test</scope>
     </dependency>
     <!-- Jackson 2, with the modules that applications have. -->

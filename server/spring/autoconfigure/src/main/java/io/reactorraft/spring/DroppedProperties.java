@@ -48,6 +48,7 @@ final class DroppedProperties<T> {
     private final JsonBinding<T> binding;
     private final Function<byte[], T> reader;
     private final Set<String> typeIdProperties;
+    private final ValueLayouts layouts;
     private final byte[] command;
     private final long contents;
     private final Map<String, Effect> effects = new HashMap<>();
@@ -55,12 +56,18 @@ final class DroppedProperties<T> {
     private int probes;
     private int comparisons;
 
-    private DroppedProperties(JsonBinding<T> binding, Function<byte[], T> reader, Set<String> typeIds, byte[] command) {
+    private DroppedProperties(
+            JsonBinding<T> binding,
+            Function<byte[], T> reader,
+            Set<String> typeIds,
+            ValueLayouts layouts,
+            byte[] command) {
+        this.layouts = layouts;
         this.binding = binding;
         this.reader = reader;
         this.typeIdProperties = typeIds;
         this.command = command;
-        this.contents = Contents.hash(reader.apply(command));
+        this.contents = ValueHash.of(reader.apply(command), layouts);
     }
 
     /**
@@ -68,7 +75,11 @@ final class DroppedProperties<T> {
      * be read at all.
      */
     static <T> List<String> of(
-            byte[] json, JsonBinding<T> binding, Function<byte[], T> reader, Set<String> typeIdProperties) {
+            byte[] json,
+            JsonBinding<T> binding,
+            Function<byte[], T> reader,
+            Set<String> typeIdProperties,
+            ValueLayouts layouts) {
         T value = reader.apply(json);
         Object again;
         try {
@@ -82,7 +93,7 @@ final class DroppedProperties<T> {
             again = null;
         }
         Object tree = binding.readTree(json);
-        return new DroppedProperties<>(binding, reader, typeIdProperties, binding.writeTree(tree))
+        return new DroppedProperties<>(binding, reader, typeIdProperties, layouts, binding.writeTree(tree))
                 .dropped(new Place("", "", root -> root), tree, again).stream()
                         .map(path -> path.isEmpty() ? "(the whole command)" : path)
                         .limit(MAX_NAMES)
@@ -287,9 +298,9 @@ final class DroppedProperties<T> {
 
     private Effect probe(Object changedCommand) {
         try {
-            long changed = Contents.hash(reader.apply(binding.writeTree(changedCommand)));
+            long changed = ValueHash.of(reader.apply(binding.writeTree(changedCommand)), layouts);
             // If the same JSON decodes differently each time, as when a class reads the clock, a change proves nothing.
-            boolean isChanged = changed != contents && Contents.hash(reader.apply(command)) == contents;
+            boolean isChanged = changed != contents && ValueHash.of(reader.apply(command), layouts) == contents;
             return isChanged ? Effect.CHANGES : Effect.NONE;
         } catch (RuntimeException refused) {
             return Effect.FAILS;

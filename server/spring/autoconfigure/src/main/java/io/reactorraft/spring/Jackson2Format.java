@@ -1,30 +1,27 @@
 package io.reactorraft.spring;
 
-import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JsonDeserializer;
 import com.fasterxml.jackson.databind.MapperFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.PropertyName;
 import com.fasterxml.jackson.databind.PropertyNamingStrategies;
 import com.fasterxml.jackson.databind.PropertyNamingStrategy;
 import com.fasterxml.jackson.databind.SerializationFeature;
-import com.fasterxml.jackson.databind.cfg.MapperConfig;
 import com.fasterxml.jackson.databind.deser.DeserializationProblemHandler;
 import com.fasterxml.jackson.databind.introspect.Annotated;
 import com.fasterxml.jackson.databind.introspect.AnnotatedMethod;
 import com.fasterxml.jackson.databind.introspect.JacksonAnnotationIntrospector;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import java.io.IOException;
 import java.lang.reflect.Method;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.ReflectionUtils;
+import org.springframework.util.function.SingletonSupplier;
 
 /**
  * Configures Jackson 2 for the JSON format of values in the log. {@link Jackson3Format} writes the same bytes, and
@@ -33,11 +30,17 @@ import org.springframework.util.ReflectionUtils;
 final class Jackson2Format {
     private Jackson2Format() {}
 
+    /** Returns the starter's own mappers. If the naming strategy is null, properties keep their Java names. */
+    static StoredFormat.Source source(@Nullable PropertyNamingStrategy names, boolean isChosen) {
+        return new StoredFormat.Source(
+                new Jackson2Mapping(mapper(names)), SingletonSupplier.of(() -> fallbacks(names)), isChosen);
+    }
+
     /**
      * Returns fallback mappers for JSON that the main mapper cannot read. They have no length limits. The first uses the given naming
      * strategy, and the others use Jackson's built-in strategies.
      */
-    static List<ObjectMapper> fallbacks(@Nullable PropertyNamingStrategy names) {
+    private static List<JsonMapping> fallbacks(@Nullable PropertyNamingStrategy names) {
         return Stream.of(
                         names,
                         PropertyNamingStrategies.LOWER_CAMEL_CASE,
@@ -47,13 +50,18 @@ final class Jackson2Format {
                         PropertyNamingStrategies.LOWER_CASE,
                         PropertyNamingStrategies.KEBAB_CASE,
                         PropertyNamingStrategies.LOWER_DOT_CASE)
-                .map(each -> mapper(withoutLengthLimits(), each))
+                .<JsonMapping>map(each -> new Jackson2Mapping(mapper(withoutLengthLimits(), each)))
                 .toList();
     }
 
-    /** Creates the main mapper. If the naming strategy is null, properties keep their Java names. */
-    static ObjectMapper mapper(@Nullable PropertyNamingStrategy names) {
-        return mapper(JsonMapper.builder(), names);
+    /** The keys of maps are names to Jackson. A table of all names, or their interning, would cost more than the rest of the reading. */
+    private static ObjectMapper mapper(@Nullable PropertyNamingStrategy names) {
+        return mapper(
+                JsonMapper.builder(JsonFactory.builder()
+                        .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
+                        .disable(StreamReadFeature.INCLUDE_SOURCE_IN_LOCATION)
+                        .build()),
+                names);
     }
 
     /** Returns a mapper for raw JSON trees. It has the given mapper's syntax and limits, but not its settings, which could alter values. */
@@ -105,14 +113,6 @@ final class Jackson2Format {
             String former = member instanceof AnnotatedMethod ? StoredJson.formerName(member.getName()) : null;
             return former == null || given != null ? given : List.of(PropertyName.construct(former));
         }
-
-        /**
-         * Disables {@code ignoreUnknown}. Otherwise {@link FormerFormats} could not detect properties written with another naming strategy.
-         */
-        @Override
-        public JsonIgnoreProperties.Value findPropertyIgnoralByName(MapperConfig<?> config, Annotated type) {
-            return super.findPropertyIgnoralByName(config, type).withoutIgnoreUnknown();
-        }
     }
 
     /** Reads what the mappers of Spring Boot 3.5 and 4 wrote by default. */
@@ -133,17 +133,6 @@ final class Jackson2Format {
         public @Nullable Object handleWeirdNumberValue(
                 DeserializationContext context, Class<?> type, Number value, String failure) {
             return orNotHandled(StoredJson.constant(type, value));
-        }
-
-        @Override
-        public boolean handleUnknownProperty(
-                DeserializationContext context, JsonParser json, JsonDeserializer<?> type, Object bean, String name)
-                throws IOException {
-            String otherwise = StoredJson.otherNaming(name, type.getKnownPropertyNames());
-            if (otherwise != null) {
-                context.reportInputMismatch(type, "%s", otherwise);
-            }
-            return false;
         }
 
         private static Object orNotHandled(@Nullable Object constant) {

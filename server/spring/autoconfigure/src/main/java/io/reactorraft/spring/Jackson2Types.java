@@ -1,29 +1,32 @@
 package io.reactorraft.spring;
 
-import com.fasterxml.jackson.annotation.JsonAnyGetter;
-import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.databind.BeanDescription;
 import com.fasterxml.jackson.databind.DeserializationConfig;
 import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.JavaType;
+import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
 import com.fasterxml.jackson.databind.annotation.JsonTypeIdResolver;
 import com.fasterxml.jackson.databind.annotation.JsonTypeResolver;
+import com.fasterxml.jackson.databind.deser.AbstractDeserializer;
 import com.fasterxml.jackson.databind.deser.BeanDeserializerBase;
 import com.fasterxml.jackson.databind.deser.DefaultDeserializationContext;
+import com.fasterxml.jackson.databind.deser.ValueInstantiator;
+import com.fasterxml.jackson.databind.deser.std.DelegatingDeserializer;
 import com.fasterxml.jackson.databind.introspect.AnnotatedClass;
 import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
-import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
 import com.fasterxml.jackson.databind.jsontype.NamedType;
 import com.fasterxml.jackson.databind.ser.impl.UnknownSerializer;
 import com.fasterxml.jackson.databind.ser.std.BeanSerializerBase;
+import com.fasterxml.jackson.databind.ser.std.JsonValueSerializer;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Type;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.function.ThrowingSupplier;
@@ -52,31 +55,92 @@ record Jackson2Types(ObjectMapper mapper) implements JsonTypes {
     }
 
     @Override
+    public @Nullable Type keyOf(Type type) {
+        return resolve(type).getKeyType();
+    }
+
+    @Override
+    public @Nullable Type contentOf(Type type) {
+        return resolve(type).getContentType();
+    }
+
+    @Override
+    public boolean readsKey(Type type) {
+        try {
+            return context().findKeyDeserializer(resolve(type), null) != null;
+        } catch (JsonMappingException none) {
+            return false;
+        }
+    }
+
+    @Override
+    public boolean hasTypeId(Type type) {
+        return orFail(() ->
+                        Optional.ofNullable(mapper.getDeserializationConfig().findTypeDeserializer(resolve(type))))
+                .isPresent();
+    }
+
+    @Override
+    public @Nullable Annotation annotation(Type type, Class<? extends Annotation> annotation) {
+        return introspect(type).getClassInfo().getAnnotation(annotation);
+    }
+
+    private BeanDescription introspect(Type type) {
+        return mapper.getDeserializationConfig().introspect(resolve(type));
+    }
+
+    private DeserializationContext context() {
+        return ((DefaultDeserializationContext) mapper.getDeserializationContext())
+                .createDummyInstance(mapper.getDeserializationConfig());
+    }
+
+    @Override
     public Reading reading(Type type) {
         JavaType resolved = resolve(type);
         DeserializationConfig config = mapper.getDeserializationConfig();
-        DeserializationContext context =
-                ((DefaultDeserializationContext) mapper.getDeserializationContext()).createDummyInstance(config);
-        BeanDescription bean = config.introspect(resolved);
-        Object reader = orFail(() -> context.findNonContextualValueDeserializer(resolved));
+        DeserializationContext context = context();
+        Object found = orFail(() -> context.findNonContextualValueDeserializer(resolved));
+        Object reader = found instanceof DelegatingDeserializer adapting ? adapting.getDelegatee() : found;
         List<Part> properties = new ArrayList<>();
         // Both sources are needed: only the deserializer lists a builder's properties, and only the bean description
         // lists unwrapped or derived properties.
+        Reading.Kind kind = reader instanceof AbstractDeserializer ? Reading.Kind.ABSTRACT : Reading.Kind.OTHER;
         if (reader instanceof BeanDeserializerBase beans) {
+            ValueInstantiator creator = beans.getValueInstantiator();
+            kind = creator.canCreateUsingDefault() || creator.canCreateFromObjectWith()
+                    ? Reading.Kind.BY_PROPERTIES
+                    : creator.canInstantiate() || creator.canCreateFromBigDecimal() || creator.canCreateFromBigInteger()
+                            ? Reading.Kind.OTHER
+                            : Reading.Kind.WITHOUT_CONSTRUCTOR;
             beans.properties()
                     .forEachRemaining(each -> properties.add(part(each.getName(), each.getType(), each.getMember())));
         }
-        for (BeanPropertyDefinition each : bean.findProperties()) {
-            if (each.getPrimaryMember() != null
-                    && properties.stream().noneMatch(read -> read.name().equals(each.getName()))) {
-                String use = each.couldDeserialize() ? " unwrapped" : " derived";
-                properties.add(part(each.getName() + use, each.getPrimaryType(), each.getPrimaryMember()));
+        for (Part each : declared(type)) {
+            String name = each.name().replace(UNWRAPPED, "").replace(DERIVED, "");
+            if (properties.stream().noneMatch(read -> read.name().equals(name))) {
+                properties.add(each);
             }
         }
-        AnnotatedClass self = bean.getClassInfo();
+        AnnotatedClass self = introspect(type).getClassInfo();
         List<Subtype> subtypes = subtypes(config.getSubtypeResolver().collectAndResolveSubtypesByTypeId(config, self));
         return new Reading(
-                reader.getClass(), new Part("", type, self.getRawType(), self::getAnnotation, subtypes), properties);
+                reader.getClass(),
+                kind,
+                new Part("", type, self.getRawType(), self::getAnnotation, subtypes),
+                properties);
+    }
+
+    @Override
+    public List<Part> declared(Type type) {
+        return resolve(type).isContainerType()
+                ? List.of()
+                : introspect(type).findProperties().stream()
+                        .filter(each -> each.getPrimaryMember() != null)
+                        .map(each -> part(
+                                each.getName() + (each.couldDeserialize() ? UNWRAPPED : DERIVED),
+                                each.getPrimaryType(),
+                                each.getPrimaryMember()))
+                        .toList();
     }
 
     private Part part(String name, JavaType type, @Nullable AnnotatedMember member) {
@@ -97,35 +161,15 @@ record Jackson2Types(ObjectMapper mapper) implements JsonTypes {
     }
 
     @Override
-    public @Nullable Writing writing(Class<?> type) {
-        Object writer = orFail(() -> mapper.getSerializerProviderInstance().findValueSerializer(type));
-        List<String> written = new ArrayList<>();
-        if (writer instanceof BeanSerializerBase beans) {
-            beans.properties()
-                    .forEachRemaining(each -> written.add(
-                            each.getMember() == null
-                                    ? each.getName()
-                                    : each.getMember().getName()));
-        } else if (!(writer instanceof UnknownSerializer)) {
-            return null;
+    public boolean hasOwnWriter(Class<?> type) {
+        try {
+            Object writer = mapper.getSerializerProviderInstance().findValueSerializer(type);
+            return !(writer instanceof BeanSerializerBase
+                    || writer instanceof UnknownSerializer
+                    || writer instanceof JsonValueSerializer);
+        } catch (JsonMappingException none) {
+            return false;
         }
-        AnnotatedClass self =
-                mapper.getSerializationConfig().introspectClassAnnotations(type).getClassInfo();
-        List<AnnotatedMember> members = new ArrayList<>();
-        self.fields().forEach(members::add);
-        self.memberMethods().forEach(members::add);
-        members.stream()
-                .filter(each -> each.hasAnnotation(JsonAnyGetter.class))
-                .forEach(each -> written.add(each.getName()));
-        List<String> ignored = new ArrayList<>();
-        members.stream()
-                .filter(each -> each.hasAnnotation(JsonIgnore.class))
-                .forEach(each -> ignored.add(each.getName()));
-        var byName = mapper.getDeserializationConfig().getDefaultPropertyIgnorals(type, self);
-        if (byName != null) {
-            ignored.addAll(byName.getIgnored());
-        }
-        return new Writing(written, ignored);
     }
 
     @Override

@@ -1,15 +1,16 @@
 package io.reactorraft.spring;
 
 import com.fasterxml.jackson.annotation.JsonFormat;
-import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import java.time.Month;
 import java.time.Year;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.springframework.util.function.SingletonSupplier;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.core.StreamWriteConstraints;
 import tools.jackson.core.json.JsonFactory;
 import tools.jackson.databind.DeserializationContext;
 import tools.jackson.databind.DeserializationFeature;
@@ -41,11 +42,17 @@ final class Jackson3Format {
 
     private Jackson3Format() {}
 
+    /** Returns the starter's own mappers. If the naming strategy is null, properties keep their Java names. */
+    static StoredFormat.Source source(@Nullable PropertyNamingStrategy names, boolean isChosen) {
+        return new StoredFormat.Source(
+                new Jackson3Mapping(mapper(names)), SingletonSupplier.of(() -> fallbacks(names)), isChosen);
+    }
+
     /**
      * Returns fallback mappers for JSON that the main mapper cannot read. They have no length limits. The first uses the given naming
      * strategy, and the others use Jackson's built-in strategies.
      */
-    static List<JsonMapper> fallbacks(@Nullable PropertyNamingStrategy names) {
+    private static List<JsonMapping> fallbacks(@Nullable PropertyNamingStrategy names) {
         return Stream.of(
                         names,
                         PropertyNamingStrategies.LOWER_CAMEL_CASE,
@@ -55,19 +62,28 @@ final class Jackson3Format {
                         PropertyNamingStrategies.LOWER_CASE,
                         PropertyNamingStrategies.KEBAB_CASE,
                         PropertyNamingStrategies.LOWER_DOT_CASE)
-                .map(each -> mapper(withoutLengthLimits(), each))
+                .<JsonMapping>map(each -> new Jackson3Mapping(mapper(withoutLengthLimits(), each)))
                 .toList();
     }
 
-    /** Creates the main mapper. If the naming strategy is null, properties keep their Java names. */
-    static JsonMapper mapper(@Nullable PropertyNamingStrategy names) {
-        return mapper(JsonMapper.builderWithJackson2Defaults(), names);
+    /** The keys of maps are names to Jackson. A table of all names, or their interning, would cost more than the rest of the reading. */
+    private static JsonMapper mapper(@Nullable PropertyNamingStrategy names) {
+        return mapper(
+                JsonMapper.builder(JsonFactory.builderWithJackson2Defaults()
+                                .disable(JsonFactory.Feature.CANONICALIZE_PROPERTY_NAMES)
+                                .streamWriteConstraints(StreamWriteConstraints.builder()
+                                        .maxNestingDepth(ReadLimits.MAX_DEPTH)
+                                        .build())
+                                .build())
+                        .configureForJackson2(),
+                names);
     }
 
     /** Returns a mapper for raw JSON trees. It has the given mapper's syntax and limits, but not its settings, which could alter values. */
     static JsonMapper forTrees(JsonMapper mapper) {
         return JsonMapper.builder(mapper.tokenStreamFactory())
                 .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
+                .disable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS) // a migration reads a part of the JSON
                 .build();
     }
 
@@ -103,6 +119,12 @@ final class Jackson3Format {
                 .addHandler(new FormerFormats())
                 .addModule(new SimpleModule()
                         .addSerializer(Locale.class, ToStringSerializer.instance)
+                        .addDeserializer(Locale.class, new ValueDeserializer<>() {
+                            @Override
+                            public Locale deserialize(JsonParser json, DeserializationContext context) {
+                                return StoredJson.locale(context.readValue(json, String.class));
+                            }
+                        })
                         .addSerializer(Month.class, ToStringSerializer.instance))
                 .addModules(MapperBuilder.findModules(JsonMapper.class.getClassLoader()).stream()
                         .filter(module -> StoredJson.isForTypes(module.getClass()))
@@ -118,14 +140,6 @@ final class Jackson3Format {
             List<PropertyName> given = super.findPropertyAliases(config, member);
             String former = member instanceof AnnotatedMethod ? StoredJson.formerName(member.getName()) : null;
             return former == null || given != null ? given : List.of(PropertyName.construct(former));
-        }
-
-        /**
-         * Disables {@code ignoreUnknown}. Otherwise {@link FormerFormats} could not detect properties written with another naming strategy.
-         */
-        @Override
-        public JsonIgnoreProperties.Value findPropertyIgnoralByName(MapperConfig<?> config, Annotated type) {
-            return super.findPropertyIgnoralByName(config, type).withoutIgnoreUnknown();
         }
     }
 
@@ -147,16 +161,6 @@ final class Jackson3Format {
         public @Nullable Object handleWeirdNumberValue(
                 DeserializationContext context, Class<?> type, Number value, String failure) {
             return orNotHandled(StoredJson.constant(type, value));
-        }
-
-        @Override
-        public boolean handleUnknownProperty(
-                DeserializationContext context, JsonParser json, ValueDeserializer<?> type, Object bean, String name) {
-            String otherwise = StoredJson.otherNaming(name, type.getKnownPropertyNames());
-            if (otherwise != null) {
-                context.reportInputMismatch(type, "%s", otherwise);
-            }
-            return false;
         }
 
         private static Object orNotHandled(@Nullable Object constant) {

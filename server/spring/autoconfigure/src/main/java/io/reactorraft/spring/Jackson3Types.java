@@ -1,7 +1,5 @@
 package io.reactorraft.spring;
 
-import com.fasterxml.jackson.annotation.JsonAnyGetter;
-import com.fasterxml.jackson.annotation.JsonIgnore;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Type;
 import java.util.ArrayList;
@@ -11,20 +9,24 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.BeanDescription;
+import tools.jackson.databind.DatabindException;
 import tools.jackson.databind.DeserializationConfig;
 import tools.jackson.databind.DeserializationContext;
 import tools.jackson.databind.JavaType;
 import tools.jackson.databind.annotation.JsonDeserialize;
 import tools.jackson.databind.annotation.JsonTypeIdResolver;
 import tools.jackson.databind.annotation.JsonTypeResolver;
+import tools.jackson.databind.deser.AbstractDeserializer;
+import tools.jackson.databind.deser.ValueInstantiator;
 import tools.jackson.databind.deser.bean.BeanDeserializerBase;
+import tools.jackson.databind.deser.std.DelegatingDeserializer;
 import tools.jackson.databind.introspect.AnnotatedClass;
 import tools.jackson.databind.introspect.AnnotatedMember;
-import tools.jackson.databind.introspect.BeanPropertyDefinition;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.jsontype.NamedType;
 import tools.jackson.databind.ser.bean.BeanSerializerBase;
 import tools.jackson.databind.ser.impl.UnknownSerializer;
+import tools.jackson.databind.ser.jackson.JsonValueSerializer;
 
 /** Asks a mapper of Jackson 3 about types. */
 record Jackson3Types(JsonMapper mapper) implements JsonTypes {
@@ -50,30 +52,85 @@ record Jackson3Types(JsonMapper mapper) implements JsonTypes {
     }
 
     @Override
+    public @Nullable Type keyOf(Type type) {
+        return resolve(type).getKeyType();
+    }
+
+    @Override
+    public @Nullable Type contentOf(Type type) {
+        return resolve(type).getContentType();
+    }
+
+    @Override
+    public boolean readsKey(Type type) {
+        try {
+            return mapper._deserializationContext().findKeyDeserializer(resolve(type), null) != null;
+        } catch (DatabindException none) {
+            return false;
+        }
+    }
+
+    @Override
+    public boolean hasTypeId(Type type) {
+        return mapper._deserializationContext().findTypeDeserializer(resolve(type)) != null;
+    }
+
+    @Override
+    public @Nullable Annotation annotation(Type type, Class<? extends Annotation> annotation) {
+        return introspect(type).getClassInfo().getAnnotation(annotation);
+    }
+
+    private BeanDescription introspect(Type type) {
+        return mapper._deserializationContext().introspectBeanDescription(resolve(type));
+    }
+
+    @Override
     public Reading reading(Type type) {
         JavaType resolved = resolve(type);
         DeserializationConfig config = mapper.deserializationConfig();
         DeserializationContext context = mapper._deserializationContext();
-        BeanDescription bean = context.introspectBeanDescription(resolved);
-        Object reader = context.findNonContextualValueDeserializer(resolved);
+        Object found = context.findNonContextualValueDeserializer(resolved);
+        Object reader = found instanceof DelegatingDeserializer adapting ? adapting.getDelegatee() : found;
         List<Part> properties = new ArrayList<>();
         // Both sources are needed: only the deserializer lists a builder's properties, and only the bean description
         // lists unwrapped or derived properties.
+        Reading.Kind kind = reader instanceof AbstractDeserializer ? Reading.Kind.ABSTRACT : Reading.Kind.OTHER;
         if (reader instanceof BeanDeserializerBase beans) {
+            ValueInstantiator creator = beans.getValueInstantiator();
+            kind = creator.canCreateUsingDefault() || creator.canCreateFromObjectWith()
+                    ? Reading.Kind.BY_PROPERTIES
+                    : creator.canInstantiate() || creator.canCreateFromBigDecimal() || creator.canCreateFromBigInteger()
+                            ? Reading.Kind.OTHER
+                            : Reading.Kind.WITHOUT_CONSTRUCTOR;
             beans.properties()
                     .forEachRemaining(each -> properties.add(part(each.getName(), each.getType(), each.getMember())));
         }
-        for (BeanPropertyDefinition each : bean.findProperties()) {
-            if (each.getPrimaryMember() != null
-                    && properties.stream().noneMatch(read -> read.name().equals(each.getName()))) {
-                String use = each.couldDeserialize() ? " unwrapped" : " derived";
-                properties.add(part(each.getName() + use, each.getPrimaryType(), each.getPrimaryMember()));
+        for (Part each : declared(type)) {
+            String name = each.name().replace(UNWRAPPED, "").replace(DERIVED, "");
+            if (properties.stream().noneMatch(read -> read.name().equals(name))) {
+                properties.add(each);
             }
         }
-        AnnotatedClass self = bean.getClassInfo();
+        AnnotatedClass self = introspect(type).getClassInfo();
         List<Subtype> subtypes = subtypes(config.getSubtypeResolver().collectAndResolveSubtypesByTypeId(config, self));
         return new Reading(
-                reader.getClass(), new Part("", type, self.getRawType(), self::getAnnotation, subtypes), properties);
+                reader.getClass(),
+                kind,
+                new Part("", type, self.getRawType(), self::getAnnotation, subtypes),
+                properties);
+    }
+
+    @Override
+    public List<Part> declared(Type type) {
+        return resolve(type).isContainerType()
+                ? List.of()
+                : introspect(type).findProperties().stream()
+                        .filter(each -> each.getPrimaryMember() != null)
+                        .map(each -> part(
+                                each.getName() + (each.couldDeserialize() ? UNWRAPPED : DERIVED),
+                                each.getPrimaryType(),
+                                each.getPrimaryMember()))
+                        .toList();
     }
 
     private Part part(String name, JavaType type, @Nullable AnnotatedMember member) {
@@ -94,34 +151,15 @@ record Jackson3Types(JsonMapper mapper) implements JsonTypes {
     }
 
     @Override
-    public @Nullable Writing writing(Class<?> type) {
-        Object writer = mapper._serializationContext().findValueSerializer(type);
-        List<String> written = new ArrayList<>();
-        if (writer instanceof BeanSerializerBase beans) {
-            beans.properties()
-                    .forEachRemaining(each -> written.add(
-                            each.getMember() == null
-                                    ? each.getName()
-                                    : each.getMember().getName()));
-        } else if (!(writer instanceof UnknownSerializer)) {
-            return null;
+    public boolean hasOwnWriter(Class<?> type) {
+        try {
+            Object writer = mapper._serializationContext().findValueSerializer(type);
+            return !(writer instanceof BeanSerializerBase
+                    || writer instanceof UnknownSerializer
+                    || writer instanceof JsonValueSerializer);
+        } catch (DatabindException none) {
+            return false;
         }
-        AnnotatedClass self = mapper._serializationContext().introspectClassAnnotations(type);
-        List<AnnotatedMember> members = new ArrayList<>();
-        self.fields().forEach(members::add);
-        self.memberMethods().forEach(members::add);
-        members.stream()
-                .filter(each -> each.hasAnnotation(JsonAnyGetter.class))
-                .forEach(each -> written.add(each.getName()));
-        List<String> ignored = new ArrayList<>();
-        members.stream()
-                .filter(each -> each.hasAnnotation(JsonIgnore.class))
-                .forEach(each -> ignored.add(each.getName()));
-        var byName = mapper.deserializationConfig().getDefaultPropertyIgnorals(type, self);
-        if (byName != null) {
-            ignored.addAll(byName.getIgnored());
-        }
-        return new Writing(written, ignored);
     }
 
     @Override

@@ -6,7 +6,11 @@ import org.springframework.core.ParameterizedTypeReference;
 /**
  * Creates codecs that encode values as JSON. Jackson 2 and 3 produce the same format. Of the JSON settings of the
  * application's web API, only the property naming strategy applies, and values written with other names remain
- * readable. A command that cannot be decoded again is rejected.
+ * readable.
+ *
+ * <p>The codecs are {@link io.reactorraft.codec.ExactCodec}s. They write a value only if its decoded copy is the same, and they refuse to
+ * decode a property that the class does not read, unless its value is null, zero, false or empty. Creating a codec fails with an
+ * {@link IllegalArgumentException} if values of the type cannot come back.
  *
  * <p>Jackson limits the length of the strings, names and numbers that it reads. A command that exceeds those limits is
  * rejected. Other values, such as a state, are read regardless of their length. If you supply your own mapper, its
@@ -14,25 +18,21 @@ import org.springframework.core.ParameterizedTypeReference;
  *
  * <p>To use another format, define a {@code Jackson3Codecs} or {@code Jackson2Codecs} bean with your own mapper.
  *
- * <p>The log keeps old commands, so a class must be able to read what its earlier versions wrote: add fields, but do
- * not rename or remove them. The codecs are {@link io.reactorraft.codec.EvolvingCodec}s, so during a rollout, members
+ * <p>The log keeps old commands, so a class must be able to read what its earlier versions wrote, for example with a
+ * {@link JsonMigration}. The codecs are {@link io.reactorraft.codec.EvolvingCodec}s, so during a rollout, members
  * of the other release check that they can decode a command before it is proposed.
  */
 public interface JsonCodecs {
 
-    /**
-     * Returns a JSON codec for a class. If a command has a field that Jackson does not write, or a property that a member of another
-     * release would drop, this codec generally accepts the command with a warning. For commands, prefer {@link #strict(Class)}, which
-     * rejects it in both cases.
-     */
+    /** Returns a JSON codec for a class. For commands, prefer {@link #strict(Class)}. */
     <T> Codec<T> of(Class<T> type);
 
     /** Like {@link #of(Class)}, but for a generic type, such as {@code new ParameterizedTypeReference<List<Order>>() {}}. */
     <T> Codec<T> of(ParameterizedTypeReference<T> type);
 
     /**
-     * Returns a codec that rejects a command if some of its data would be lost: a field that Jackson does not write, or
-     * a property that a member of another release would drop. The JSON is the same as with {@link #of(Class)}.
+     * Returns a codec that rejects a command if a member of another release would drop one of its properties, even one whose value is
+     * zero, false or empty. The JSON is the same as with {@link #of(Class)}.
      *
      * <p>A newly added property causes a rejection only if it is written and is not null. So annotate a new primitive
      * or collection property with {@code @JsonInclude(NON_DEFAULT)}.
@@ -44,7 +44,7 @@ public interface JsonCodecs {
         return asStrict(of(type));
     }
 
-    /** Like {@link #strict(Class)}, but for a generic type. The codec rejects a command if some of its data would be lost. */
+    /** Like {@link #strict(Class)}, but for a generic type. */
     default <T> Codec<T> strict(ParameterizedTypeReference<T> type) {
         return asStrict(of(type));
     }

@@ -27,8 +27,10 @@ import org.springframework.util.function.SingletonSupplier;
  * }
  * }</pre>
  *
- * <p>Commands use a {@linkplain JsonCodecs#strict(Class) strict} codec, which rejects a command if some of its data would be lost. A sealed
- * interface or abstract class needs no annotations, because the property {@code @type} stores the simple name of the value's class. Logs
+ * <p>A command, a result or a snapshot is written only if it comes back exactly, and the replicas compare hashes of their states. Commands
+ * use a {@linkplain JsonCodecs#strict(Class) strict} codec.
+ *
+ * <p>A sealed interface or abstract class needs no annotations, because the property {@code @type} stores the simple name of the value's class. Logs
  * and snapshots keep that name, so if you rename a class, add {@code @JsonTypeName} with its former name. Tests can create the state
  * machine with {@code new}, without a Spring context.
  *
@@ -37,7 +39,7 @@ import org.springframework.util.function.SingletonSupplier;
  * @param <R> the type of the results
  */
 public abstract class JsonMachine<S, C, R> extends PureMachine<S, C, R> {
-    private static final Supplier<JsonCodecs> DEFAULTS = SingletonSupplier.of(() -> forMachines(defaults()));
+    private static final Supplier<StoredFormat> DEFAULTS = SingletonSupplier.of(JsonMachine::defaults);
 
     private final Codec<S> states;
     private final Codec<C> commands;
@@ -47,56 +49,69 @@ public abstract class JsonMachine<S, C, R> extends PureMachine<S, C, R> {
      * Uses the starter's own JSON format, which does not depend on the application's settings or beans.
      *
      * @param first the initial state. The log is replayed from it, so every release must pass the same state
-     * @throws IllegalArgumentException if the initial state cannot be read back from JSON
+     * @throws IllegalArgumentException if one of the types, or the initial state, cannot be read back from JSON
      */
     protected JsonMachine(S first) {
-        this(first, DEFAULTS);
+        this(first, (type, use) -> DEFAULTS.get().codec(type, use));
     }
 
     /** Uses the JSON format of the given codecs, for example to include the modules of your own mapper. */
     protected JsonMachine(S first, JsonCodecs json) {
-        this(first, SingletonSupplier.of(forMachines(json)));
+        this(first, codecsOf(json));
     }
 
-    private JsonMachine(S first, Supplier<JsonCodecs> codecs) {
+    private JsonMachine(S first, Codecs codecs) {
         super(first);
-        JsonCodecs json = codecs.get();
-        this.states = json.of(typeArgument(getClass(), 0));
-        this.commands = json.strict(typeArgument(getClass(), 1));
-        this.results = json.of(typeArgument(getClass(), 2));
         try {
-            requireWholeIn(states, first);
+            this.states = codec(codecs, 0, JsonCodec.Use.STATE);
+            this.commands = codec(codecs, 1, JsonCodec.Use.STRICT);
+            this.results = codec(codecs, 2, JsonCodec.Use.ANY);
+            states.encode(first);
         } catch (IllegalArgumentException unfit) {
             throw new IllegalArgumentException(
-                    "a snapshot could not hold the first state of " + getClass().getName() + ": " + unfit.getMessage(),
-                    unfit);
+                    getClass().getName() + " cannot be stored as JSON: " + unfit.getMessage(), unfit);
         }
     }
 
-    private static JsonCodecs defaults() {
+    private interface Codecs {
+        Codec<?> of(Type type, JsonCodec.Use use);
+    }
+
+    @SuppressWarnings("unchecked") // the codec is made for that type argument
+    private <T> Codec<T> codec(Codecs codecs, int place, JsonCodec.Use use) {
+        ResolvableType argument =
+                ResolvableType.forClass(getClass()).as(JsonMachine.class).getGeneric(place);
+        return (Codec<T>) codecs.of(resolved(argument, getClass()).getType(), use);
+    }
+
+    /** Spring's version chooses the Jackson, so that a library which brings the other one changes nothing. */
+    private static StoredFormat defaults() {
         ClassLoader loader = JsonMachine.class.getClassLoader();
-        if (ClassUtils.isPresent("tools.jackson.databind.json.JsonMapper", loader)) {
-            return new Jackson3Codecs();
+        boolean has2 = ClassUtils.isPresent("com.fasterxml.jackson.databind.ObjectMapper", loader);
+        boolean has3 = ClassUtils.isPresent("tools.jackson.databind.json.JsonMapper", loader);
+        boolean isSpring7 = ClassUtils.isPresent("org.springframework.core.Nullness", loader);
+        if (has3 && (isSpring7 || !has2)) {
+            return new StoredFormat(Jackson3Format.source(null, false), null, true);
         }
-        if (ClassUtils.isPresent("com.fasterxml.jackson.databind.ObjectMapper", loader)) {
-            return new Jackson2Codecs();
+        if (has2) { // release 0.7 took Jackson 3 wherever it found it
+            return new StoredFormat(
+                    Jackson2Format.source(null, false), has3 ? Jackson3Format.source(null, false) : null, true);
         }
         throw new IllegalStateException(
                 "A JsonMachine needs Jackson, which is not on the class path. Add spring-boot-starter-json.");
     }
 
-    private static JsonCodecs forMachines(JsonCodecs json) {
+    /** A state machine has mappers of its own, because their type ids must not change the format of other codecs. */
+    private static Codecs codecsOf(JsonCodecs json) {
         if (json instanceof Jackson3Codecs codecs) {
-            return codecs.forMachines();
+            return new StoredFormat(codecs.source(), null, true)::codec;
         }
-        return json instanceof Jackson2Codecs codecs ? codecs.forMachines() : json;
-    }
-
-    private static <T> ParameterizedTypeReference<T> typeArgument(Class<?> machine, int place) {
-        ResolvableType argument =
-                ResolvableType.forClass(machine).as(JsonMachine.class).getGeneric(place);
-        Type type = resolved(argument, machine).getType();
-        return ParameterizedTypeReference.forType(type);
+        if (json instanceof Jackson2Codecs codecs) {
+            return new StoredFormat(codecs.source(), null, true)::codec;
+        }
+        return (type, use) -> use == JsonCodec.Use.STRICT
+                ? json.strict(ParameterizedTypeReference.forType(type))
+                : json.of(ParameterizedTypeReference.forType(type));
     }
 
     /** Resolves the type's variables, which a class between {@code JsonMachine} and the concrete subclass may have declared. */
@@ -113,17 +128,6 @@ public abstract class JsonMachine<S, C, R> extends PureMachine<S, C, R> {
                                 .map(each -> resolved(each, machine))
                                 .toArray(ResolvableType[]::new))
                 : ResolvableType.forClass(raw);
-    }
-
-    @Override
-    protected void requireSavedWhole(S state) {
-        requireWholeIn(states, state);
-    }
-
-    private static <S> void requireWholeIn(Codec<S> codec, S state) {
-        if (codec instanceof JsonCodec<S> json) {
-            json.requireWholeState(state);
-        }
     }
 
     @Override

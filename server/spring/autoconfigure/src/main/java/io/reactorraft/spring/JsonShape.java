@@ -34,6 +34,8 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
@@ -42,6 +44,7 @@ import org.springframework.core.io.support.PathMatchingResourcePatternResolver;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.DigestUtils;
 import org.springframework.util.ReflectionUtils;
+import org.springframework.util.function.SingletonSupplier;
 
 /**
  * Describes how a mapper decodes a type. Members compare fingerprints of this description, and a member whose fingerprint differs is asked
@@ -51,9 +54,10 @@ import org.springframework.util.ReflectionUtils;
  *
  * @param description what the mapper knows about the types, which its modules and mix-ins can change
  * @param code one class of each package that the fingerprint covers
+ * @param classes the classes that values of the type may have
  * @param typeIdProperties the names of the properties that hold type ids
  */
-record JsonShape(String description, List<Class<?>> code, Set<String> typeIdProperties) {
+record JsonShape(String description, List<Class<?>> code, List<Class<?>> classes, Set<String> typeIdProperties) {
     /** Limits the number of described types, because a recursive generic type can expand without end. */
     static final int MAX_TYPES = 1_000;
 
@@ -70,8 +74,28 @@ record JsonShape(String description, List<Class<?>> code, Set<String> typeIdProp
             JsonTypeInfo.class,
             JsonUnwrapped.class);
 
+    /** The shape of a type and its fingerprint, each computed on first use. */
+    static final class Lazy {
+        private final Supplier<JsonShape> described;
+        private final Supplier<Long> fingerprint;
+
+        Lazy(Type type, JsonTypes types) {
+            this.described = SingletonSupplier.of(() -> of(type, types));
+            this.fingerprint = SingletonSupplier.of(() -> described.get().fingerprint());
+        }
+
+        JsonShape described() {
+            return described.get();
+        }
+
+        long fingerprint() {
+            return fingerprint.get();
+        }
+    }
+
     static JsonShape of(Type root, JsonTypes types) {
         Description description = new Description(types);
+        description.add(JsonMark.INCOMPATIBLE); // release 0.7 cannot read that, so it must be asked
         description.refer(root);
         for (int next = 0; next < description.met.size(); next++) {
             description.describeOrHash(description.met.get(next), next < MAX_TYPES);
@@ -79,7 +103,22 @@ record JsonShape(String description, List<Class<?>> code, Set<String> typeIdProp
         return new JsonShape(
                 description.text.toString(),
                 List.copyOf(description.packages.values()),
+                description.met.stream().<Class<?>>map(types::classOf).toList(),
                 Set.copyOf(description.typeIdProperties));
+    }
+
+    /** Hashes what {@link ValueHash} depends on: the names and types of the classes, their fields and their constants. */
+    long ofValues() {
+        String fields = classes.stream()
+                .flatMap(type -> type.isEnum() ? Stream.empty() : StoredClasses.fields(type).stream())
+                .map(field -> field.getName() + " " + field.getGenericType().getTypeName())
+                .collect(Collectors.joining(","));
+        return hash((description + fields).getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** Whether release 0.7 wrote such a property for a helper getter of one of the classes. */
+    boolean isOfHelper(String property) {
+        return classes.stream().anyMatch(type -> StoredClasses.isOfHelper(type, property));
     }
 
     /** Hashes the description and the class files. Blocks while it reads the files. */

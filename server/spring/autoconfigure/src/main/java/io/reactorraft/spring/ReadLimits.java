@@ -6,9 +6,6 @@ final class ReadLimits {
     /** The deepest nesting that a codec reads. Parsers recurse, so the depth must be limited. */
     static final int MAX_DEPTH = 1_000;
 
-    /** Deeper nesting may overflow the stack during decoding, so the codec test-decodes such a value when it encodes it. */
-    static final int SAFE_DEPTH = 100;
-
     private ReadLimits() {}
 
     static boolean isCausedBy(Throwable error, Class<? extends Throwable> type) {

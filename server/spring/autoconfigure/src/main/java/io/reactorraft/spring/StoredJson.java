@@ -13,15 +13,15 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Checks that a value can be read back from its JSON, and helps to read JSON that was written with other settings. It
- * works on names and values, so both versions of Jackson share it.
- */
+/** Helps to read JSON that was written with other settings. It works on names and values, so both versions of Jackson share it. */
 final class StoredJson {
     private static final Pattern FOR_TYPES =
             Pattern.compile("(com\\.fasterxml|tools)\\.jackson\\.(datatype|module\\.(paramnames|kotlin))\\..*");
+    private static final Pattern EMPTY = Pattern.compile("null|false|-?0(\\.0+)?([eE][-+]?\\d+)?");
     private static final Pattern SEPARATORS = Pattern.compile("[-_. ]");
 
     /** Matches an escaped surrogate in JSON, and also an escaped backslash, so that the letters after it are not taken for an escape. */
@@ -42,56 +42,33 @@ final class StoredJson {
         return FOR_TYPES.matcher(module.getName()).matches();
     }
 
-    /**
-     * Throws an {@link IllegalArgumentException} if a JSON round trip has lost data. Changed time offsets and element orders are tolerated.
-     *
-     * @param written the value as JSON has it
-     * @param again the same after it was read and written once more
-     */
-    static void requireAll(String type, @Nullable Object written, @Nullable Object again) {
-        String lost = lost("", written, again);
-        if (lost != null) {
-            throw new IllegalArgumentException(
-                    "cannot be read back from JSON: " + type + " loses its "
-                            + (lost.isEmpty() ? "value" : "property " + lost)
-                            + ". Make it a record, or give the class a constructor or a setter for it. Its type must keep the whole value.");
-        }
+    /** Whether a plain JSON value is null, zero, false or the empty string. */
+    static boolean isEmpty(String text, boolean isString) {
+        return isString ? text.isEmpty() : EMPTY.matcher(text).matches();
     }
 
-    /** Like {@link #requireAll}, but also throws if an omitted property is decoded to anything other than null, empty, zero or false. */
-    static void requireSame(String type, @Nullable Object written, @Nullable Object again) {
-        requireAll(type, written, again);
-        requireNoDefaults(type, "", written, again);
-    }
-
-    private static void requireNoDefaults(String type, String path, @Nullable Object written, @Nullable Object again) {
-        if (written instanceof Map<?, ?> before && again instanceof Map<?, ?> after) {
-            after.forEach((name, value) -> {
-                if (!before.containsKey(name) && !Contents.isEmpty(value)) {
-                    throw new IllegalArgumentException(
-                            "cannot be read back from JSON: " + type + " leaves out its property " + below(path, name)
-                                    + ", which then gets another value. Annotate it with @JsonInclude(ALWAYS).");
-                }
-                requireNoDefaults(type, below(path, name), before.get(name), value);
-            });
+    /** Reads {@link Locale#toString}, or a language tag. Jackson 3 would drop the script of {@code sr_RS_#Latn}. */
+    static Locale locale(String text) {
+        String[] halves = text.split("_?#", 2);
+        String[] parts = halves[0].split("[-_]", 3);
+        Locale plain = new Locale(parts[0], parts.length > 1 ? parts[1] : "", parts.length > 2 ? parts[2] : "");
+        if (halves.length == 1) {
+            return plain;
         }
+        String[] rest = halves[1].split("[-_]", 2);
+        boolean hasScript = rest[0].length() == 4;
+        Stream<String> tag = Stream.of(
+                plain.getLanguage().isEmpty() ? "und" : plain.getLanguage(),
+                hasScript ? rest[0] : "",
+                plain.getCountry(),
+                plain.getVariant().replace('_', '-'),
+                hasScript ? halves[1].substring(Math.min(5, halves[1].length())) : halves[1]);
+        return Locale.forLanguageTag(tag.filter(each -> !each.isEmpty()).collect(Collectors.joining("-")));
     }
 
     /** Compares two JSON trees, ignoring the order of elements, the format of numbers and the offset of times. */
     static boolean isAlike(@Nullable Object one, @Nullable Object other) {
         return Objects.equals(one, other) || Objects.equals(plain(one), plain(other));
-    }
-
-    /** Returns the path of the first value that is missing or different after the round trip, or null if there is none. */
-    private static @Nullable String lost(String path, @Nullable Object written, @Nullable Object again) {
-        if (written instanceof Map<?, ?> before && again instanceof Map<?, ?> after) {
-            return before.entrySet().stream()
-                    .map(each -> lost(below(path, each.getKey()), each.getValue(), after.get(each.getKey())))
-                    .filter(Objects::nonNull)
-                    .findFirst()
-                    .orElse(null);
-        }
-        return written == null || Objects.equals(plain(written), plain(again)) ? null : path;
     }
 
     static String below(String path, Object key) {
@@ -153,9 +130,10 @@ final class StoredJson {
         return known == null
                 ? null
                 : known.stream()
-                        .filter(each -> bare(String.valueOf(each)).equals(name))
+                        .filter(each -> !unknown.equals(each)
+                                && bare(String.valueOf(each)).equals(name))
                         .findFirst()
-                        .map(each -> "it has '" + unknown + "' where the class has '" + each
+                        .map(each -> "the JSON has '" + unknown + "' where the class has '" + each
                                 + "', so it was written with a naming strategy of the application. Define a bean of type"
                                 + " JsonCodecs with the mapper that wrote it, for instance new Jackson3Codecs(mapper)")
                         .orElse(null);

@@ -8,7 +8,6 @@ import com.fasterxml.jackson.annotation.JsonAlias;
 import com.fasterxml.jackson.annotation.JsonAnySetter;
 import com.fasterxml.jackson.annotation.JsonEnumDefaultValue;
 import com.fasterxml.jackson.annotation.JsonFormat;
-import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
@@ -85,7 +84,8 @@ class DroppedPropertiesTest {
         public UUID id = UUID.randomUUID();
     }
 
-    record Ignoring(String id, @JsonIgnore String secret) {}
+    @JsonIgnoreProperties("secret")
+    record Ignoring(String id) {}
 
     record Seats(Set<Before> seats) {}
 
@@ -205,7 +205,9 @@ class DroppedPropertiesTest {
             assertThat(unknown(json.of(Order.class), snakes)).containsExactly("by_name.x.gift_wrap");
         }
         for (JsonCodecs json : all().subList(2, 4)) {
-            assertThat(unknown(json.of(Order.class), snakes)).containsExactly("by_name");
+            assertThatIllegalArgumentException()
+                    .isThrownBy(() -> unknown(json.of(Order.class), snakes))
+                    .withMessageContaining("'by_name'");
         }
     }
 
@@ -314,9 +316,9 @@ class DroppedPropertiesTest {
 
     @ParameterizedTest
     @MethodSource("all")
-    void aStrictCodecDecodesWhateverIsInTheLog(JsonCodecs json) {
+    void aStrictCodecDecodesAsAnyOther(JsonCodecs json) {
         Codec<Before> strict = json.strict(Before.class);
-        assertThat(strict.decode(json.of(After.class).encodeCommand(new After("a", true, 1, 2))))
+        assertThat(strict.decode(json.of(After.class).encodeCommand(new After("a", false, 0, null))))
                 .isEqualTo(new Before("a"));
         assertThat(((EvolvingCodec<?>) strict).isStrict()).isTrue();
         assertThat(((EvolvingCodec<?>) json.of(Before.class)).isStrict()).isFalse();

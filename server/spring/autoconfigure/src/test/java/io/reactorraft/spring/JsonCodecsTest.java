@@ -67,7 +67,7 @@ class JsonCodecsTest {
     /** A getter is named after its field only if that is stored, and has a capital among its first two letters. */
     public static class Capitals {
         private final boolean aFlag = true;
-        private final int id = 1;
+        private int id = 1;
         private final transient int xCache = 2;
 
         @JsonIgnore
@@ -81,6 +81,10 @@ class JsonCodecsTest {
             return id;
         }
 
+        public void setID(int given) {
+            id = given;
+        }
+
         public int getXCache() {
             return xCache;
         }
@@ -89,24 +93,6 @@ class JsonCodecsTest {
             return xSecret;
         }
     }
-
-    public static class Lossy {
-        private int ordered;
-
-        static Lossy of(int units) {
-            Lossy made = new Lossy();
-            made.ordered = units;
-            return made;
-        }
-
-        public int getUnits() {
-            return ordered;
-        }
-    }
-
-    interface Shape {}
-
-    record Circle(int radius) implements Shape {}
 
     @JsonIgnoreProperties(ignoreUnknown = true)
     record Tolerant(Integer unitCount) {}
@@ -170,27 +156,6 @@ class JsonCodecsTest {
                 .isEqualTo(Instant.parse("2026-01-02T03:04:05.123Z"));
         assertThat(read(json.of(Position.class), "{\"xplace\":4}").getXPlace()).isEqualTo(4);
         assertThat(read(json.of(Position.class), "{\"xPlace\":4}").getXPlace()).isEqualTo(4);
-    }
-
-    @ParameterizedTest
-    @MethodSource("both")
-    void aClassMayGainAndLoseProperties(JsonCodecs json) {
-        Order order = read(json.of(Order.class), "{\"id\":\"a\",\"former\":{\"x\":[1]}}");
-        assertThat(order.id()).isEqualTo("a");
-        assertThat(order.units()).isZero();
-    }
-
-    @ParameterizedTest
-    @MethodSource("both")
-    void aCommandThatCannotBeReadBackIsRefused(JsonCodecs json) {
-        assertThatIllegalArgumentException()
-                .isThrownBy(() -> json.of(Lossy.class).encodeCommand(Lossy.of(3)))
-                .withMessageContaining("loses its property units");
-        assertThatIllegalArgumentException()
-                .isThrownBy(() -> json.of(Shape.class).encodeCommand(new Circle(1)))
-                .withMessageContaining("cannot be read");
-        // A result comes from a command that is applied already, on some members perhaps by an earlier release.
-        assertThat(text(json.of(Lossy.class).encode(Lossy.of(3)))).isEqualTo("{\"units\":3}");
     }
 
     /** An application of the first release, whose web API names properties in this way, and its next release. */

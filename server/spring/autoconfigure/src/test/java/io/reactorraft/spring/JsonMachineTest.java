@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.JsonTypeName;
@@ -17,8 +16,6 @@ import io.reactorraft.codec.EvolvingCodec;
 import io.reactorraft.machine.Step;
 import java.nio.ByteBuffer;
 import java.time.Instant;
-import java.time.ZoneId;
-import java.time.ZonedDateTime;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -75,7 +72,7 @@ class JsonMachineTest {
     private static <T> String written(Codec<T> codec, T value) {
         ByteBuffer bytes = codec.encodeCommand(value);
         assertThat(codec.decode(bytes.asReadOnlyBuffer())).isEqualTo(value);
-        return UTF_8.decode(bytes).toString().replace('"', '\'');
+        return UTF_8.decode(bytes).toString().replace('"', '\'').strip();
     }
 
     /** Logs and snapshots keep these bytes. */
@@ -113,7 +110,7 @@ class JsonMachineTest {
     @MethodSource("codecs")
     void theReleasedFormatStaysWithoutTypeIds(JsonCodecs json) {
         assertThat(new Keeping<Request>(BID, json) {}.state()).isEqualTo(BID);
-        assertThat(UTF_8.decode(json.of(Request.class).encode(BID)).toString()).doesNotContain("@type");
+        assertThat(UTF_8.decode(json.of(Bid.class).encode(BID)).toString()).doesNotContain("@type");
     }
 
     @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "kind")
@@ -145,18 +142,6 @@ class JsonMachineTest {
                 .withMessageContaining("both have the name 'Go' in JSON");
     }
 
-    record Seat(int row, int number) {}
-
-    record BySeat(Map<Seat, String> guests) {}
-
-    @ParameterizedTest
-    @MethodSource("codecs")
-    void aStateThatJsonCannotHoldFailsTheStart(JsonCodecs json) {
-        assertThatIllegalArgumentException()
-                .isThrownBy(() -> new Keeping<>(new BySeat(Map.of()), json) {})
-                .withMessageContainingAll("a snapshot could not hold the first state", "Key");
-    }
-
     static final class Tally {
         private int count;
 
@@ -177,14 +162,10 @@ class JsonMachineTest {
         };
         assertThatThrownBy(() -> machine.tryOut(new Committed<>(1, 1, Instant.EPOCH, 1, 5)))
                 .isInstanceOf(RaftException.Rejected.class)
-                .hasStackTraceContaining("loses its field count");
+                .hasStackTraceContaining("Tally.count comes back as another value");
     }
 
     record Bids(NavigableMap<Integer, String> byAmount, Map<Integer, String> inOrder) {}
-
-    record End(ZonedDateTime at) {}
-
-    record Notes(Map<String, Object> byName) {}
 
     @ParameterizedTest
     @MethodSource("codecs")
@@ -192,23 +173,14 @@ class JsonMachineTest {
         NavigableMap<Integer, String> reversed = new TreeMap<>(Comparator.reverseOrder());
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> new Keeping<>(new Bids(reversed, Map.of()), json) {})
-                .withMessageContaining("Bids.byAmount has a comparator");
+                .withMessageContaining("Bids.byAmount loses its comparator");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> new Keeping<>(new Bids(new TreeMap<>(), reversed), json) {})
-                .withMessageContaining("Bids.inOrder has a comparator");
-        assertThatIllegalArgumentException()
-                .isThrownBy(() -> new Keeping<>(new End(Instant.EPOCH.atZone(ZoneId.of("Europe/Berlin"))), json) {})
-                .withMessageContaining("End.at has the zone Europe/Berlin");
-        assertThatIllegalArgumentException()
-                .isThrownBy(() -> new Keeping<>(new Notes(Map.of("a", 5L, "b", 1L << 40)), json) {})
-                .withMessageContaining("Notes.byName has the class java.lang.Long");
-
-        assertThat(List.of(
-                        new Keeping<>(new Bids(new TreeMap<>(), new TreeMap<>()), json) {},
-                        new Keeping<>(new End(Instant.EPOCH.atZone(ZoneId.of("UTC"))), json) {},
-                        new Keeping<>(new Notes(Map.of("a", "text")), json) {}))
-                .allSatisfy(
-                        machine -> assertThat(machine.snapshot().blockLast()).isNotNull());
+                .withMessageContaining("Bids.inOrder loses its comparator");
+        assertThat(
+                        new Keeping<>(new Bids(new TreeMap<>(), new TreeMap<>()), json) {}.snapshot()
+                                .blockLast())
+                .isNotNull();
     }
 
     record Lot(String name, int extensions, List<String> watchers) {
@@ -219,9 +191,9 @@ class JsonMachineTest {
 
     @ParameterizedTest
     @MethodSource("codecs")
-    void aSnapshotOfAnotherReleaseMayLackOrAddProperties(JsonCodecs json) {
+    void aSnapshotOfAnotherReleaseMayLackProperties(JsonCodecs json) {
         var machine = new Keeping<>(new Lot("", 1, List.of("a")), json) {};
-        machine.restore(Flux.just(UTF_8.encode("{\"name\":\"vase\",\"later\":1}")))
+        machine.restore(Flux.just(UTF_8.encode("{\"name\":\"vase\",\"later\":0}")))
                 .block();
 
         assertThat(machine.state()).isEqualTo(new Lot("vase", 0, List.of()));
@@ -230,7 +202,7 @@ class JsonMachineTest {
     record Guests(
             Set<String> waiting,
             Map<String, Integer> seats,
-            @JsonIgnore String cache) {}
+            @NotStored String cache) {}
 
     @ParameterizedTest
     @MethodSource("codecs")

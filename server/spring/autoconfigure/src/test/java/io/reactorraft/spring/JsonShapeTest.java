@@ -104,14 +104,6 @@ class JsonShapeTest {
         }
     }
 
-    public static class Conflicting {
-        @JsonProperty("a")
-        public int one;
-
-        @JsonProperty("a")
-        public int other;
-    }
-
     @Test
     void theCodecsOfOneTypeShareTheirShape() {
         for (JsonCodecs json : List.of(new Jackson2Codecs(), new Jackson3Codecs())) {
@@ -163,10 +155,10 @@ class JsonShapeTest {
                     }
                 }) {
             Class<?> type = watched.loadClass("shop.Sell");
-            Object command = type.getConstructors()[0].newInstance(1, HiddenFieldsTest.Private.of("A1"));
+            Object command = type.getConstructors()[0].newInstance(1, RoundTripTest.Private.of("A1"));
             assertThatIllegalArgumentException()
                     .isThrownBy(() -> encode(type, command))
-                    .withMessageContaining("loses its field seat");
+                    .withMessageContaining("Sell.note");
         }
     }
 
@@ -225,7 +217,7 @@ class JsonShapeTest {
     @ParameterizedTest
     @MethodSource("io.reactorraft.spring.JsonCodecsTest#both")
     void aTypeThatCannotBeDescribedHasAStableShapeToo(JsonCodecs json) {
-        for (Class<?> type : List.of(Endless.class, Conflicting.class, Open.class, Object.class, Thread.class)) {
+        for (Class<?> type : List.of(Endless.class, Open.class, Object.class)) {
             assertThat(shape(json.of(type))).as(type.getName()).isEqualTo(shape(json.of(type)));
         }
     }

@@ -1,0 +1,257 @@
+package io.reactorraft.spring;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.Version;
+import com.fasterxml.jackson.databind.BeanDescription;
+import com.fasterxml.jackson.databind.BeanProperty;
+import com.fasterxml.jackson.databind.DeserializationConfig;
+import com.fasterxml.jackson.databind.DeserializationContext;
+import com.fasterxml.jackson.databind.JavaType;
+import com.fasterxml.jackson.databind.JsonDeserializer;
+import com.fasterxml.jackson.databind.JsonMappingException;
+import com.fasterxml.jackson.databind.JsonSerializer;
+import com.fasterxml.jackson.databind.KeyDeserializer;
+import com.fasterxml.jackson.databind.Module;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.SerializationConfig;
+import com.fasterxml.jackson.databind.SerializerProvider;
+import com.fasterxml.jackson.databind.deser.BeanDeserializerBase;
+import com.fasterxml.jackson.databind.deser.BeanDeserializerModifier;
+import com.fasterxml.jackson.databind.deser.ContextualDeserializer;
+import com.fasterxml.jackson.databind.deser.DeserializationProblemHandler;
+import com.fasterxml.jackson.databind.deser.Deserializers;
+import com.fasterxml.jackson.databind.deser.std.DelegatingDeserializer;
+import com.fasterxml.jackson.databind.jsontype.TypeDeserializer;
+import com.fasterxml.jackson.databind.ser.BeanSerializerModifier;
+import com.fasterxml.jackson.databind.ser.std.StdKeySerializers;
+import com.fasterxml.jackson.databind.type.CollectionType;
+import com.fasterxml.jackson.databind.type.MapType;
+import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/** Connects {@link UnknownProperties}, {@link Containers}, {@link TypedId} and {@link JsonMigration} to Jackson 2. */
+final class Jackson2Module extends Module {
+    private final Dialect dialect;
+    private final JsonTypes before;
+    private final Supplier<ObjectMapper> trees;
+
+    /** {@code before} tells what the mapper can do without this module. */
+    Jackson2Module(Dialect dialect, JsonTypes before, Supplier<ObjectMapper> trees) {
+        this.dialect = dialect;
+        this.before = before;
+        this.trees = trees;
+    }
+
+    @Override
+    public String getModuleName() {
+        return getClass().getName();
+    }
+
+    @Override
+    public Version version() {
+        return Version.unknownVersion();
+    }
+
+    @Override
+    public void setupModule(SetupContext context) {
+        context.addDeserializationProblemHandler(new Unknown());
+        context.addDeserializers(new OfContainers());
+        context.addBeanDeserializerModifier(new OfClasses());
+        context.addBeanSerializerModifier(new IdWriters());
+        context.addKeyDeserializers((type, config, description) -> idReader(type));
+    }
+
+    private final class Unknown extends DeserializationProblemHandler {
+        @Override
+        public boolean handleUnknownProperty(
+                DeserializationContext context, JsonParser json, JsonDeserializer<?> reader, Object owner, String name)
+                throws IOException {
+            boolean mayDrop = skipIsEmpty(json) || context.getAttribute(JsonBinding.Surplus.class) == null;
+            UnknownProperties.requireDroppable(owner, name, reader.getKnownPropertyNames(), mayDrop, dialect);
+            return true;
+        }
+
+        private static boolean skipIsEmpty(JsonParser json) throws IOException {
+            JsonToken first = json.currentToken();
+            if (!first.isStructStart()) {
+                return StoredJson.isEmpty(json.getText(), first == JsonToken.VALUE_STRING);
+            }
+            boolean isEmpty = true;
+            for (; !json.nextToken().isStructEnd(); json.skipChildren()) {
+                isEmpty = false;
+            }
+            return isEmpty;
+        }
+    }
+
+    private final class OfContainers extends Deserializers.Base {
+        @Override
+        public @Nullable JsonDeserializer<?> findCollectionDeserializer(
+                CollectionType type,
+                DeserializationConfig config,
+                BeanDescription description,
+                TypeDeserializer ids,
+                JsonDeserializer<?> elements) {
+            JavaType element = type.getContentType();
+            Containers.Conversion conversion = Containers.of(type.getRawClass(), element.getRawClass(), dialect);
+            return conversion == null ? null : converting(conversion, config, element);
+        }
+
+        @Override
+        public @Nullable JsonDeserializer<?> findMapDeserializer(
+                MapType type,
+                DeserializationConfig config,
+                BeanDescription description,
+                KeyDeserializer keys,
+                TypeDeserializer ids,
+                JsonDeserializer<?> values) {
+            Containers.Conversion conversion =
+                    Containers.of(type.getRawClass(), type.getKeyType().getRawClass(), dialect);
+            return conversion == null ? null : converting(conversion, config, type.getKeyType(), type.getContentType());
+        }
+
+        /** The key and the content are set again, since they carry the property's annotations, which Jackson's cache of types lacks. */
+        private static JsonDeserializer<?> converting(
+                Containers.Conversion conversion, DeserializationConfig config, JavaType... parts) {
+            JavaType plain = config.getTypeFactory()
+                    .constructParametricType(conversion.buffer(), parts)
+                    .withContentType(parts[parts.length - 1]);
+            return new Converting(
+                    plain instanceof MapType map ? map.withKeyType(parts[0]) : plain, conversion.finish(), null);
+        }
+    }
+
+    private static final class Converting extends JsonDeserializer<Object> implements ContextualDeserializer {
+        private final JavaType plain;
+        private final UnaryOperator<Object> finish;
+        private final @Nullable JsonDeserializer<Object> reader;
+
+        Converting(JavaType plain, UnaryOperator<Object> finish, @Nullable JsonDeserializer<Object> reader) {
+            this.plain = plain;
+            this.finish = finish;
+            this.reader = reader;
+        }
+
+        @Override
+        public JsonDeserializer<?> createContextual(DeserializationContext context, BeanProperty property)
+                throws JsonMappingException {
+            return new Converting(plain, finish, context.findContextualValueDeserializer(plain, property));
+        }
+
+        @Override
+        public Object deserialize(JsonParser json, DeserializationContext context) throws IOException {
+            return finish.apply(Objects.requireNonNull(reader).deserialize(json, context));
+        }
+
+        @Override
+        public Object getEmptyValue(DeserializationContext context) throws JsonMappingException {
+            return finish.apply(Objects.requireNonNull(reader).getEmptyValue(context));
+        }
+    }
+
+    private final class OfClasses extends BeanDeserializerModifier {
+        private static final long serialVersionUID = 1;
+
+        /** Jackson passes over the properties that are hidden from the web, unless it forgets them here. */
+        @Override
+        public JsonDeserializer<?> modifyDeserializer(
+                DeserializationConfig config, BeanDescription bean, JsonDeserializer<?> given) {
+            Class<?> type = bean.getBeanClass();
+            JsonDeserializer<?> reader = given;
+            if (given instanceof BeanDeserializerBase beans
+                    && !Throwable.class.isAssignableFrom(type)
+                    && !StoredClasses.takesAnyProperty(type)) {
+                var ignorals = config.getDefaultPropertyIgnorals(type, bean.getClassInfo());
+                reader = beans.withByNameInclusion(UnknownProperties.removed(type, ignorals), null);
+            }
+            Consumer<Map<String, Object>> migration = StoredClasses.migration(UnknownProperties.built(type));
+            Object singleton = dialect.isExact() ? StoredClasses.singleton(type) : null;
+            return migration == null && singleton == null ? reader : new Adapting(reader, migration, singleton);
+        }
+    }
+
+    /** Migrates the JSON of an object before it is read, or gives the one instance of a Kotlin object afterwards. */
+    @SuppressWarnings("serial") // a mapper of the codecs is never serialized
+    private final class Adapting extends DelegatingDeserializer {
+        private final @Nullable Consumer<Map<String, Object>> migration;
+        private final @Nullable Object singleton;
+
+        Adapting(
+                JsonDeserializer<?> reader,
+                @Nullable Consumer<Map<String, Object>> migration,
+                @Nullable Object singleton) {
+            super(reader);
+            this.migration = migration;
+            this.singleton = singleton;
+        }
+
+        @Override
+        protected JsonDeserializer<?> newDelegatingInstance(JsonDeserializer<?> reader) {
+            return new Adapting(reader, migration, singleton);
+        }
+
+        @Override
+        public Object deserialize(JsonParser json, DeserializationContext context) throws IOException {
+            if (migration == null || json.currentToken().isScalarValue() || json.isExpectedStartArrayToken()) {
+                Object value = super.deserialize(json, context);
+                return singleton == null ? value : singleton;
+            }
+            Map<String, Object> properties = new LinkedHashMap<>();
+            // After a type id, the parser is already within the object.
+            for (JsonToken token = json.isExpectedStartObjectToken() ? json.nextToken() : json.currentToken();
+                    token == JsonToken.FIELD_NAME;
+                    token = json.nextToken()) {
+                String name = json.currentName();
+                json.nextToken();
+                properties.put(name, trees.get().readValue(json, Object.class));
+            }
+            migration.accept(properties);
+            try (JsonParser migrated = trees.get().createParser(trees.get().writeValueAsBytes(properties))) {
+                migrated.setCodec(json.getCodec());
+                migrated.nextToken();
+                return super.deserialize(migrated, context);
+            }
+        }
+    }
+
+    private static final class IdWriters extends BeanSerializerModifier {
+        private static final long serialVersionUID = 1;
+
+        @Override
+        public JsonSerializer<?> modifyKeySerializer(
+                SerializationConfig config, JavaType type, BeanDescription bean, JsonSerializer<?> given) {
+            TypedId id = given instanceof StdKeySerializers.Default ? TypedId.of(type.getRawClass()) : null;
+            return id == null
+                    ? given
+                    : new JsonSerializer<Object>() {
+                        @Override
+                        public void serialize(Object key, JsonGenerator json, SerializerProvider context)
+                                throws IOException {
+                            context.findKeySerializer(id.valueType(), null).serialize(id.unwrap(key), json, context);
+                        }
+                    };
+        }
+    }
+
+    private @Nullable KeyDeserializer idReader(JavaType type) {
+        TypedId id = TypedId.of(type.getRawClass());
+        if (id == null || before.readsKey(type) || !before.readsKey(id.valueType())) {
+            return null;
+        }
+        return new KeyDeserializer() {
+            @Override
+            public Object deserializeKey(String key, DeserializationContext context) throws IOException {
+                KeyDeserializer values = context.findKeyDeserializer(context.constructType(id.valueType()), null);
+                return id.wrap(values.deserializeKey(key, context));
+            }
+        };
+    }
+}

@@ -1,0 +1,18 @@
+package io.reactorraft.spring;
+
+import java.lang.reflect.Type;
+
+/**
+ * A mapper of Jackson 2 or 3.
+ *
+ * <p><b>Threads.</b> Any.
+ */
+interface JsonMapping {
+
+    /** Returns a copy with what the codecs add. */
+    JsonMapping in(Dialect dialect);
+
+    <T> JsonBinding<T> bind(Type type);
+
+    JsonTypes types();
+}

@@ -1,0 +1,85 @@
+package io.reactorraft.spring;
+
+import java.lang.reflect.Type;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.springframework.util.function.SingletonSupplier;
+
+/**
+ * The mappers behind the codecs of one {@link JsonCodecs}, in each {@link Dialect}.
+ *
+ * <p><b>Threads.</b> Any.
+ */
+final class StoredFormat {
+    /**
+     * A mapper as the application or the starter has configured it.
+     *
+     * @param fallbacks for JSON that exceeds Jackson's default limits, or was written with another property naming strategy
+     * @param isChosen whether the application has named this version of Jackson, so that it cannot change with a dependency
+     */
+    record Source(JsonMapping mapping, Supplier<List<JsonMapping>> fallbacks, boolean isChosen) {}
+
+    private record Mappers(JsonMapping main, Supplier<List<JsonMapping>> fallbacks) {
+        <T> JsonReader<T> reader(Type type) {
+            return new JsonReader<>(type, main, fallbacks);
+        }
+    }
+
+    private final Source source;
+    private final Mappers exact;
+    private final List<Mappers> former;
+    private final ValueLayouts layouts;
+
+    /** All codecs of a type share its description, whose fingerprint reads class files. */
+    private final Map<Type, JsonShape.Lazy> shapes = new ConcurrentHashMap<>();
+
+    /**
+     * Creates the format.
+     *
+     * @param other the other Jackson, if release 0.7 may have used that one on this class path
+     */
+    StoredFormat(Source source, @Nullable Source other, boolean ofMachine) {
+        this.source = source;
+        this.exact = mappers(source, new Dialect(ofMachine, true));
+        this.former = Stream.concat(Stream.of(source), Stream.ofNullable(other))
+                .map(each -> mappers(each, new Dialect(ofMachine, false)))
+                .toList();
+        this.layouts = new ValueLayouts(exact.main());
+    }
+
+    private static Mappers mappers(Source source, Dialect dialect) {
+        List<JsonMapping> itself = dialect.ofMachine() ? List.of(source.mapping()) : List.of();
+        return new Mappers(
+                source.mapping().in(dialect),
+                SingletonSupplier.of(() -> (source.fallbacks().get().isEmpty()
+                                ? itself
+                                : source.fallbacks().get())
+                        .stream().map(each -> each.in(dialect)).toList()));
+    }
+
+    Source source() {
+        return source;
+    }
+
+    /**
+     * Creates a codec.
+     *
+     * @throws IllegalArgumentException if values of the type cannot come back
+     */
+    <T> JsonCodec<T> codec(Type type, JsonCodec.Use use) {
+        JsonTypes types = exact.main().types();
+        Type resolved = types.resolve(type);
+        new TypeCheck(types, use == JsonCodec.Use.STATE, source.isChosen()).requireReadable(resolved);
+        RoundTrip<T> trip = new RoundTrip<>(
+                types.classOf(resolved).getSimpleName(),
+                exact.reader(type),
+                former.stream().map(each -> each.<T>reader(type)).toList(),
+                layouts);
+        return new JsonCodec<>(
+                trip, shapes.computeIfAbsent(resolved, first -> new JsonShape.Lazy(resolved, types)), use);
+    }
+}

@@ -1,0 +1,226 @@
+package io.reactorraft.spring;
+
+import com.fasterxml.jackson.annotation.JacksonInject;
+import com.fasterxml.jackson.annotation.JsonFormat;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import io.reactorraft.spring.JsonTypes.Part;
+import io.reactorraft.spring.JsonTypes.Reading;
+import java.io.Serializable;
+import java.lang.annotation.Annotation;
+import java.lang.reflect.AnnotatedElement;
+import java.lang.reflect.Modifier;
+import java.lang.reflect.Type;
+import java.time.DateTimeException;
+import java.time.Duration;
+import java.time.LocalDate;
+import java.time.ZonedDateTime;
+import java.time.format.DateTimeFormatter;
+import java.time.temporal.Temporal;
+import java.util.Date;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.springframework.util.ClassUtils;
+
+/** Finds a declared type whose values cannot come back from JSON, so that the start fails instead of a later command or snapshot. */
+final class TypeCheck {
+    private static final Set<Class<?>> UNTYPED = Set.of(Object.class, Serializable.class, Number.class);
+    private static final Pattern OF_ONE_JACKSON =
+            Pattern.compile("(com\\.fasterxml|tools)\\.jackson\\.databind\\.annotation");
+    private static final ZonedDateTime SAMPLE = ZonedDateTime.parse("2001-02-03T04:05:06Z");
+
+    private final JsonTypes types;
+    private final boolean isState;
+    private final boolean isJacksonChosen;
+    private final Set<Type> met = new HashSet<>();
+
+    /**
+     * Creates a check for one type.
+     *
+     * @param isState a state has stricter rules, because nobody can be refused any more when a value turns out to be unfit
+     */
+    TypeCheck(JsonTypes types, boolean isState, boolean isJacksonChosen) {
+        this.types = types;
+        this.isState = isState;
+        this.isJacksonChosen = isJacksonChosen;
+    }
+
+    /** Throws an {@link IllegalArgumentException} with the path and a cure. */
+    void requireReadable(Type root) {
+        check(root, types.classOf(root).getSimpleName());
+    }
+
+    private void check(Type type, String path) {
+        if (met.size() >= JsonShape.MAX_TYPES || !met.add(type)) {
+            return;
+        }
+        Class<?> raw = types.classOf(type);
+        Type content = types.contentOf(type);
+        if (content != null && types.annotation(type, types.ownAnnotations().get(0)) == null) {
+            Type key = types.keyOf(type);
+            if (key != null) {
+                checkKey(key, path);
+            }
+            requireReader(type, path, () -> check(content, path + "[]"));
+            check(content, path + "[]");
+        } else if (UNTYPED.contains(raw)) {
+            if (isState && !types.hasTypeId(type)) {
+                throw refusal(
+                        path,
+                        "is declared as " + raw.getSimpleName()
+                                + ", so a Long would come back as an Integer, and a record as a map. Declare its class, or annotate"
+                                + " it with @JsonDeserialize if it holds only what JSON gives back");
+            }
+        } else if (!raw.isPrimitive() && raw != Void.class) {
+            checkClass(type, raw, path);
+        }
+    }
+
+    private void checkKey(Type key, String path) {
+        Class<?> raw = types.classOf(key);
+        if (!types.readsKey(key) || (isState && UNTYPED.contains(raw))) {
+            throw refusal(
+                    path,
+                    "has keys of " + raw.getTypeName()
+                            + ", which cannot be read from text. Use a string, a number, an enum, a UUID or a record with one such"
+                            + " component, or give the class a @JsonValue and a @JsonCreator for a string");
+        }
+    }
+
+    private void checkClass(Type type, Class<?> raw, String path) {
+        boolean isOfApplication = !JsonTypes.isOfPlatform(raw);
+        if (isOfApplication && !isJacksonChosen) {
+            Stream.concat(Stream.of(raw), StoredClasses.members(raw))
+                    .forEach(each -> checkAnnotations(each, raw, path));
+        }
+        Reading reading = requireReader(type, path, () -> checkProperties(declared(type), path));
+        boolean hasTypeId = types.hasTypeId(type);
+        if (hasTypeId) {
+            checkSubtypes(reading.self(), path);
+        } else if (reading.kind() == Reading.Kind.ABSTRACT) {
+            throw refusal(
+                    path,
+                    "is declared as " + raw.getName() + ", so its class is not stored. Declare that class, or give "
+                            + raw.getSimpleName()
+                            + " @JsonTypeInfo and @JsonSubTypes. In a JsonMachine, it is enough to make it sealed");
+        }
+        if (reading.kind() == Reading.Kind.WITHOUT_CONSTRUCTOR && !hasTypeId && !ClassUtils.isInnerClass(raw)) {
+            throw refusal(
+                    path,
+                    "is a " + raw.getName() + ", which Jackson cannot create. Make it a record, or give it a"
+                            + " constructor without parameters or a @JsonCreator");
+        }
+        if (reading.kind() == Reading.Kind.BY_PROPERTIES && isOfApplication) {
+            checkProperties(reading.properties(), path);
+        }
+    }
+
+    private List<Part> declared(Type type) {
+        try {
+            return types.declared(type);
+        } catch (RuntimeException contradictory) {
+            return List.of(); // the class itself is the cause
+        }
+    }
+
+    /** Jackson names no path, so {@code below} first looks for the cause in the parts of the type. */
+    private Reading requireReader(Type type, String path, Runnable below) {
+        try {
+            return types.reading(type);
+        } catch (RuntimeException unreadable) {
+            below.run();
+            throw new IllegalArgumentException(
+                    path + " cannot be read from JSON: " + unreadable.getMessage(), unreadable);
+        }
+    }
+
+    private void checkSubtypes(Part part, String path) {
+        List<Class<?>> concrete = part.subtypes().stream()
+                .<Class<?>>map(JsonTypes.Subtype::type)
+                .filter(each -> each.isEnum() || !Modifier.isAbstract(each.getModifiers()))
+                .toList();
+        if (concrete.isEmpty()
+                && part.annotations().apply(JsonTypeInfo.class) instanceof JsonTypeInfo info
+                && info.use() == JsonTypeInfo.Id.NAME
+                && info.defaultImpl() == JsonTypeInfo.class
+                && types.ownAnnotations().stream().map(part.annotations()).allMatch(Objects::isNull)) {
+            throw refusal(path, "has no known subtypes. List them in @JsonSubTypes");
+        }
+        concrete.forEach(each -> check(types.resolve(each), path + "(" + each.getSimpleName() + ")"));
+    }
+
+    private void checkProperties(List<Part> properties, String owner) {
+        for (Part property : properties) {
+            String path = owner + "." + property.name().replace(JsonTypes.UNWRAPPED, "");
+            boolean isUpToApplication = Stream.concat(types.ownAnnotations().stream(), Stream.of(JacksonInject.class))
+                    .anyMatch(each -> property.annotations().apply(each) != null);
+            if (isUpToApplication || property.name().endsWith(JsonTypes.DERIVED)) {
+                continue;
+            }
+            if (property.annotations().apply(JsonFormat.class) instanceof JsonFormat format
+                    && dropsPartOfTime(format.pattern(), property.base())) {
+                throw refusal(
+                        path,
+                        "has the pattern '" + format.pattern() + "', which drops a part of the time. Truncate its"
+                                + " values to what the pattern keeps, and confirm that with @JsonDeserialize on the property");
+            }
+            if (property.annotations().apply(JsonTypeInfo.class) != null
+                    && !property.subtypes().isEmpty()) {
+                checkSubtypes(property, path);
+            } else if (property.annotations().apply(JsonTypeInfo.class) == null) {
+                check(property.type(), path);
+            }
+        }
+    }
+
+    private static boolean dropsPartOfTime(String pattern, Class<?> type) {
+        ZonedDateTime next;
+        if (type == LocalDate.class) {
+            next = SAMPLE.plusDays(1);
+        } else if (type == Date.class) {
+            next = SAMPLE.plus(Duration.ofMillis(1));
+        } else if (Temporal.class.isAssignableFrom(type)
+                && !type.getSimpleName().startsWith("Year")) {
+            next = SAMPLE.plusNanos(1);
+        } else {
+            return false;
+        }
+        try {
+            DateTimeFormatter format = DateTimeFormatter.ofPattern(pattern, Locale.ROOT);
+            return !pattern.isEmpty() && format.format(SAMPLE).equals(format.format(next));
+        } catch (IllegalArgumentException | DateTimeException ofOtherSyntax) {
+            return false; // each value is still checked
+        }
+    }
+
+    /** Each Jackson ignores the other's annotations, so it would read what the other wrote as another value. */
+    private void checkAnnotations(AnnotatedElement element, Class<?> owner, String path) {
+        String own = types.ownAnnotations().get(0).getPackageName();
+        Set<String> names = new HashSet<>();
+        Set<String> ofThisJackson = new HashSet<>();
+        for (Annotation annotation : element.getAnnotations()) {
+            Class<?> type = annotation.annotationType();
+            if (OF_ONE_JACKSON.matcher(type.getPackageName()).matches()) {
+                (type.getPackageName().equals(own) ? ofThisJackson : names).add(type.getSimpleName());
+            }
+        }
+        names.removeAll(ofThisJackson);
+        if (!names.isEmpty()) {
+            int other = own.startsWith("tools") ? 2 : 3;
+            throw refusal(
+                    path,
+                    "has @" + names.iterator().next() + " of Jackson " + other + " in " + owner.getName()
+                            + ", which the Jackson of this Spring Boot ignores. Add the annotation from " + own
+                            + ", or keep Jackson " + other + ": pass new Jackson" + other
+                            + "Codecs() to your JsonMachine, or define it as the JsonCodecs bean");
+        }
+    }
+
+    private static IllegalArgumentException refusal(String path, String why) {
+        return new IllegalArgumentException(path + " " + why);
+    }
+}

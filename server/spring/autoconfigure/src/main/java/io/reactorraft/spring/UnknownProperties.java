@@ -1,0 +1,60 @@
+package io.reactorraft.spring;
+
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import java.lang.reflect.Method;
+import java.util.Collection;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.springframework.util.ReflectionUtils;
+
+/** Decides about a stored property that its class does not read. Both versions of Jackson share it. */
+final class UnknownProperties {
+    private UnknownProperties() {}
+
+    /**
+     * Throws a {@link JsonFailure} that quotes no data, unless the property can be passed over.
+     *
+     * @param owner the object or its class
+     * @param known the properties that the class reads
+     * @param mayDrop whether its value is null, zero, false or empty, or the reader may ignore data
+     */
+    static void requireDroppable(
+            Object owner, String name, @Nullable Collection<Object> known, boolean mayDrop, Dialect dialect) {
+        Class<?> type = built(owner instanceof Class<?> given ? given : owner.getClass());
+        if (StoredClasses.isDerived(type, name) || (!dialect.isExact() && StoredClasses.isOfHelper(type, name))) {
+            return;
+        }
+        String otherNaming = StoredJson.otherNaming(name, known);
+        if (otherNaming != null) {
+            throw new JsonFailure(otherNaming, "", false, null);
+        }
+        if (!mayDrop) {
+            String cure = StoredClasses.hasField(type, name)
+                    ? "Let Jackson read it again. If it is no part of the data, annotate it with @NotStored"
+                    : "Run the release that wrote it. Or keep that name with @JsonProperty(\"" + name
+                            + "\"), convert it in a @JsonMigration, or drop it with @JsonIgnoreProperties(\"" + name
+                            + "\") on the class";
+            throw new JsonFailure(
+                    "the JSON has the property '" + name + "', which " + type.getName() + " does not read. " + cure,
+                    "",
+                    false,
+                    null);
+        }
+    }
+
+    /** The class that a builder builds, or else the class itself. */
+    static Class<?> built(Class<?> type) {
+        Method build = type.getEnclosingClass() == null ? null : ReflectionUtils.findMethod(type, "build");
+        return build != null && build.getReturnType() == type.getEnclosingClass() ? build.getReturnType() : type;
+    }
+
+    /** Of the names in a class's {@code @JsonIgnoreProperties}, those that it has removed. The others only hide a field from the web. */
+    static Set<String> removed(Class<?> type, JsonIgnoreProperties.@Nullable Value ignorals) {
+        return ignorals == null
+                ? Set.of()
+                : ignorals.findIgnoredForDeserialization().stream()
+                        .filter(name -> !StoredClasses.hasField(built(type), name))
+                        .collect(Collectors.toSet());
+    }
+}

@@ -1,0 +1,199 @@
+package io.reactorraft.spring;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import io.reactorraft.Codec;
+import io.reactorraft.spring.JsonMachineTest.Keeping;
+import java.math.BigDecimal;
+import java.nio.ByteBuffer;
+import java.time.OffsetDateTime;
+import java.time.ZonedDateTime;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import reactor.core.publisher.Flux;
+import reactor.test.StepVerifier;
+
+/** Reading drops no data in silence, and the application can rename, remove and migrate properties. */
+class ChangedClassesTest {
+    private static final String BOTH = "io.reactorraft.spring.JsonCodecsTest#both";
+    private static final String STORED = "{'name':'beta','percent':25}";
+
+    record Renamed(String name, int rollout) {}
+
+    @JsonIgnoreProperties(ignoreUnknown = true)
+    record ForTheWeb(String name) {}
+
+    static class Hiding {
+        public String name = "";
+
+        @JsonIgnore
+        public int percent;
+    }
+
+    @JsonIgnoreProperties("percent")
+    static class HidingByName {
+        public String name = "";
+        public int percent;
+    }
+
+    record HidingComponent(String name, @JsonIgnore int percent) {}
+
+    record Narrowed(String name, int percent) {}
+
+    record Flags(Map<String, List<Renamed>> byTenant) {}
+
+    @ParameterizedTest
+    @MethodSource(BOTH)
+    void aPropertyThatTheClassDoesNotReadIsRefused(JsonCodecs json) {
+        for (Class<?> type : List.of(Renamed.class, ForTheWeb.class, Hiding.class, HidingByName.class)) {
+            for (String mark : List.of("", " \n")) {
+                assertThatIllegalArgumentException()
+                        .as(type.getSimpleName())
+                        .isThrownBy(() -> read(json.of(type), STORED + mark))
+                        .withMessageContainingAll("'percent'", type.getName());
+            }
+        }
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> read(json.of(Flags.class), "{'byTenant':{'a':[" + STORED + "]}}"))
+                .withMessageContainingAll(
+                        "'percent'", "@JsonProperty(\"percent\")", "@JsonMigration", "@JsonIgnoreProperties");
+    }
+
+    /** It depends on the version of Jackson whether a constructor takes an ignored component. */
+    @ParameterizedTest
+    @MethodSource(BOTH)
+    void aComponentThatIsNewlyHiddenIsReadOrRefused(JsonCodecs json) {
+        try {
+            assertThat(read(json.of(HidingComponent.class), STORED).percent()).isEqualTo(25);
+        } catch (IllegalArgumentException refusal) {
+            assertThat(refusal).hasMessageContaining("'percent'");
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource(BOTH)
+    void aFractionIsNotCutOff(JsonCodecs json) {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> read(json.of(Narrowed.class), "{'name':'beta','percent':2.5}"))
+                .withMessageContaining("percent");
+    }
+
+    @ParameterizedTest
+    @MethodSource(BOTH)
+    void aPropertyWithoutDataIsPassedOver(JsonCodecs json) {
+        assertThat(read(
+                        json.of(Renamed.class),
+                        "{'a':null,'b':0,'c':0.00,'d':false,'e':'','f':[],'g':{},'name':'beta'}"))
+                .isEqualTo(new Renamed("beta", 0));
+        for (String data : List.of("'0'", "[0]", "{'a':null}", "true", "0.1")) {
+            assertThatIllegalArgumentException().isThrownBy(() -> read(json.of(Renamed.class), "{'a':" + data + "}"));
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource(BOTH)
+    void aRefusedSnapshotLeavesTheStateAsItWas(JsonCodecs json) {
+        var machine = new Keeping<>(new Renamed("first", 1), json) {};
+
+        StepVerifier.create(machine.restore(Flux.just(bytes(STORED))))
+                .verifyErrorSatisfies(error -> assertThat(error).hasStackTraceContaining("'percent'"));
+        assertThat(machine.state()).isEqualTo(new Renamed("first", 1));
+    }
+
+    /** The state is whole, and only this caller's class has no place for the property. */
+    @ParameterizedTest
+    @MethodSource(BOTH)
+    void theResultOfANewerReleaseIsRead(JsonCodecs json) {
+        assertThat(json.of(Renamed.class).decodeResult(bytes(STORED))).isEqualTo(new Renamed("beta", 0));
+    }
+
+    record KeepsItsName(
+            String name, @JsonProperty("percent") int rollout) {}
+
+    @JsonIgnoreProperties("percent")
+    record Removed(String name) {}
+
+    record Migrated(String name, double share) {
+        @JsonMigration
+        static void migrate(Map<String, Object> json) {
+            if (json.remove("percent") instanceof Number percent) {
+                json.put("share", percent.doubleValue() / 100);
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource(BOTH)
+    void aPropertyIsRenamedRemovedOrMigrated(JsonCodecs json) {
+        assertThat(read(json.of(KeepsItsName.class), STORED)).isEqualTo(new KeepsItsName("beta", 25));
+        assertThat(json.of(KeepsItsName.class).encode(new KeepsItsName("beta", 25)))
+                .isEqualTo(bytes(STORED));
+        assertThat(read(json.of(Removed.class), STORED)).isEqualTo(new Removed("beta"));
+        assertThat(read(json.of(Migrated.class), STORED)).isEqualTo(new Migrated("beta", 0.25));
+    }
+
+    sealed interface Command {}
+
+    record Pay(BigDecimal euros, long order, ZonedDateTime at) implements Command {
+        @JsonMigration
+        static void migrate(Map<String, Object> json) {
+            if (json.remove("cents") instanceof Number cents) {
+                json.put("euros", BigDecimal.valueOf(cents.longValue(), 2));
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource(BOTH)
+    void aMigrationWorksBehindATypeIdAndKeepsWhatItDoesNotTouch(JsonCodecs json) {
+        Pay pay = new Pay(
+                new BigDecimal("12.50"), Long.MAX_VALUE, ZonedDateTime.parse("2027-03-01T00:00+01:00[Europe/Berlin]"));
+        Codec<Command> codec = new Keeping<Command>(pay, json) {}.commandCodec();
+
+        assertThat(codec.decode(codec.encodeCommand(pay))).isEqualTo(pay);
+        assertThat(read(codec, "{'@type':'Pay','cents':1250}")).hasToString("Pay[euros=12.50, order=0, at=null]");
+        assertThat(read(codec, "{'cents':1250,'@type':'Pay'}")).hasToString("Pay[euros=12.50, order=0, at=null]");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> read(codec, "{'@type':'Pay','cents':1250,'tip':1}"))
+                .withMessageContaining("'tip'");
+    }
+
+    record Arrival(OffsetDateTime at, int nights) {
+        public boolean isLong() {
+            return nights > 1;
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource(BOTH)
+    void whatRelease07WroteIsReadAsThen(JsonCodecs json) {
+        assertThat(read(json.of(Arrival.class), "{'at':'2027-06-01T19:30:00-07:00','long':true,'nights':2}"))
+                .isEqualTo(new Arrival(OffsetDateTime.parse("2027-06-02T02:30Z"), 2));
+    }
+
+    @ParameterizedTest
+    @MethodSource(BOTH)
+    void aCommandThatRelease07WouldReadDifferentlyIsNoJsonToIt(JsonCodecs json) {
+        Codec<Arrival> codec = json.strict(Arrival.class);
+
+        assertThat(codec.encodeCommand(new Arrival(OffsetDateTime.parse("2027-06-01T19:30Z"), 1)))
+                .isEqualTo(bytes("{'at':'2027-06-01T19:30:00Z','nights':1} \n"));
+        assertThat(codec.encodeCommand(new Arrival(OffsetDateTime.parse("2027-06-01T19:30-07:00"), 1)))
+                .isEqualTo(bytes("%exact\n{'at':'2027-06-01T19:30:00-07:00','nights':1}"));
+    }
+
+    private static <T> T read(Codec<T> codec, String json) {
+        return codec.decode(bytes(json));
+    }
+
+    private static ByteBuffer bytes(String json) {
+        return UTF_8.encode(json.replace('\'', '"'));
+    }
+}

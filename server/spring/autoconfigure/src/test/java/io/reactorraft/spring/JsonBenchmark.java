@@ -1,0 +1,224 @@
+package io.reactorraft.spring;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.reactorraft.Codec;
+import io.reactorraft.Committed;
+import io.reactorraft.RaftNode;
+import io.reactorraft.StateMachine;
+import io.reactorraft.machine.Step;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.pcollections.HashTreePMap;
+import org.pcollections.PMap;
+import org.springframework.util.FileSystemUtils;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+import tools.jackson.databind.json.JsonMapper;
+
+/**
+ * Measures what the checks of the JSON codecs cost. It uses only documented names, so that it also runs on the jars of release 0.7. The page
+ * on performance has the commands.
+ */
+final class JsonBenchmark {
+    private static final int IN_FLIGHT = 64;
+    private static final Duration WARM_UP = Duration.ofSeconds(40);
+
+    record Account(String owner, long balance) {}
+
+    record Put(String key, Account account) {}
+
+    record Plain(Map<String, Account> accounts) {}
+
+    record Persistent(PMap<String, Account> accounts) {}
+
+    private JsonBenchmark() {}
+
+    /** The arguments are {@code snapshot ENTRIES}, or one of {@code mutable}, {@code persistent} and {@code copied}, ENTRIES and SECONDS. */
+    public static void main(String[] args) throws Exception {
+        Map<String, Account> first = new HashMap<>();
+        IntStream.range(0, Integer.parseInt(args[1])).forEach(n -> first.put(key(n), new Account("owner " + n, n)));
+        switch (args[0]) {
+            case "snapshot" -> snapshots(first);
+            case "mutable" -> writes(() -> new Mutable(first), first.size(), args);
+            case "persistent" -> writes(() -> new Sharing(first), first.size(), args);
+            case "copied" -> writes(() -> new Copying(first), first.size(), args);
+            default -> throw new IllegalArgumentException("unknown benchmark " + args[0]);
+        }
+    }
+
+    private static String key(long number) {
+        return "account-" + number;
+    }
+
+    private static void snapshots(Map<String, Account> accounts) throws Exception {
+        Persistent persistent = new Persistent(HashTreePMap.from(accounts));
+        Plain plain = new Plain(Map.copyOf(accounts));
+        ObjectMapper two = new ObjectMapper();
+        JsonMapper three = new JsonMapper();
+        for (JsonCodecs json : List.of(new Jackson2Codecs(), new Jackson3Codecs())) {
+            boolean isTwo = json instanceof Jackson2Codecs;
+            compare(
+                    json,
+                    plain,
+                    () -> isTwo ? two.writeValueAsBytes(plain) : three.writeValueAsBytes(plain),
+                    new JsonMachineTest.Keeping<Plain>(plain, json) {});
+            compare(
+                    json,
+                    persistent,
+                    () -> isTwo ? two.writeValueAsBytes(persistent) : three.writeValueAsBytes(persistent),
+                    new JsonMachineTest.Keeping<Persistent>(persistent, json) {});
+        }
+    }
+
+    /** Takes turns, so that both sides meet the same machine, and prints the medians. */
+    private static void compare(JsonCodecs json, Object state, Callable<byte[]> plain, StateMachine<?, ?> machine)
+            throws Exception {
+        long[] written = new long[41];
+        long[] checked = new long[written.length];
+        for (int turn = 0; turn < written.length; turn++) {
+            long began = System.nanoTime();
+            plain.call();
+            written[turn] = System.nanoTime() - began;
+            machine.snapshot().blockLast();
+            checked[turn] = System.nanoTime() - began - written[turn];
+        }
+        System.out.printf(
+                "%s, %s: plain writing %.1f ms, snapshot %.1f ms, ratio %.1f%n",
+                json.getClass().getSimpleName(),
+                state.getClass().getSimpleName(),
+                median(written) / 1e6,
+                median(checked) / 1e6,
+                median(checked) / median(written));
+    }
+
+    private static double median(long[] values) {
+        return (double) Arrays.stream(values).sorted().toArray()[values.length / 2];
+    }
+
+    /** Three members in this process, with the default settings, real sockets and real logs. */
+    private static void writes(Supplier<StateMachine<Put, Long>> machines, int keys, String[] args) throws IOException {
+        Path directory = Files.createTempDirectory("json-benchmark");
+        List<RaftNode<Put, Long>> nodes = Stream.of("n1", "n2", "n3")
+                .map(id -> RaftNode.builder(id, machines.get())
+                        .members("n1=127.0.0.1:19721", "n2=127.0.0.1:19722", "n3=127.0.0.1:19723")
+                        .dataDir(directory.resolve(id))
+                        .build())
+                .toList();
+        try {
+            Flux.fromIterable(nodes)
+                    .flatMap(node -> node.start().then(node.ready()))
+                    .blockLast();
+            RaftNode<Put, Long> leader = nodes.stream()
+                    .filter(node -> node.status().leadership().isLeader())
+                    .findFirst()
+                    .orElseThrow();
+            write(leader, keys, WARM_UP);
+            Duration lasts = Duration.ofSeconds(Long.parseLong(args[2]));
+            Duration before = cpu();
+            long count = write(leader, keys, lasts);
+            System.out.printf(
+                    "%s, %d entries: %d writes a second, %.1f microseconds of CPU each%n",
+                    args[0],
+                    keys,
+                    count / lasts.toSeconds(),
+                    (double) cpu().minus(before).toNanos() / 1e3 / (double) count);
+        } finally {
+            Flux.fromIterable(nodes).flatMap(RaftNode::stop).blockLast();
+            FileSystemUtils.deleteRecursively(directory);
+        }
+    }
+
+    private static Duration cpu() {
+        return ProcessHandle.current().info().totalCpuDuration().orElseThrow();
+    }
+
+    private static long write(RaftNode<Put, Long> node, int keys, Duration lasts) {
+        AtomicLong count = new AtomicLong();
+        long end = System.nanoTime() + lasts.toNanos();
+        Mono<?> next = Mono.defer(() -> {
+            long number = count.incrementAndGet();
+            return node.propose(new Put(key(number * 7_919 % keys), new Account("owner", number)));
+        });
+        Flux.range(0, IN_FLIGHT)
+                .flatMap(writer -> next.repeat(() -> System.nanoTime() < end))
+                .blockLast();
+        return count.get();
+    }
+
+    private static final class Sharing extends JsonMachine<Persistent, Put, Long> {
+        Sharing(Map<String, Account> first) {
+            super(new Persistent(HashTreePMap.from(first)));
+        }
+
+        @Override
+        public Step<Persistent, Long> apply(Persistent state, Committed<Put> entry) {
+            Put put = entry.command();
+            return new Step<>(new Persistent(state.accounts().plus(put.key(), put.account())), entry.index());
+        }
+    }
+
+    private static final class Copying extends JsonMachine<Plain, Put, Long> {
+        Copying(Map<String, Account> first) {
+            super(new Plain(Map.copyOf(first)));
+        }
+
+        @Override
+        public Step<Plain, Long> apply(Plain state, Committed<Put> entry) {
+            Map<String, Account> accounts = new HashMap<>(state.accounts());
+            accounts.put(entry.command().key(), entry.command().account());
+            return new Step<>(new Plain(Map.copyOf(accounts)), entry.index());
+        }
+    }
+
+    /** The baseline has the same codec for commands, but no dry run, no hash and no check of its snapshots. */
+    private static final class Mutable implements StateMachine<Put, Long> {
+        private static final JsonMapper MAPPER = new JsonMapper();
+        private final Codec<Put> commands = new Jackson3Codecs().strict(Put.class);
+        private Map<String, Account> accounts;
+
+        Mutable(Map<String, Account> first) {
+            accounts = new HashMap<>(first);
+        }
+
+        @Override
+        public Codec<Put> commandCodec() {
+            return commands;
+        }
+
+        @Override
+        public Codec<Long> resultCodec() {
+            return Codec.int64();
+        }
+
+        @Override
+        public Long apply(Committed<Put> entry) {
+            accounts.put(entry.command().key(), entry.command().account());
+            return entry.index();
+        }
+
+        @Override
+        public Flux<ByteBuffer> snapshot() {
+            return Flux.just(ByteBuffer.wrap(MAPPER.writeValueAsBytes(new Plain(accounts))));
+        }
+
+        @Override
+        public Mono<Void> restore(Flux<ByteBuffer> snapshot) {
+            return snapshot.single()
+                    .doOnNext(json -> accounts = MAPPER.readValue(Codec.bytes().decode(json), Plain.class)
+                            .accounts())
+                    .then();
+        }
+    }
+}
