@@ -62,9 +62,8 @@ final class EarlyChecks {
             ByteBuffer bytes = codec.encode(state);
             measured(bytes);
             return commandsLeft.get() > 0 ? codec.decode(bytes.asReadOnlyBuffer()) : null;
-        } catch (
-                RuntimeException
-                        unfit) { // a command is not to blame for a state that was unfit before, and may be the cure
+        } catch (RuntimeException unfit) {
+            // A command is not to blame for a state that was unfit before, and may be the cure.
             countCommand();
             return null;
         }

@@ -130,8 +130,7 @@ public abstract class PureMachine<S, C, R> implements StateMachine<C, R> {
      * are still in flight. If a command depends on an earlier command, wait for the earlier result or use
      * {@code proposeAll}, which performs no dry runs.
      *
-     * <p>Unless the state codec is an {@link ExactCodec}, the function first runs on a decoded copy while the state is
-     * new and small, to detect mistakes early.
+     * <p>While the state is new and small, the function first runs on a decoded copy, to detect mistakes early.
      *
      * @throws RaftException.Rejected if the result cannot be encoded and decoded. Also if the function modified the
      *     copy, or the state that it made of the copy cannot be encoded and decoded
@@ -139,9 +138,7 @@ public abstract class PureMachine<S, C, R> implements StateMachine<C, R> {
     public void tryOut(Committed<C> entry) {
         try {
             S now = state;
-            if (!(stateCodec() instanceof ExactCodec)) {
-                checks.check(stateCodec(), now, copy -> step(copy, entry).state());
-            }
+            checks.check(stateCodec(), now, copy -> step(copy, entry).state());
             requireReturnable(step(now, entry).result());
         } catch (EarlyChecks.Mistake mistake) {
             throw mistake.asRefusal();

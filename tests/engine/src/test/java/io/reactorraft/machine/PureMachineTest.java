@@ -237,7 +237,6 @@ class PureMachineTest {
     void anExactCodecChecksASnapshotByItself() {
         PickyCodec states = new PickyCodec();
         var machine = PureMachine.of("a", states, Codec.utf8(), Codec.utf8(), PureMachineTest::edit);
-        machine.tryOut(entry("b"));
         StepVerifier.create(machine.snapshot()).expectNextCount(1).verifyComplete();
         assertThat(states.encoded).hasValue(1);
         assertThat(states.decoded).hasValue(0);
