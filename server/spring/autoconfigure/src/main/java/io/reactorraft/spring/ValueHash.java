@@ -49,6 +49,7 @@ final class ValueHash {
         };
     }
 
+    @SuppressWarnings("JavaUtilDate") // the application has chosen it
     private long ofLeaf(Object leaf) {
         if (leaf instanceof Long || leaf instanceof Integer || leaf instanceof Short || leaf instanceof Byte) {
             return ((Number) leaf).longValue();

@@ -121,7 +121,7 @@ final class JsonBenchmark {
                     .flatMap(node -> node.start().then(node.ready()))
                     .blockLast();
             RaftNode<Put, Long> leader = nodes.stream()
-                    .filter(node -> node.status().leadership().isLeader())
+                    .filter(node -> node.status().leadership().leading())
                     .findFirst()
                     .orElseThrow();
             write(leader, keys, WARM_UP);

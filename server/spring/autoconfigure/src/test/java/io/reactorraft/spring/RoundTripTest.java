@@ -40,7 +40,8 @@ import org.pcollections.TreePMap;
 import org.pcollections.TreePVector;
 
 /** A command, a result or a state is written only if it comes back. */
-@SuppressWarnings("UnusedVariable") // the fields are there to be lost
+@SuppressWarnings({"UnusedVariable", "DoNotCallSuggester"
+}) // the fields are there to be lost, and the getters to be left alone
 class RoundTripTest {
     private static final String BOTH = "io.reactorraft.spring.JsonCodecsTest#both";
 

@@ -64,6 +64,7 @@ class ValueHashTest {
         assertThat(all.map(ValueHashTest::hash)).doesNotHaveDuplicates();
     }
 
+    @SuppressWarnings("ArrayRecordComponent") // an array has only an identity hash
     record Leaves(
             UUID id, Instant at, DayOfWeek day, BigDecimal price, Locale locale, int[] counts, Optional<String> note) {}
 
