@@ -54,11 +54,11 @@ final class Jackson2Format {
                 .toList();
     }
 
-    /** The keys of maps are names to Jackson. A table of all names, or their interning, would cost more than the rest of the reading. */
+    /** The keys of maps are names to Jackson. Interning them would cost more than the rest of the reading. */
     private static ObjectMapper mapper(@Nullable PropertyNamingStrategy names) {
         return mapper(
                 JsonMapper.builder(JsonFactory.builder()
-                        .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
+                        .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
                         .disable(StreamReadFeature.INCLUDE_SOURCE_IN_LOCATION)
                         .build()),
                 names);

@@ -66,11 +66,11 @@ final class Jackson3Format {
                 .toList();
     }
 
-    /** The keys of maps are names to Jackson. A table of all names, or their interning, would cost more than the rest of the reading. */
+    /** The keys of maps are names to Jackson. Interning them would cost more than the rest of the reading. */
     private static JsonMapper mapper(@Nullable PropertyNamingStrategy names) {
         return mapper(
                 JsonMapper.builder(JsonFactory.builderWithJackson2Defaults()
-                                .disable(JsonFactory.Feature.CANONICALIZE_PROPERTY_NAMES)
+                                .disable(JsonFactory.Feature.INTERN_PROPERTY_NAMES)
                                 .streamWriteConstraints(StreamWriteConstraints.builder()
                                         .maxNestingDepth(ReadLimits.MAX_DEPTH)
                                         .build())

@@ -23,7 +23,8 @@ record RoundTrip<T>(String typeName, JsonReader<T> exact, List<JsonReader<T>> fo
     /** Members of 0.7 may be in the group, and must get the same command. */
     ByteBuffer writeCommand(T command) {
         Attempt attempt = new Attempt(command, exact, Rule.MESSAGE, true);
-        if (attempt.isWhole() && formerReadAlike(attempt, Rule.COPIES)) {
+        boolean isPlain = attempt.comparison.isPlain() && former.size() == 1;
+        if (attempt.isWhole() && (isPlain || formerReadAlike(attempt, Rule.COPIES))) {
             return JsonMark.COMPATIBLE.addTo(attempt.json);
         }
         Attempt asBefore = new Attempt(command, former.get(0), Rule.MESSAGE, true);

@@ -2,6 +2,9 @@ package io.reactorraft.spring;
 
 import java.lang.reflect.Field;
 import java.math.BigDecimal;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDate;
 import java.time.OffsetDateTime;
 import java.time.ZonedDateTime;
 import java.time.temporal.Temporal;
@@ -23,6 +26,7 @@ import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.ReflectionUtils;
 
@@ -52,6 +56,17 @@ final class ValueComparison {
             "comes back as another value. Remove its @JsonIgnore, or make it a record component, or annotate it with"
                     + " @JsonProperty. If it is no part of the data, make it transient or annotate it with @NotStored";
 
+    private static final Set<Class<?>> SIMPLE = Set.of(
+            Boolean.class,
+            Integer.class,
+            Long.class,
+            Double.class,
+            BigDecimal.class,
+            UUID.class,
+            Instant.class,
+            LocalDate.class,
+            Duration.class);
+
     private final ValueLayouts layouts;
     private final Rule rule;
 
@@ -59,6 +74,7 @@ final class ValueComparison {
     private @Nullable IdentityHashMap<Object, Object> open;
 
     private boolean hasOffsets;
+    private boolean isPlain = true;
 
     ValueComparison(ValueLayouts layouts, Rule rule) {
         this.layouts = layouts;
@@ -70,9 +86,24 @@ final class ValueComparison {
         return hasOffsets;
     }
 
+    /** Whether the value has only records, lists and simple values, which each {@link Dialect} reads alike. */
+    boolean isPlain() {
+        return isPlain;
+    }
+
+    private static boolean isPlain(@Nullable Object value) {
+        return value == null
+                || value instanceof String
+                || value instanceof Record
+                || value instanceof Enum<?>
+                || value instanceof List<?>
+                || SIMPLE.contains(value.getClass());
+    }
+
     @SuppressWarnings("ReferenceEquality")
     @Nullable
     Difference between(@Nullable Object value, @Nullable Object copy) {
+        isPlain = isPlain && isPlain(value);
         if (value == copy) {
             return null;
         }
