@@ -29,7 +29,7 @@ public final class Jackson2Codecs implements JsonCodecs {
 
     /** Creates codecs that use a copy of this mapper. Do not change its settings while a log or snapshot contains its output. */
     public Jackson2Codecs(ObjectMapper mapper) {
-        this(new StoredFormat.Source(new Jackson2Mapping(mapper), List::of, true));
+        this(new StoredFormat.Source(new Jackson2Mapping(mapper), List::of, true, false));
     }
 
     private Jackson2Codecs(StoredFormat.Source source) {

@@ -29,7 +29,7 @@ public final class Jackson3Codecs implements JsonCodecs {
 
     /** Creates codecs that use a copy of this mapper. Do not change its settings while a log or snapshot contains its output. */
     public Jackson3Codecs(JsonMapper mapper) {
-        this(new StoredFormat.Source(new Jackson3Mapping(mapper), List::of, true));
+        this(new StoredFormat.Source(new Jackson3Mapping(mapper), List::of, true, false));
     }
 
     private Jackson3Codecs(StoredFormat.Source source) {

@@ -45,7 +45,7 @@ final class Jackson3Format {
     /** Returns the starter's own mappers. If the naming strategy is null, properties keep their Java names. */
     static StoredFormat.Source source(@Nullable PropertyNamingStrategy names, boolean isChosen) {
         return new StoredFormat.Source(
-                new Jackson3Mapping(mapper(names)), SingletonSupplier.of(() -> fallbacks(names)), isChosen);
+                new Jackson3Mapping(mapper(names)), SingletonSupplier.of(() -> fallbacks(names)), isChosen, true);
     }
 
     /**

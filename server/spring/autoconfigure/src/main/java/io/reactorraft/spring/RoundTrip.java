@@ -16,8 +16,10 @@ import org.springframework.core.NestedExceptionUtils;
  * <p><b>Threads.</b> Any.
  *
  * @param former read as release 0.7 did: one reader for each Jackson that it may have used, the present one first
+ * @param isAlwaysExact whether every value of the type comes back
  */
-record RoundTrip<T>(String typeName, JsonReader<T> exact, List<JsonReader<T>> former, ValueLayouts layouts) {
+record RoundTrip<T>(
+        String typeName, JsonReader<T> exact, List<JsonReader<T>> former, ValueLayouts layouts, boolean isAlwaysExact) {
     private static final String TOO_DEEP = "is nested too deeply";
 
     /** Members of 0.7 may be in the group, and must get the same command. */
@@ -49,6 +51,9 @@ record RoundTrip<T>(String typeName, JsonReader<T> exact, List<JsonReader<T>> fo
 
     /** Other programs read the values of a map, and compare their bytes. So these stay plain JSON, and are marked only if they need it. */
     ByteBuffer writeValue(T value) {
+        if (isAlwaysExact) {
+            return ByteBuffer.wrap(exact.binding().write(value));
+        }
         Attempt asBefore = new Attempt(value, former.get(0), Rule.STATE, false);
         if (asBefore.isWhole() && former.size() == 1) {
             return JsonMark.NONE.addTo(asBefore.json);

@@ -3,6 +3,7 @@ package io.reactorraft.spring;
 import java.lang.reflect.Type;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -20,14 +21,18 @@ final class StoredFormat {
      *
      * @param fallbacks for JSON that exceeds Jackson's default limits, or was written with another property naming strategy
      * @param isChosen whether the application has named this version of Jackson, so that it cannot change with a dependency
+     * @param isOwn whether it is the starter's mapper
      */
-    record Source(JsonMapping mapping, Supplier<List<JsonMapping>> fallbacks, boolean isChosen) {}
+    record Source(JsonMapping mapping, Supplier<List<JsonMapping>> fallbacks, boolean isChosen, boolean isOwn) {}
 
     private record Mappers(JsonMapping main, Supplier<List<JsonMapping>> fallbacks) {
         <T> JsonReader<T> reader(Type type) {
             return new JsonReader<>(type, main, fallbacks);
         }
     }
+
+    /** The usual results, which the starter's mappers cannot change. */
+    private static final Set<Class<?>> SCALARS = Set.of(Boolean.class, Integer.class, Long.class, String.class);
 
     private final Source source;
     private final Mappers exact;
@@ -78,7 +83,8 @@ final class StoredFormat {
                 types.classOf(resolved).getSimpleName(),
                 exact.reader(type),
                 former.stream().map(each -> each.<T>reader(type)).toList(),
-                layouts);
+                layouts,
+                source.isOwn() && SCALARS.contains(types.classOf(resolved)));
         return new JsonCodec<>(
                 trip, shapes.computeIfAbsent(resolved, first -> new JsonShape.Lazy(resolved, types)), use);
     }

@@ -35,6 +35,9 @@ final class JsonBenchmark {
     private static final int IN_FLIGHT = 64;
     private static final Duration WARM_UP = Duration.ofSeconds(40);
 
+    /** The default on Spring Boot 4. On this class path with both Jacksons, the releases would choose different ones. */
+    private static final JsonCodecs JSON = new Jackson3Codecs();
+
     record Account(String owner, long balance) {}
 
     record Put(String key, Account account) {}
@@ -159,7 +162,7 @@ final class JsonBenchmark {
 
     private static final class Sharing extends JsonMachine<Persistent, Put, Long> {
         Sharing(Map<String, Account> first) {
-            super(new Persistent(HashTreePMap.from(first)));
+            super(new Persistent(HashTreePMap.from(first)), JSON);
         }
 
         @Override
@@ -171,7 +174,7 @@ final class JsonBenchmark {
 
     private static final class Copying extends JsonMachine<Plain, Put, Long> {
         Copying(Map<String, Account> first) {
-            super(new Plain(Map.copyOf(first)));
+            super(new Plain(Map.copyOf(first)), JSON);
         }
 
         @Override
@@ -185,7 +188,7 @@ final class JsonBenchmark {
     /** The baseline has the same codec for commands, but no dry run, no hash and no check of its snapshots. */
     private static final class Mutable implements StateMachine<Put, Long> {
         private static final JsonMapper MAPPER = new JsonMapper();
-        private final Codec<Put> commands = new Jackson3Codecs().strict(Put.class);
+        private final Codec<Put> commands = JSON.strict(Put.class);
         private Map<String, Account> accounts;
 
         Mutable(Map<String, Account> first) {

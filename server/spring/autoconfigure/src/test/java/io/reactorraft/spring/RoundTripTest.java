@@ -245,6 +245,18 @@ class RoundTripTest {
         assertComesBack(json, Times.class, times);
     }
 
+    /** The codecs do not check these, so this test does. */
+    @ParameterizedTest
+    @MethodSource(BOTH)
+    void scalarsComeBack(JsonCodecs json) {
+        for (String text : List.of("", " \n", "%exact\n", "\0\"\\", "half \ud83d", "\ud83d\ude00")) {
+            assertComesBack(json, String.class, text);
+        }
+        assertComesBack(json, Long.class, Long.MIN_VALUE);
+        assertComesBack(json, Integer.class, Integer.MAX_VALUE);
+        assertComesBack(json, Boolean.class, false);
+    }
+
     record Days(Set<DayOfWeek> closed, Set<DayOfWeek> byWish, Map<DayOfWeek, Integer> queue) {}
 
     @ParameterizedTest
