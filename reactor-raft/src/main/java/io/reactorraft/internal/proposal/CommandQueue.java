@@ -8,6 +8,8 @@ import io.reactorraft.internal.threads.SerialQueue;
 import io.reactorraft.spi.Metric;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -37,9 +39,14 @@ final class CommandQueue {
     private final Queue<Task> tasks = new ConcurrentLinkedQueue<>();
     private final AtomicInteger unfinished = new AtomicInteger();
     private final AtomicInteger proposals = new AtomicInteger();
+    private final AtomicBoolean isWatched = new AtomicBoolean();
     private volatile @Nullable RaftException ended;
 
-    private record Task(Runnable work, Consumer<RaftException> refuse) {}
+    /** A stream's command has no deadline. */
+    private record Task(
+            Runnable work,
+            Consumer<RaftException> refuse,
+            @Nullable Long deadlineNanos) {}
 
     CommandQueue(NodeContext node, ProposalBudget budget) {
         this.node = node;
@@ -68,7 +75,8 @@ final class CommandQueue {
             }
             long deadlineNanos =
                     node.nanoTime() + node.config().requestTimeout().toNanos();
-            post(() -> begin(sink, deadlineNanos), why -> refuse(sink, why));
+            add(new Task(() -> begin(sink, deadlineNanos), why -> refuse(sink, why), deadlineNanos));
+            watch();
         });
     }
 
@@ -77,10 +85,38 @@ final class CommandQueue {
         if (node.nanoTime() - deadlineNanos < 0) {
             sink.success();
         } else {
-            refuse(
-                    sink,
-                    budget.overloaded("the command waited too long for the codec or the dry runs of earlier commands"));
+            refuse(sink, tooLate());
         }
+    }
+
+    /** The application's code may hang on the queue's thread, so a timer tells those that wait behind it. */
+    private void watch() {
+        if (!isWatched.get() && ended == null && isWatched.compareAndSet(false, true)) {
+            node.threads()
+                    .timers()
+                    .schedule(this::refuseLate, node.config().electionTimeout().toNanos(), TimeUnit.NANOSECONDS);
+        }
+    }
+
+    private void refuseLate() {
+        isWatched.set(false);
+        long now = node.nanoTime();
+        for (Task task : tasks) {
+            Long deadlineNanos = task.deadlineNanos();
+            if (deadlineNanos != null && now - deadlineNanos < 0) {
+                watch();
+                return;
+            }
+            if (deadlineNanos != null && tasks.remove(task)) {
+                proposals.decrementAndGet();
+                unfinished.decrementAndGet();
+                task.refuse().accept(tooLate());
+            }
+        }
+    }
+
+    private RaftException tooLate() {
+        return budget.overloaded("the command waited too long for the codec or the dry runs of earlier commands");
     }
 
     private void refuse(MonoSink<Void> sink, RaftException why) {
@@ -94,8 +130,12 @@ final class CommandQueue {
 
     /** Runs the work in its turn, or else {@code refuse} if the node stops first. The caller limits what it has waiting. */
     void post(Runnable work, Consumer<RaftException> refuse) {
+        add(new Task(work, refuse, null));
+    }
+
+    private void add(Task task) {
         unfinished.incrementAndGet();
-        tasks.add(new Task(work, refuse)); // registered first, checked second: none is forgotten at the end
+        tasks.add(task); // registered first, checked second: none is forgotten at the end
         RaftException why = ended;
         if (why == null) {
             worker.post(this::runNext);

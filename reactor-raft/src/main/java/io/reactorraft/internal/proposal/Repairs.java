@@ -54,12 +54,15 @@ final class Repairs<R> {
         this.again = again;
     }
 
-    /** Whether the proposal must be tried before it is appended. */
+    /** Whether the proposal must be tried before it is appended, or has been refused. */
     boolean holds(PendingProposal<R> proposal, long term) {
         Payload first = proposal.drafts().get(0);
         PartState part = applier.machines().find(first.getPart());
-        if (part == null || !part.unsaved().awaitsRepair() || !EntryApplication.isCommand(first)) {
+        if (part == null || !EntryApplication.isCommand(first)) {
             return false;
+        }
+        if (!part.unsaved().awaitsRepair()) {
+            return node.settings().isSelfManaged() && refusesForOtherPart(proposal);
         }
         held.add(proposal);
         if (!isTrying) {
@@ -67,6 +70,22 @@ final class Repairs<R> {
             node.loop().post(core -> beginRound(term)); // after the other proposals of this turn have joined
         }
         return true;
+    }
+
+    /** A group without a lasting log saves all its state machines together, so it could keep the writes of none. */
+    private boolean refusesForOtherPart(PendingProposal<R> proposal) {
+        if (applier.machines().whyUnsaved() == null) {
+            return false;
+        }
+        for (PartState other : applier.machines().all().toList()) {
+            if (other.unsaved().awaitsRepair()) {
+                refuse(
+                        proposal,
+                        overloaded(other.unsaved().reason() + ". No other state is saved until that one is repaired"));
+                return true;
+            }
+        }
+        return false;
     }
 
     private void beginRound(long term) {

@@ -30,17 +30,22 @@ final class Containers {
 
     private Containers() {}
 
+    static boolean isPersistent(Class<?> type) {
+        return type.getName().startsWith(PERSISTENT);
+    }
+
     /**
      * Null if Jackson's own choice stands.
      *
      * @param key the class of a map's keys, or of a collection's elements
      */
     static @Nullable Conversion of(Class<?> declared, Class<?> key, Dialect dialect) {
-        if (declared.getName().startsWith(PERSISTENT)) {
+        if (isPersistent(declared)) {
             return Persistent.of(declared.getSimpleName());
         }
         boolean ofEnum = dialect.isExact() && key.isEnum();
-        if (declared == Set.class && (dialect.isExact() || dialect.ofMachine())) {
+        // A HashSet of enum constants has another order in each process.
+        if (declared == Set.class && (dialect.isExact() || dialect.ofMachine() || key.isEnum())) {
             return new Conversion(LinkedHashSet.class, set -> ofEnum ? asEnumSet((Set<?>) set, key) : set);
         }
         return declared == Map.class && ofEnum

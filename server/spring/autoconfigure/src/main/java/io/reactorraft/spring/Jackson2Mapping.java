@@ -27,7 +27,7 @@ final class Jackson2Mapping implements JsonMapping {
 
     @Override
     public JsonMapping in(Dialect dialect) {
-        ObjectMapper copy = mapper.copy()
+        ObjectMapper copy = new Copy(mapper)
                 .setAnnotationIntrospectors(
                         new Jackson2Annotations(mapper.getSerializationConfig().getAnnotationIntrospector(), dialect),
                         new Jackson2Annotations(
@@ -89,6 +89,15 @@ final class Jackson2Mapping implements JsonMapping {
         @Override
         public byte[] writeTree(@Nullable Object tree) {
             return call("written", () -> trees.get().writeValueAsBytes(tree));
+        }
+    }
+
+    /** {@link ObjectMapper#copy} fails for a subclass of the application. */
+    private static final class Copy extends ObjectMapper {
+        private static final long serialVersionUID = 1;
+
+        Copy(ObjectMapper original) {
+            super(original);
         }
     }
 

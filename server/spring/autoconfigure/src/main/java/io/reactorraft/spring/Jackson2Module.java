@@ -22,6 +22,7 @@ import com.fasterxml.jackson.databind.deser.BeanDeserializerModifier;
 import com.fasterxml.jackson.databind.deser.ContextualDeserializer;
 import com.fasterxml.jackson.databind.deser.DeserializationProblemHandler;
 import com.fasterxml.jackson.databind.deser.Deserializers;
+import com.fasterxml.jackson.databind.deser.SettableBeanProperty;
 import com.fasterxml.jackson.databind.deser.std.DelegatingDeserializer;
 import com.fasterxml.jackson.databind.jsontype.TypeDeserializer;
 import com.fasterxml.jackson.databind.ser.BeanSerializerModifier;
@@ -65,7 +66,9 @@ final class Jackson2Module extends Module {
         context.addDeserializationProblemHandler(new Unknown());
         context.addDeserializers(new OfContainers());
         context.addBeanDeserializerModifier(new OfClasses());
-        context.addBeanSerializerModifier(new IdWriters());
+        if (dialect.isExact()) { // the application may have a reader for the toString() that release 0.7 wrote
+            context.addBeanSerializerModifier(new IdWriters());
+        }
         context.addKeyDeserializers((type, config, description) -> idReader(type));
     }
 
@@ -149,6 +152,17 @@ final class Jackson2Module extends Module {
         @Override
         public Object deserialize(JsonParser json, DeserializationContext context) throws IOException {
             return finish.apply(Objects.requireNonNull(reader).deserialize(json, context));
+        }
+
+        /** Jackson fills a collection that has only a getter. */
+        @Override
+        public Object deserialize(JsonParser json, DeserializationContext context, Object existing) throws IOException {
+            return Objects.requireNonNull(reader).deserialize(json, context, existing);
+        }
+
+        @Override
+        public SettableBeanProperty findBackReference(String name) {
+            return Objects.requireNonNull(reader).findBackReference(name);
         }
 
         @Override

@@ -24,6 +24,7 @@ import tools.jackson.databind.ValueDeserializer;
 import tools.jackson.databind.ValueSerializer;
 import tools.jackson.databind.deser.DeserializationProblemHandler;
 import tools.jackson.databind.deser.Deserializers;
+import tools.jackson.databind.deser.SettableBeanProperty;
 import tools.jackson.databind.deser.ValueDeserializerModifier;
 import tools.jackson.databind.deser.bean.BeanDeserializerBase;
 import tools.jackson.databind.deser.std.DelegatingDeserializer;
@@ -62,7 +63,9 @@ final class Jackson3Module extends JacksonModule {
         context.addHandler(new Unknown());
         context.addDeserializers(new OfContainers());
         context.addDeserializerModifier(new OfClasses());
-        context.addSerializerModifier(new IdWriters());
+        if (dialect.isExact()) { // the application may have a reader for the toString() that release 0.7 wrote
+            context.addSerializerModifier(new IdWriters());
+        }
         context.addKeyDeserializers((type, config, description) -> idReader(type));
     }
 
@@ -153,6 +156,17 @@ final class Jackson3Module extends JacksonModule {
         @Override
         public Object deserialize(JsonParser json, DeserializationContext context) {
             return finish.apply(Objects.requireNonNull(reader).deserialize(json, context));
+        }
+
+        /** Jackson fills a collection that has only a getter. */
+        @Override
+        public Object deserialize(JsonParser json, DeserializationContext context, Object existing) {
+            return Objects.requireNonNull(reader).deserialize(json, context, existing);
+        }
+
+        @Override
+        public SettableBeanProperty findBackReference(String name) {
+            return Objects.requireNonNull(reader).findBackReference(name);
         }
 
         @Override

@@ -25,6 +25,9 @@ record RoundTrip<T>(
     /** Members of 0.7 may be in the group, and must get the same command. */
     ByteBuffer writeCommand(T command) {
         Attempt attempt = new Attempt(command, exact, Rule.MESSAGE, true);
+        if (attempt.comparison.isShadowed()) {
+            return JsonMark.INCOMPATIBLE.addTo(attempt.requireWhole(true));
+        }
         boolean isPlain = attempt.comparison.isPlain() && former.size() == 1;
         if (attempt.isWhole() && (isPlain || formerReadAlike(attempt, Rule.COPIES))) {
             return JsonMark.COMPATIBLE.addTo(attempt.json);
@@ -41,7 +44,8 @@ record RoundTrip<T>(
         Attempt attempt = new Attempt(state, exact, Rule.STATE, false);
         if (attempt.isWhole()) {
             boolean mayDiffer = attempt.comparison.hasOffsets() || former.size() > 1;
-            boolean isCompatible = !mayDiffer || formerReadAlike(attempt, Rule.MESSAGE);
+            boolean isCompatible =
+                    !attempt.comparison.isShadowed() && (!mayDiffer || formerReadAlike(attempt, Rule.MESSAGE));
             return (isCompatible ? JsonMark.COMPATIBLE : JsonMark.INCOMPATIBLE).addTo(attempt.json);
         }
         Attempt asBefore = new Attempt(state, former.get(0), Rule.STATE, false);

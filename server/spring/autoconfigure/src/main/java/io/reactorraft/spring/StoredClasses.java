@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JacksonInject;
 import com.fasterxml.jackson.annotation.JsonAnyGetter;
 import com.fasterxml.jackson.annotation.JsonAnySetter;
 import com.fasterxml.jackson.annotation.JsonGetter;
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonKey;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
@@ -30,6 +31,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.KotlinDetector;
 import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.core.annotation.AnnotationUtils;
 import org.springframework.util.ReflectionUtils;
 
 /** Says by reflection what belongs to the stored value of a class, and what does not. Both versions of Jackson share it. */
@@ -139,13 +141,16 @@ final class StoredClasses {
 
     /** Whether a field, a setter or a constructor takes the property. */
     private static boolean canBeGiven(Class<?> type, String property) {
-        Stream<String> parameters = Stream.of(type.getDeclaredConstructors())
-                .flatMap(constructor -> Stream.of(constructor.getParameters()))
-                .map(Parameter::getName);
         return instanceFields(type).stream().anyMatch(field -> isNamed(field, property))
-                || parameters.anyMatch(property::equalsIgnoreCase)
+                || parameterNames(type).anyMatch(property::equalsIgnoreCase)
                 || Stream.of(ReflectionUtils.getAllDeclaredMethods(type))
                         .anyMatch(method -> method.getName().equals("set" + property));
+    }
+
+    private static Stream<String> parameterNames(Class<?> type) {
+        return Stream.of(type.getDeclaredConstructors())
+                .flatMap(constructor -> Stream.of(constructor.getParameters()))
+                .map(Parameter::getName);
     }
 
     private static boolean isTypeId(Class<?> type, String property) {
@@ -185,21 +190,39 @@ final class StoredClasses {
         Set<String> names = new HashSet<>();
         instanceFields(type).forEach(field -> names.add(field.getName()));
         getters(type).stream()
-                .filter(getter -> !HELPERS.get(type).contains(getter))
+                .filter(getter -> !HELPERS.get(getter.getDeclaringClass()).contains(getter))
                 .forEach(getter -> names.add(propertyOf(getter)));
         for (Method method : ReflectionUtils.getAllDeclaredMethods(type)) {
-            JsonProperty property = method.getAnnotation(JsonProperty.class);
-            JsonGetter getter = method.getAnnotation(JsonGetter.class);
+            JsonProperty property = AnnotationUtils.findAnnotation(method, JsonProperty.class);
+            JsonGetter getter = AnnotationUtils.findAnnotation(method, JsonGetter.class);
             String given = property != null ? property.value() : getter != null ? getter.value() : null;
             String own = GETTER.matcher(method.getName()).matches() ? propertyOf(method) : method.getName();
             if (given != null && method.getParameterCount() == 0 && !hasField(type, own)) {
                 names.add(given.isEmpty() ? own : given);
             }
         }
-        return names.stream()
-                .filter(name -> !hasField(type, name))
-                .map(StoredJson::bare)
-                .collect(Collectors.toUnmodifiableSet());
+        names.removeIf(name -> hasField(type, name));
+        fields(type).stream().filter(field -> isComputed(type, field)).forEach(field -> names.add(field.getName()));
+        return names.stream().map(StoredJson::bare).collect(Collectors.toUnmodifiableSet());
+    }
+
+    /** Any other read-only field may have been data in an earlier release. */
+    private static boolean isComputed(Class<?> type, Field field) {
+        JsonProperty property = field.getAnnotation(JsonProperty.class);
+        return property != null
+                && property.access() == JsonProperty.Access.READ_ONLY
+                && Modifier.isFinal(field.getModifiers())
+                && !type.isRecord()
+                && parameterNames(type).noneMatch(field.getName()::equalsIgnoreCase);
+    }
+
+    /** The fields that share their property with an ignored helper, such as {@code isActive()}. Release 0.7 does not read them. */
+    static List<Field> shadowed(Class<?> type) {
+        return fields(type).stream()
+                .filter(field -> HELPERS.get(type).stream()
+                        .anyMatch(getter ->
+                                getter.isAnnotationPresent(JsonIgnore.class) && isNamed(field, propertyOf(getter))))
+                .toList();
     }
 
     /** The one instance of a Kotlin {@code object}; null for any other class. */

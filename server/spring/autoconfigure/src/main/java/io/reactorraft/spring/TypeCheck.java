@@ -68,7 +68,8 @@ final class TypeCheck {
             requireReader(type, path, () -> check(content, path + "[]"));
             check(content, path + "[]");
         } else if (UNTYPED.contains(raw)) {
-            if (isState && !types.hasTypeId(type)) {
+            boolean isOfProperty = path.contains("."); // otherwise there is no place for the annotation
+            if (isState && isOfProperty && !types.hasTypeId(type)) {
                 throw refusal(
                         path,
                         "is declared as " + raw.getSimpleName()

@@ -22,6 +22,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.SortedMap;
@@ -75,6 +76,7 @@ final class ValueComparison {
 
     private boolean hasOffsets;
     private boolean isPlain = true;
+    private boolean isShadowed;
 
     ValueComparison(ValueLayouts layouts, Rule rule) {
         this.layouts = layouts;
@@ -84,6 +86,11 @@ final class ValueComparison {
     /** Whether the value has a time with a zone or an offset. */
     boolean hasOffsets() {
         return hasOffsets;
+    }
+
+    /** Whether a {@linkplain StoredClasses#shadowed field that release 0.7 does not read} has data. */
+    boolean isShadowed() {
+        return isShadowed;
     }
 
     /** Whether the value has only records, lists and simple values, which each {@link Dialect} reads alike. */
@@ -107,6 +114,12 @@ final class ValueComparison {
         if (value == copy) {
             return null;
         }
+        if (value == null && copy != null && isAbsent(copy)) {
+            return rule == Rule.STATE
+                    ? differs("is null, and comes back as an empty "
+                            + copy.getClass().getSimpleName() + ". Store that instead of null")
+                    : null;
+        }
         if (value == null || copy == null || value instanceof String) {
             return Objects.equals(value, copy) ? null : differs(NOT_WRITTEN);
         }
@@ -115,7 +128,16 @@ final class ValueComparison {
         return switch (layout.kind()) {
             case VALUE -> ofValues(value, copy);
             case TEXT -> ofTexts(value, copy);
-            case OBJECT -> isSameClass ? ofObjects(value, copy, layout.fields()) : otherClass(value, copy);
+            case OPAQUE ->
+                differs(
+                        "is a " + value.getClass().getName()
+                                + ", whose state Jackson cannot see. Store plain values instead, or annotate it with @NotStored");
+            case OBJECT -> {
+                isShadowed |= !layout.shadowed().isEmpty()
+                        && layout.shadowed().stream()
+                                .anyMatch(field -> ValueHash.of(ReflectionUtils.getField(field, value), layouts) != 0);
+                yield isSameClass ? ofObjects(value, copy, layout.fields()) : otherClass(value, copy);
+            }
             case SEQUENCE, SET, MAP -> {
                 Difference inElements = ofContainers(value, layout.kind(), copy);
                 if (inElements != null || layout.fields().isEmpty()) {
@@ -124,6 +146,11 @@ final class ValueComparison {
                 yield isSameClass ? ofFields(value, copy, layout.fields()) : otherClass(value, copy);
             }
         };
+    }
+
+    private boolean isAbsent(Object copy) {
+        return (copy instanceof Optional<?> || ValueLayouts.isTree(copy.getClass()))
+                && "null".equals(layouts.text(copy));
     }
 
     private @Nullable Difference ofValues(Object value, Object copy) {
@@ -142,7 +169,7 @@ final class ValueComparison {
 
     private @Nullable Difference ofTexts(Object value, Object copy) {
         String text = layouts.text(value);
-        boolean isTree = value.getClass().getName().contains(".jackson.");
+        boolean isTree = ValueLayouts.isTree(value.getClass());
         if (!isTree && value.getClass() != copy.getClass()) {
             return otherClass(value, copy);
         }
@@ -188,12 +215,16 @@ final class ValueComparison {
                 && !(copy instanceof EnumSet<?> || copy instanceof EnumMap<?, ?>)) {
             return otherClass(value, copy);
         }
+        // A persistent container passes its kind of order on to all later states.
+        if (rule == Rule.STATE && isOrdered(value) && Containers.isPersistent(value.getClass()) && !isOrdered(copy)) {
+            return otherClass(value, copy);
+        }
         if (!isSameOrdering(comparator(value), comparator(copy))) {
             return differs("loses its comparator. Use the natural order, or sort it again in the constructor");
         }
         boolean keepsOrder = rule == Rule.COPIES
                 || copyKind == ValueLayouts.Kind.SEQUENCE
-                || (rule == Rule.STATE && (value instanceof LinkedHashSet<?> || value instanceof LinkedHashMap<?, ?>));
+                || (rule == Rule.STATE && isOrdered(value));
         return value instanceof Map<?, ?> map
                 ? ofElements(map.entrySet(), ((Map<?, ?>) copy).entrySet(), true, keepsOrder)
                 : ofElements(ValueLayouts.elements(value), ValueLayouts.elements(copy), false, keepsOrder);
@@ -269,6 +300,14 @@ final class ValueComparison {
                     ? new Element(entry.getKey(), entry.getValue())
                     : new Element(each, null);
         }
+    }
+
+    private static boolean isOrdered(Object container) {
+        return container instanceof LinkedHashSet<?>
+                || container instanceof LinkedHashMap<?, ?>
+                || container instanceof SortedSet<?>
+                || container instanceof SortedMap<?, ?>
+                || container.getClass().getName().startsWith("org.pcollections.Ordered");
     }
 
     private static @Nullable Comparator<?> comparator(Object container) {

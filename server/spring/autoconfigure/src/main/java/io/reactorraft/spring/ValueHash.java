@@ -42,6 +42,7 @@ final class ValueHash {
         ValueLayouts.Layout layout = layouts.of(value.getClass());
         return switch (layout.kind()) {
             case VALUE, TEXT -> ofLeaf(value);
+            case OPAQUE -> EMPTY;
             case OBJECT -> ofObject(value, layout.fields());
             case SEQUENCE -> ofSequence(ValueLayouts.elements(value));
             case SET -> ofSet((Set<?>) value);
@@ -73,6 +74,9 @@ final class ValueHash {
         }
         if (leaf instanceof byte[] bytes) {
             return bytes.length == 0 ? EMPTY : Arrays.hashCode(bytes);
+        }
+        if (ValueLayouts.isTree(leaf.getClass())) { // the class of a number in a tree depends on who made it
+            return Objects.hashCode(layouts.text(leaf));
         }
         boolean showsValue =
                 leaf instanceof UUID || leaf.getClass().getPackageName().equals("java.time");

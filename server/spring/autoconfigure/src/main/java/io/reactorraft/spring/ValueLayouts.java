@@ -16,6 +16,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.ClassUtils;
+import org.springframework.util.StringUtils;
 
 /**
  * Says how a Java value is taken apart, for {@link ValueComparison} and {@link ValueHash}. The application's {@code equals} and
@@ -29,6 +30,8 @@ final class ValueLayouts {
         VALUE,
         /** A leaf that is compared by its JSON. */
         TEXT,
+        /** A class of the platform whose JSON has only what its getters tell, such as {@code Random}. No copy counts as equal. */
+        OPAQUE,
         /** Nothing but its fields. */
         OBJECT,
         /** A list, an array, an optional, or a collection that is no set. */
@@ -37,8 +40,13 @@ final class ValueLayouts {
         MAP
     }
 
-    /** A container has fields if the application has extended a class such as {@code ArrayList}. */
-    record Layout(Kind kind, List<Field> fields) {}
+    /**
+     * The parts of a class.
+     *
+     * @param fields a container has some if the application has extended a class such as {@code ArrayList}
+     * @param shadowed see {@link StoredClasses#shadowed}
+     */
+    record Layout(Kind kind, List<Field> fields, List<Field> shadowed) {}
 
     private final Map<Class<?>, Layout> layouts = new ConcurrentHashMap<>();
     private final JsonMapping mapping;
@@ -54,8 +62,11 @@ final class ValueLayouts {
 
     private Layout find(Class<?> type) {
         Kind kind = kindOf(type);
-        boolean hasFields = kind == Kind.OBJECT || (kind != Kind.VALUE && kind != Kind.TEXT && extendsContainer(type));
-        return new Layout(kind, hasFields ? StoredClasses.fields(type) : List.of());
+        return switch (kind) {
+            case VALUE, TEXT, OPAQUE -> new Layout(kind, List.of(), List.of());
+            case OBJECT -> new Layout(kind, StoredClasses.fields(type), StoredClasses.shadowed(type));
+            case SEQUENCE, SET, MAP -> new Layout(kind, fieldsBesideElements(type), List.of());
+        };
     }
 
     private Kind kindOf(Class<?> type) {
@@ -74,23 +85,41 @@ final class ValueLayouts {
         }
         if (JsonTypes.isOfPlatform(type)) {
             // URL.equals() blocks on DNS, and a tree of Jackson tells the number 5 as a long from 5 as an int.
-            return hasEquals(type) && type != URL.class && !type.getName().contains(".jackson.")
-                    ? Kind.VALUE
-                    : Kind.TEXT;
+            if (hasEquals(type) && type != URL.class && !isTree(type)) {
+                return Kind.VALUE;
+            }
+            boolean isLockOrError = type == Object.class
+                    || type.getPackageName().endsWith(".locks")
+                    || Throwable.class.isAssignableFrom(type);
+            return isLockOrError || mapping.types().hasOwnWriter(type) ? Kind.TEXT : Kind.OPAQUE;
         }
-        // A library's class with a serializer of its own, such as an amount of money, may have caches in its fields.
-        return !type.isRecord() && hasEquals(type) && mapping.types().hasOwnWriter(type) ? Kind.VALUE : Kind.OBJECT;
+        // A library's class with a serializer from a module, such as an amount of money, may have caches in its fields.
+        boolean isOfLibrary = !type.isRecord()
+                && Stream.of(type.getAnnotations())
+                        .noneMatch(each -> each.annotationType().getSimpleName().equals("JsonSerialize"));
+        return isOfLibrary && hasEquals(type) && mapping.types().hasOwnWriter(type) ? Kind.VALUE : Kind.OBJECT;
+    }
+
+    static boolean isTree(Class<?> type) {
+        return type.getName().contains(".jackson.");
     }
 
     private static boolean hasEquals(Class<?> type) {
         return ClassUtils.getMethod(type, "equals", Object.class).getDeclaringClass() != Object.class;
     }
 
-    private static boolean extendsContainer(Class<?> type) {
-        Class<?> parent = type.getSuperclass();
-        return parent != null
-                && parent.getPackageName().equals("java.util")
-                && !Modifier.isAbstract(parent.getModifiers());
+    /** Unless a class of the platform holds the elements, only a field that can be set from outside is known to hold something else. */
+    private static List<Field> fieldsBesideElements(Class<?> type) {
+        Class<?> base = type;
+        while (!JsonTypes.isOfPlatform(base)) {
+            base = base.getSuperclass();
+        }
+        boolean holdsElements = base != Object.class && !Modifier.isAbstract(base.getModifiers());
+        return StoredClasses.fields(type).stream()
+                .filter(field -> holdsElements
+                        || (Modifier.isPublic(field.getModifiers()) && !Modifier.isFinal(field.getModifiers()))
+                        || ClassUtils.hasMethod(type, "set" + StringUtils.capitalize(field.getName()), field.getType()))
+                .toList();
     }
 
     /** The elements of a {@link Kind#SEQUENCE} or {@link Kind#SET}. */

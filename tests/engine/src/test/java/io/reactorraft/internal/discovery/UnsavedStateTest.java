@@ -71,9 +71,13 @@ class UnsavedStateTest {
         List<Pod> all = spoiled(3);
         assertThat(pods.leader().alarm(Alarm.Kind.SNAPSHOTS_FAIL)).contains("the part 'notes'", PickyCodec.PATH);
         all.forEach(this::assertRefusesWrites);
-        assertThat(pods.await(all.get(0).node.propose("another state machine"))).isNotNull();
+        assertThat(pods.outcome(all.get(0).node.propose("another state machine")))
+                .failsWithin(Duration.ZERO)
+                .withThrowableThat()
+                .withMessageContainingAll(PickyCodec.PATH, "No other state is saved");
 
         pods.await(notes(all.get(1)).propose("repair"));
+        assertThat(pods.await(all.get(0).node.propose("another state machine"))).isNotNull();
         assertOutlastsAStop(all, "saved");
     }
 

@@ -138,6 +138,18 @@ class CommandQueueTest {
     }
 
     @Test
+    void aCommandIsRefusedInTimeAlthoughTheQueueStandsStill() {
+        cluster.slowness().appliesAfter("n1", Duration.ofMinutes(10));
+        Told<Applied<String>> waiting = fromEventLoop(node.propose("a"));
+        cluster.pass(VirtualCluster.CONFIG.requestTimeout().plus(VirtualCluster.CONFIG.electionTimeout()));
+
+        assertThat(waiting.error())
+                .isInstanceOf(RaftException.Overloaded.class)
+                .hasMessageContaining("waited too long");
+        assertThat(picky.encoded).hasValue(0);
+    }
+
+    @Test
     void aFailureOfTheCodecReachesTheCaller() {
         assertThat(fromEventLoop(node.propose("?")).after(cluster).error()).isInstanceOf(LossyValueException.class);
         assertThat(fromEventLoop(node.propose("deep")).after(cluster).error()).isInstanceOf(StackOverflowError.class);
