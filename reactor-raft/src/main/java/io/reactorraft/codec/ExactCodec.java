@@ -14,6 +14,11 @@ import io.reactorraft.Codec;
  */
 public interface ExactCodec<T> extends Codec<T> {
 
+    /** Returns what a caller on another member would get for this result, and throws as {@link #encode} does. */
+    default T copy(T result) {
+        return decodeResult(encode(result).asReadOnlyBuffer());
+    }
+
     /** Returns a hash that is the same for a value and its decoded copy, in every process with the same {@link #hashShape}. */
     long hash(T value);
 

@@ -5,6 +5,7 @@ import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.reactorraft.Committed;
 import io.reactorraft.RaftException;
+import io.reactorraft.codec.ExactCodec;
 import io.reactorraft.codec.LossyValueException;
 import io.reactorraft.internal.check.Checks;
 import io.reactorraft.internal.context.NodeContext;
@@ -21,7 +22,6 @@ import io.reactorraft.proto.SessionOutcome;
 import io.reactorraft.replicated.NewerRulesException;
 import io.reactorraft.replicated.RuntimeState;
 import io.reactorraft.replicated.SessionTable;
-import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
@@ -246,14 +246,15 @@ public final class EntryApplication<R> {
      */
     private void answer(Entry entry, Payload payload, @Nullable R result, @Nullable ByteString encoded) {
         Machine<?, R> machine = machines.of(payload);
-        if (result == null || !machine.hasExactResults() || !proposals.isAwaitedHere(entry)) {
+        ExactCodec<R> codec = machine.exactResults();
+        if (result == null || codec == null || !proposals.isAwaitedHere(entry)) {
             proposals.applied(entry, result);
             return;
         }
         R copy;
         try {
-            ByteBuffer bytes = encoded == null ? machine.results().encode(result) : encoded.asReadOnlyByteBuffer();
-            copy = machine.results().decodeResult(bytes.asReadOnlyBuffer());
+            machines.calls().check();
+            copy = encoded == null ? codec.copy(result) : codec.decodeResult(encoded.asReadOnlyByteBuffer());
         } catch (RuntimeException | VirtualMachineError unwritable) { // no reason to halt: the state has the command
             proposals.fail(
                     entry,

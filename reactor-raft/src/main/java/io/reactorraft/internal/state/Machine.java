@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * A state machine of the node, and how its commands and results travel.
  *
  * @param part the name of the part that it is; empty: it is the application's own
- * @param hasExactResults whether the codec of its results is an {@link ExactCodec}
+ * @param exactResults the codec of its results, if that is of this kind. Unlike {@code results}, it is not behind the gate
  * @param evolving the codec of its commands, if that is of this kind. Unlike {@code commands}, it is not behind the gate
  * @param versions null unless the state machine declares the versions of its commands
  */
@@ -22,7 +22,7 @@ public record Machine<C, R>(
         StateMachine<C, R> state,
         Codec<C> commands,
         Codec<R> results,
-        boolean hasExactResults,
+        @Nullable ExactCodec<R> exactResults,
         @Nullable EvolvingCodec<C> evolving,
         @Nullable VersionedCommands<C> versions) {
 
@@ -35,7 +35,7 @@ public record Machine<C, R>(
                 state,
                 calls.guard(commands),
                 calls.guard(results),
-                results instanceof ExactCodec,
+                results instanceof ExactCodec<R> exact ? exact : null,
                 commands instanceof EvolvingCodec<C> evolving ? evolving : null,
                 (VersionedCommands<C>) Wrapper.find(state, VersionedCommands.class));
     }

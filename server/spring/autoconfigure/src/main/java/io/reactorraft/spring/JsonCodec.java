@@ -53,6 +53,11 @@ final class JsonCodec<T> implements EvolvingCodec<T>, ExactCodec<T> {
         return read(bytes, JsonBinding.Surplus.IGNORE);
     }
 
+    @Override
+    public T copy(T result) {
+        return trip.isAlwaysExact() ? result : ExactCodec.super.copy(result);
+    }
+
     private T read(ByteBuffer bytes, JsonBinding.Surplus surplus) {
         JsonMark mark = JsonMark.of(bytes);
         return trip.read(mark.removeFrom(bytes), mark, surplus);
