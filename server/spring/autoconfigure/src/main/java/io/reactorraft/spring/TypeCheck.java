@@ -3,6 +3,7 @@ package io.reactorraft.spring;
 import com.fasterxml.jackson.annotation.JacksonInject;
 import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.reactorraft.spring.JsonTypes.Part;
 import io.reactorraft.spring.JsonTypes.Reading;
 import java.io.Serializable;
@@ -21,6 +22,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -157,6 +159,11 @@ final class TypeCheck {
     private void checkProperties(List<Part> properties, String owner) {
         for (Part property : properties) {
             String path = owner + "." + property.name().replace(JsonTypes.UNWRAPPED, "");
+            if (property.annotations().apply(JsonUnwrapped.class) != null && !hasProperties(property.type())) {
+                throw refusal(
+                        path,
+                        "has @JsonUnwrapped but no properties, so some versions of Jackson drop it. Remove the annotation");
+            }
             boolean isUpToApplication = Stream.concat(types.ownAnnotations().stream(), Stream.of(JacksonInject.class))
                     .anyMatch(each -> property.annotations().apply(each) != null);
             if (isUpToApplication || property.name().endsWith(JsonTypes.DERIVED)) {
@@ -176,6 +183,11 @@ final class TypeCheck {
                 check(property.type(), path);
             }
         }
+    }
+
+    private boolean hasProperties(Type type) {
+        Class<?> raw = types.classOf(type);
+        return raw == Optional.class || !(JsonTypes.isOfPlatform(raw) || raw.isEnum() || types.contentOf(type) != null);
     }
 
     private static boolean dropsPartOfTime(String pattern, Class<?> type) {

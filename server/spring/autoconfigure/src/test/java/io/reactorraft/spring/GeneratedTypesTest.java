@@ -71,13 +71,13 @@ class GeneratedTypesTest {
         return use == JsonCodec.Use.STRICT ? codec.encodeCommand(value) : codec.encode(value);
     }
 
-    /** The other Jackson may refuse an unusual value, but must not read another one. */
+    /** The other Jackson may refuse an unusual value, or drop an empty property of it. It must not read other data. */
     private static @Nullable String readBack(
             StoredFormat reader, JsonCodec.Use use, ByteBuffer json, Object value, boolean mustRead) {
         try {
             JsonCodec<Object> codec = reader.codec(value.getClass(), use);
             Object copy = codec.decode(json.duplicate());
-            return value.equals(copy) && codec.hash(value) == codec.hash(copy)
+            return (value.equals(copy) || !mustRead) && codec.hash(value) == codec.hash(copy)
                     ? null
                     : "reads " + copy + " for " + UTF_8.decode(json.duplicate());
         } catch (IllegalArgumentException refusal) {
