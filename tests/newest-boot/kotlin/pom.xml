@@ -12,6 +12,8 @@
 
   <properties>
     <tested.module>${project.basedir}</tested.module>
+    <!-- The daemon would outlive the build. -->
+    <kotlin.compiler.daemon>false</kotlin.compiler.daemon>
   </properties>
 
   <dependencies>
