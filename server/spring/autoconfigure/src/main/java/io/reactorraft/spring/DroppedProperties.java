@@ -1,5 +1,7 @@
 package io.reactorraft.spring;
 
+import io.reactorraft.spring.internal.json.JsonBinding;
+import io.reactorraft.spring.internal.json.StoredJson;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;

@@ -1,6 +1,9 @@
 package io.reactorraft.spring;
 
 import com.fasterxml.jackson.annotation.JsonFormat;
+import io.reactorraft.spring.internal.json.JsonMapping;
+import io.reactorraft.spring.internal.json.ReadLimits;
+import io.reactorraft.spring.internal.json.StoredJson;
 import java.time.Month;
 import java.time.Year;
 import java.util.List;

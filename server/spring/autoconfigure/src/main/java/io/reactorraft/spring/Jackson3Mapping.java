@@ -1,6 +1,12 @@
 package io.reactorraft.spring;
 
 import com.fasterxml.jackson.annotation.JsonAutoDetect;
+import io.reactorraft.spring.internal.json.Dialect;
+import io.reactorraft.spring.internal.json.JsonBinding;
+import io.reactorraft.spring.internal.json.JsonFailure;
+import io.reactorraft.spring.internal.json.JsonMapping;
+import io.reactorraft.spring.internal.json.JsonTypes;
+import io.reactorraft.spring.internal.json.ReadLimits;
 import java.lang.reflect.Type;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;

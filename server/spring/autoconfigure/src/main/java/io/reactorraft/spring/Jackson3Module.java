@@ -1,5 +1,10 @@
 package io.reactorraft.spring;
 
+import io.reactorraft.spring.internal.json.Containers;
+import io.reactorraft.spring.internal.json.Dialect;
+import io.reactorraft.spring.internal.json.JsonBinding;
+import io.reactorraft.spring.internal.json.JsonTypes;
+import io.reactorraft.spring.internal.json.StoredJson;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;

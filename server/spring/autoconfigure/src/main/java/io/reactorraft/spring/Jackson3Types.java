@@ -1,5 +1,6 @@
 package io.reactorraft.spring;
 
+import io.reactorraft.spring.internal.json.JsonTypes;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Type;
 import java.util.ArrayList;

@@ -2,6 +2,9 @@ package io.reactorraft.spring;
 
 import io.reactorraft.codec.EvolvingCodec;
 import io.reactorraft.codec.ExactCodec;
+import io.reactorraft.spring.internal.json.JsonBinding;
+import io.reactorraft.spring.internal.json.JsonMark;
+import io.reactorraft.spring.internal.json.JsonReader;
 import java.nio.ByteBuffer;
 import java.util.List;
 

@@ -1,9 +1,12 @@
 package io.reactorraft.spring;
 
 import io.reactorraft.codec.LossyValueException;
-import io.reactorraft.spring.JsonBinding.Surplus;
 import io.reactorraft.spring.ValueComparison.Difference;
 import io.reactorraft.spring.ValueComparison.Rule;
+import io.reactorraft.spring.internal.json.JsonBinding.Surplus;
+import io.reactorraft.spring.internal.json.JsonFailure;
+import io.reactorraft.spring.internal.json.JsonMark;
+import io.reactorraft.spring.internal.json.JsonReader;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,6 +3,7 @@ package io.reactorraft.spring;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.JsonTypeName;
+import io.reactorraft.spring.internal.json.JsonTypes;
 import java.lang.reflect.Modifier;
 import java.util.HashMap;
 import java.util.Map;

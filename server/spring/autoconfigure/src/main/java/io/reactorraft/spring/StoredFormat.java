@@ -1,5 +1,9 @@
 package io.reactorraft.spring;
 
+import io.reactorraft.spring.internal.json.Dialect;
+import io.reactorraft.spring.internal.json.JsonMapping;
+import io.reactorraft.spring.internal.json.JsonReader;
+import io.reactorraft.spring.internal.json.JsonTypes;
 import java.lang.reflect.Type;
 import java.util.List;
 import java.util.Map;

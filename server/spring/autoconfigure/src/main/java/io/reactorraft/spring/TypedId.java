@@ -1,6 +1,7 @@
 package io.reactorraft.spring;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
+import io.reactorraft.spring.internal.json.JsonTypes;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Executable;

@@ -1,6 +1,9 @@
 package io.reactorraft.spring;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import io.reactorraft.spring.internal.json.Dialect;
+import io.reactorraft.spring.internal.json.JsonFailure;
+import io.reactorraft.spring.internal.json.StoredJson;
 import java.lang.reflect.Method;
 import java.util.Collection;
 import java.util.Set;

@@ -1,5 +1,7 @@
 package io.reactorraft.spring;
 
+import io.reactorraft.spring.internal.json.Containers;
+import io.reactorraft.spring.internal.json.Dialect;
 import java.lang.reflect.Field;
 import java.math.BigDecimal;
 import java.time.Duration;

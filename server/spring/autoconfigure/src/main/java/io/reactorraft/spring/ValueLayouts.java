@@ -1,5 +1,7 @@
 package io.reactorraft.spring;
 
+import io.reactorraft.spring.internal.json.JsonMapping;
+import io.reactorraft.spring.internal.json.JsonTypes;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.net.URL;

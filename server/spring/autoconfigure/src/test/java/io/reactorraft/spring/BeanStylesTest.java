@@ -20,6 +20,7 @@ import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
 import io.reactorraft.Codec;
 import io.reactorraft.codec.ExactCodec;
 import io.reactorraft.spring.JsonMachineTest.Keeping;
+import io.reactorraft.spring.internal.json.JsonMark;
 import java.time.DayOfWeek;
 import java.time.ZonedDateTime;
 import java.util.AbstractList;

@@ -1,4 +1,4 @@
-package io.reactorraft.spring;
+package io.reactorraft.spring.internal.json;
 
 import org.jspecify.annotations.Nullable;
 
@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Threads.</b> Any.
  */
-interface JsonBinding<T> {
+public interface JsonBinding<T> {
 
     /** What a reader does with data that the class has no place for. */
     enum Surplus {

@@ -1,4 +1,4 @@
-package io.reactorraft.spring;
+package io.reactorraft.spring.internal.json;
 
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Type;
@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Threads.</b> Any.
  */
-interface JsonTypes {
+public interface JsonTypes {
     Pattern PLATFORM = Pattern.compile("(java|javax|jdk|sun|kotlin|com\\.fasterxml\\.jackson|tools\\.jackson)\\..*");
 
     /** Ends the name of a property that the deserializer does not list, although it is read. */
@@ -70,7 +70,7 @@ interface JsonTypes {
      * @param self the class itself, without a name
      */
     record Reading(Class<?> reader, Kind kind, Part self, List<Part> properties) {
-        enum Kind {
+        public enum Kind {
             BY_PROPERTIES,
             WITHOUT_CONSTRUCTOR,
             ABSTRACT,

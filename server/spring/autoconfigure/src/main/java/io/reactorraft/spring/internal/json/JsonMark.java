@@ -1,10 +1,10 @@
-package io.reactorraft.spring;
+package io.reactorraft.spring.internal.json;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /** Tells from stored JSON in which {@link Dialect} it must be read. A replay must give each entry the meaning that it had at first. */
-enum JsonMark {
+public enum JsonMark {
     /** As release 0.7 wrote it. */
     NONE("", ""),
 
@@ -22,7 +22,7 @@ enum JsonMark {
         this.suffix = suffix;
     }
 
-    static JsonMark of(ByteBuffer stored) {
+    public static JsonMark of(ByteBuffer stored) {
         if (has(stored, stored.position(), INCOMPATIBLE.prefix)) {
             return INCOMPATIBLE;
         }
@@ -37,7 +37,7 @@ enum JsonMark {
         return fits;
     }
 
-    ByteBuffer addTo(byte[] json) {
+    public ByteBuffer addTo(byte[] json) {
         return ByteBuffer.allocate(prefix.length() + json.length + suffix.length())
                 .put(prefix.getBytes(StandardCharsets.US_ASCII))
                 .put(json)
@@ -45,7 +45,7 @@ enum JsonMark {
                 .flip();
     }
 
-    byte[] removeFrom(ByteBuffer stored) {
+    public byte[] removeFrom(ByteBuffer stored) {
         byte[] json = new byte[stored.remaining() - prefix.length() - suffix.length()];
         stored.get(stored.position() + prefix.length(), json);
         return json;

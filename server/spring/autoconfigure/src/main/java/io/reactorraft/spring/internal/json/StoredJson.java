@@ -1,4 +1,4 @@
-package io.reactorraft.spring;
+package io.reactorraft.spring.internal.json;
 
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Helps to read JSON that was written with other settings. It works on names and values, so both versions of Jackson share it. */
-final class StoredJson {
+public final class StoredJson {
     private static final Pattern FOR_TYPES =
             Pattern.compile("(com\\.fasterxml|tools)\\.jackson\\.(datatype|module\\.(paramnames|kotlin))\\..*");
     private static final Pattern EMPTY = Pattern.compile("null|false|-?0(\\.0+)?([eE][-+]?\\d+)?");
@@ -30,7 +30,7 @@ final class StoredJson {
     private StoredJson() {}
 
     /** The same JSON with its surrogates unescaped. Only in that form does every Jackson read a name with half a surrogate pair. */
-    static String asText(byte[] json) {
+    public static String asText(byte[] json) {
         return ESCAPED_SURROGATE
                 .matcher(new String(json, StandardCharsets.UTF_8))
                 .replaceAll(escape ->
@@ -38,17 +38,17 @@ final class StoredJson {
     }
 
     /** Whether a Jackson module only adds support for more types. Other modules may rename properties, for example by XML annotations. */
-    static boolean isForTypes(Class<?> module) {
+    public static boolean isForTypes(Class<?> module) {
         return FOR_TYPES.matcher(module.getName()).matches();
     }
 
     /** Whether a plain JSON value is null, zero, false or the empty string. */
-    static boolean isEmpty(String text, boolean isString) {
+    public static boolean isEmpty(String text, boolean isString) {
         return isString ? text.isEmpty() : EMPTY.matcher(text).matches();
     }
 
     /** Reads {@link Locale#toString}, or a language tag. Jackson 3 would drop the script of {@code sr_RS_#Latn}. */
-    static Locale locale(String text) {
+    public static Locale locale(String text) {
         String[] halves = text.split("_?#", 2);
         String[] parts = halves[0].split("[-_]", 3);
         Locale plain = new Locale(parts[0], parts.length > 1 ? parts[1] : "", parts.length > 2 ? parts[2] : "");
@@ -67,11 +67,11 @@ final class StoredJson {
     }
 
     /** Compares two JSON trees, ignoring the order of elements, the format of numbers and the offset of times. */
-    static boolean isAlike(@Nullable Object one, @Nullable Object other) {
+    public static boolean isAlike(@Nullable Object one, @Nullable Object other) {
         return Objects.equals(one, other) || Objects.equals(plain(one), plain(other));
     }
 
-    static String below(String path, Object key) {
+    public static String below(String path, Object key) {
         return path.isEmpty() ? String.valueOf(key) : path + "." + key;
     }
 
@@ -102,7 +102,7 @@ final class StoredJson {
     }
 
     /** Returns the enum constant that Jackson 3 wrote as its {@code toString()}, or null if there is none. */
-    static @Nullable Object constant(Class<?> type, String text) {
+    public static @Nullable Object constant(Class<?> type, String text) {
         Object[] constants = type.getEnumConstants();
         return constants == null
                 ? null
@@ -113,7 +113,7 @@ final class StoredJson {
     }
 
     /** Returns the enum constant with this number, or null. Jackson 3 counts months from 1, and all other enums from 0. */
-    static @Nullable Object constant(Class<?> type, Number number) {
+    public static @Nullable Object constant(Class<?> type, Number number) {
         Object[] constants = type.getEnumConstants();
         int index = number.intValue() - (type == Month.class ? 1 : 0);
         return constants == null || index < 0 || index >= constants.length ? null : constants[index];
@@ -125,7 +125,7 @@ final class StoredJson {
      *
      * @return null if no known property matches, for example because only an earlier version of the class had the property
      */
-    static @Nullable String otherNaming(String unknown, @Nullable Collection<Object> known) {
+    public static @Nullable String otherNaming(String unknown, @Nullable Collection<Object> known) {
         String name = bare(unknown);
         return known == null
                 ? null
@@ -139,12 +139,12 @@ final class StoredJson {
                         .orElse(null);
     }
 
-    static String bare(String name) {
+    public static String bare(String name) {
         return SEPARATORS.matcher(name).replaceAll("").toLowerCase(Locale.ROOT);
     }
 
     /** The name that Jackson 2 gave by default to the property of a setter: {@code xposition} for {@code setXPosition}. */
-    static @Nullable String formerName(String setter) {
+    public static @Nullable String formerName(String setter) {
         if (!setter.startsWith("set") || setter.length() < 5) {
             return null;
         }

@@ -1,4 +1,4 @@
-package io.reactorraft.spring;
+package io.reactorraft.spring.internal.json;
 
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -22,15 +22,15 @@ import org.pcollections.TreePSet;
 import org.pcollections.TreePVector;
 
 /** Chooses the class of a collection or map that is read, where Jackson has none, or chooses one that behaves differently. */
-final class Containers {
+public final class Containers {
     private static final String PERSISTENT = "org.pcollections.";
 
     /** Jackson reads the elements into {@code buffer}, and {@code finish} makes the declared container of that. */
-    record Conversion(Class<?> buffer, UnaryOperator<Object> finish) {}
+    public record Conversion(Class<?> buffer, UnaryOperator<Object> finish) {}
 
     private Containers() {}
 
-    static boolean isPersistent(Class<?> type) {
+    public static boolean isPersistent(Class<?> type) {
         return type.getName().startsWith(PERSISTENT);
     }
 
@@ -39,7 +39,7 @@ final class Containers {
      *
      * @param key the class of a map's keys, or of a collection's elements
      */
-    static @Nullable Conversion of(Class<?> declared, Class<?> key, Dialect dialect) {
+    public static @Nullable Conversion of(Class<?> declared, Class<?> key, Dialect dialect) {
         if (isPersistent(declared)) {
             return Persistent.of(declared.getSimpleName());
         }

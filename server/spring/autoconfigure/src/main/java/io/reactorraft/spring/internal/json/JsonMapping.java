@@ -1,4 +1,4 @@
-package io.reactorraft.spring;
+package io.reactorraft.spring.internal.json;
 
 import java.lang.reflect.Type;
 
@@ -7,7 +7,7 @@ import java.lang.reflect.Type;
  *
  * <p><b>Threads.</b> Any.
  */
-interface JsonMapping {
+public interface JsonMapping {
 
     /** Returns a copy with what the codecs add. */
     JsonMapping in(Dialect dialect);

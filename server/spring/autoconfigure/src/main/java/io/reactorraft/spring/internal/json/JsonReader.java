@@ -1,4 +1,4 @@
-package io.reactorraft.spring;
+package io.reactorraft.spring.internal.json;
 
 import java.lang.reflect.Type;
 import java.util.List;
@@ -11,21 +11,21 @@ import org.springframework.util.function.SingletonSupplier;
  *
  * <p><b>Threads.</b> Any.
  */
-final class JsonReader<T> {
+public final class JsonReader<T> {
     private final JsonBinding<T> binding;
     private final Supplier<List<JsonBinding<T>>> fallbacks;
 
-    JsonReader(Type type, JsonMapping mapping, Supplier<List<JsonMapping>> fallbacks) {
+    public JsonReader(Type type, JsonMapping mapping, Supplier<List<JsonMapping>> fallbacks) {
         this.binding = mapping.bind(type);
         this.fallbacks = SingletonSupplier.of(
                 () -> fallbacks.get().stream().map(each -> each.<T>bind(type)).toList());
     }
 
-    JsonBinding<T> binding() {
+    public JsonBinding<T> binding() {
         return binding;
     }
 
-    T read(byte[] json, JsonBinding.Surplus surplus) {
+    public T read(byte[] json, JsonBinding.Surplus surplus) {
         try {
             return binding.read(json, surplus);
         } catch (JsonFailure unreadable) {
@@ -34,7 +34,7 @@ final class JsonReader<T> {
     }
 
     /** Reads a new command within Jackson's limits, which bound what one client can make every member parse. */
-    T readWithinLimits(byte[] json) {
+    public T readWithinLimits(byte[] json) {
         try {
             return binding.read(json, JsonBinding.Surplus.REFUSE);
         } catch (JsonFailure unreadable) {
