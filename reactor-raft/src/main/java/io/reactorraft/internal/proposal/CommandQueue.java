@@ -98,7 +98,7 @@ final class CommandQueue {
         }
     }
 
-    @SuppressWarnings("ModifyCollectionInEnhancedForLoop") // the queue is concurrent, and remove() tells who has won the task
+    @SuppressWarnings("ModifyCollectionInEnhancedForLoop") // the queue is concurrent
     private void refuseLate() {
         isWatched.set(false);
         long now = node.nanoTime();
