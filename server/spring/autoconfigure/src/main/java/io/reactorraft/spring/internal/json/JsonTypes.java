@@ -70,6 +70,7 @@ public interface JsonTypes {
      * @param self the class itself, without a name
      */
     record Reading(Class<?> reader, Kind kind, Part self, List<Part> properties) {
+        /** How Jackson creates a value. */
         public enum Kind {
             BY_PROPERTIES,
             WITHOUT_CONSTRUCTOR,
