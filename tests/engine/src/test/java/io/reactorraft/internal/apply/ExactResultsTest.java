@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.Applied;
 import io.reactorraft.Codec;
+import io.reactorraft.Committed;
 import io.reactorraft.ExactNumbers;
 import io.reactorraft.RaftException;
 import io.reactorraft.RaftNode;
@@ -35,15 +36,39 @@ class ExactResultsTest {
     };
 
     private final VirtualCluster cluster = new VirtualCluster(1, 3);
-    private final List<PureMachine<Long, Long, Long>> counters = Stream.generate(() -> PureMachine.of(
-                    0L,
-                    Codec.int64(),
-                    Codec.int64(),
-                    RESULTS,
-                    (count, entry) -> new Step<>(count + 1, entry.command())))
-            .limit(3)
-            .toList();
+    private final List<Counter> counters =
+            Stream.generate(Counter::new).limit(3).toList();
     private List<RaftNode<Long, Long>> nodes = List.of();
+
+    /** Has no dry run, which would refuse the command. A real result may differ from that of the dry run. */
+    private static final class Counter extends PureMachine<Long, Long, Long> {
+        Counter() {
+            super(0L);
+        }
+
+        @Override
+        public Step<Long, Long> apply(Long count, Committed<Long> entry) {
+            return new Step<>(count + 1, entry.command());
+        }
+
+        @Override
+        public void tryOut(Committed<Long> entry) {}
+
+        @Override
+        public Codec<Long> stateCodec() {
+            return Codec.int64();
+        }
+
+        @Override
+        public Codec<Long> commandCodec() {
+            return Codec.int64();
+        }
+
+        @Override
+        public Codec<Long> resultCodec() {
+            return RESULTS;
+        }
+    }
 
     @BeforeEach
     void start() {
