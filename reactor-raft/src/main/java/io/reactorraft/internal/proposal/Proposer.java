@@ -29,7 +29,7 @@ import reactor.util.context.ContextView;
  */
 public final class Proposer<C, R> {
     /** The codecs of these state machines are quick and run no code of the application, so an event loop may call them. */
-    private static final String BUILT_IN = "io.reactorraft.coordination.internal.";
+    private static final String BUILT_IN = "io.reactorraft.coordination.";
 
     private final NodeContext node;
     private final Machine<C, R> machine;

@@ -65,6 +65,8 @@ class RuntimeSourcesTest {
                 "wal",
                 "rsocket.",
                 "rsocket-transport",
+                "spring.",
+                "server/spring/autoconfigure",
                 "spring.boot.",
                 "server/spring/autoconfigure",
                 "coordination.",
@@ -87,6 +89,7 @@ class RuntimeSourcesTest {
                 });
         assertThat(uses)
                 .containsExactlyInAnyOrderElementsOf(owners.values().stream()
+                        .distinct()
                         .map(module -> module + " uses " + module)
                         .toList());
     }
