@@ -24,7 +24,7 @@ public final class Links {
 
     /** The libraries that the shop lacks, and those that only one major version of Spring Boot has. */
     private static final Pattern OPTIONAL = Pattern.compile(
-            "(reactor/blockhound|org/mockito|com/zaxxer/hikari|io/r2dbc|org/springframework/(integration|jdbc|boot/r2dbc|test|boot/(actuate/)?health)|tools/jackson|com/fasterxml/jackson/databind)/.*");
+            "(reactor/blockhound|org/mockito|org/pcollections|com/zaxxer/hikari|io/r2dbc|org/springframework/(integration|jdbc|boot/r2dbc|test|boot/(actuate/)?health)|tools/jackson|com/fasterxml/jackson/databind)/.*");
 
     private final Map<String, Set<String>> known = new HashMap<>();
     private final Set<String> missing = new TreeSet<>();
