@@ -1,8 +1,10 @@
 package io.reactorraft.spring;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonIncludeProperties;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.databind.AnnotationIntrospector;
+import com.fasterxml.jackson.databind.DeserializationConfig;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.cfg.MapperConfig;
 import com.fasterxml.jackson.databind.introspect.Annotated;
@@ -15,6 +17,7 @@ import com.fasterxml.jackson.databind.jsontype.NamedType;
 import com.fasterxml.jackson.databind.jsontype.TypeResolverBuilder;
 import com.fasterxml.jackson.databind.jsontype.impl.StdTypeResolverBuilder;
 import io.reactorraft.spring.internal.json.Dialect;
+import io.reactorraft.spring.internal.json.SealedTypes;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -24,10 +27,12 @@ final class Jackson2Annotations extends AnnotationIntrospectorPair {
     private static final long serialVersionUID = 1;
 
     private final boolean ofMachine;
+    private final boolean isExact;
 
     Jackson2Annotations(AnnotationIntrospector given, Dialect dialect) {
         super(given, NopAnnotationIntrospector.instance);
         this.ofMachine = dialect.ofMachine();
+        this.isExact = dialect.isExact();
     }
 
     /** A helper gets a property of its own, or ignoring {@code getEmail()} would also ignore the component {@code email}. */
@@ -46,11 +51,18 @@ final class Jackson2Annotations extends AnnotationIntrospectorPair {
                 && StoredClasses.isHelper(method.getDeclaringClass(), method.getAnnotated(), method::hasAnnotation);
     }
 
-    /** Web teams put {@code ignoreUnknown} on their classes for the sake of requests. It does not allow losing stored data. */
     @Override
-    public JsonIgnoreProperties.@Nullable Value findPropertyIgnoralByName(MapperConfig<?> config, Annotated type) {
-        JsonIgnoreProperties.Value given = super.findPropertyIgnoralByName(config, type);
-        return given == null ? null : given.withoutIgnoreUnknown();
+    public JsonIgnoreProperties.@Nullable Value findPropertyIgnoralByName(MapperConfig<?> config, Annotated target) {
+        return UnknownProperties.ignorals(
+                super.findPropertyIgnoralByName(config, target), target instanceof AnnotatedMember, isExact);
+    }
+
+    /** On a property, {@code @JsonIncludeProperties} would drop all other data below it. */
+    @Override
+    public JsonIncludeProperties.@Nullable Value findPropertyInclusionByName(MapperConfig<?> config, Annotated target) {
+        return target instanceof AnnotatedMember && config instanceof DeserializationConfig
+                ? JsonIncludeProperties.Value.all()
+                : super.findPropertyInclusionByName(config, target);
     }
 
     @Override

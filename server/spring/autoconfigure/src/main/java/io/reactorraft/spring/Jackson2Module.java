@@ -2,7 +2,6 @@ package io.reactorraft.spring;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.Version;
 import com.fasterxml.jackson.databind.BeanDescription;
 import com.fasterxml.jackson.databind.BeanProperty;
@@ -17,33 +16,27 @@ import com.fasterxml.jackson.databind.Module;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationConfig;
 import com.fasterxml.jackson.databind.SerializerProvider;
-import com.fasterxml.jackson.databind.deser.BeanDeserializerBase;
-import com.fasterxml.jackson.databind.deser.BeanDeserializerModifier;
 import com.fasterxml.jackson.databind.deser.ContextualDeserializer;
 import com.fasterxml.jackson.databind.deser.DeserializationProblemHandler;
 import com.fasterxml.jackson.databind.deser.Deserializers;
 import com.fasterxml.jackson.databind.deser.SettableBeanProperty;
-import com.fasterxml.jackson.databind.deser.std.DelegatingDeserializer;
 import com.fasterxml.jackson.databind.jsontype.TypeDeserializer;
 import com.fasterxml.jackson.databind.ser.BeanSerializerModifier;
 import com.fasterxml.jackson.databind.ser.std.StdKeySerializers;
+import com.fasterxml.jackson.databind.type.ArrayType;
 import com.fasterxml.jackson.databind.type.CollectionType;
 import com.fasterxml.jackson.databind.type.MapType;
 import io.reactorraft.spring.internal.json.Containers;
 import io.reactorraft.spring.internal.json.Dialect;
-import io.reactorraft.spring.internal.json.JsonBinding;
 import io.reactorraft.spring.internal.json.JsonTypes;
-import io.reactorraft.spring.internal.json.StoredJson;
 import java.io.IOException;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.Objects;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
+import org.springframework.util.ClassUtils;
 
-/** Connects {@link UnknownProperties}, {@link Containers}, {@link TypedId} and {@link JsonMigration} to Jackson 2. */
+/** Connects {@link UnknownProperties}, {@link Containers}, {@link TypedId} and {@link Jackson2Readers} to Jackson 2. */
 final class Jackson2Module extends Module {
     private final Dialect dialect;
     private final JsonTypes before;
@@ -70,7 +63,7 @@ final class Jackson2Module extends Module {
     public void setupModule(SetupContext context) {
         context.addDeserializationProblemHandler(new Unknown());
         context.addDeserializers(new OfContainers());
-        context.addBeanDeserializerModifier(new OfClasses());
+        context.addBeanDeserializerModifier(new Jackson2Readers(dialect, before, trees));
         if (dialect.isExact()) { // the application may have a reader for the toString() that release 0.7 wrote
             context.addBeanSerializerModifier(new IdWriters());
         }
@@ -82,25 +75,28 @@ final class Jackson2Module extends Module {
         public boolean handleUnknownProperty(
                 DeserializationContext context, JsonParser json, JsonDeserializer<?> reader, Object owner, String name)
                 throws IOException {
-            boolean mayDrop = skipIsEmpty(json) || context.getAttribute(JsonBinding.Surplus.class) == null;
+            boolean mayDrop = Jackson2Readers.skip(json).isEmpty() || !Jackson2Readers.isRefusing(context);
             UnknownProperties.requireDroppable(owner, name, reader.getKnownPropertyNames(), mayDrop, dialect);
             return true;
-        }
-
-        private static boolean skipIsEmpty(JsonParser json) throws IOException {
-            JsonToken first = json.currentToken();
-            if (!first.isStructStart()) {
-                return StoredJson.isEmpty(json.getText(), first == JsonToken.VALUE_STRING);
-            }
-            boolean isEmpty = true;
-            for (; !json.nextToken().isStructEnd(); json.skipChildren()) {
-                isEmpty = false;
-            }
-            return isEmpty;
         }
     }
 
     private final class OfContainers extends Deserializers.Base {
+        @Override
+        public @Nullable JsonDeserializer<?> findArrayDeserializer(
+                ArrayType type,
+                DeserializationConfig config,
+                BeanDescription description,
+                TypeDeserializer ids,
+                JsonDeserializer<?> elements) {
+            Class<?> element = type.getContentType().getRawClass();
+            Containers.Conversion conversion = Containers.ofArray(element);
+            return conversion == null
+                    ? null
+                    : converting(
+                            conversion, config, config.constructType(ClassUtils.resolvePrimitiveIfNecessary(element)));
+        }
+
         @Override
         public @Nullable JsonDeserializer<?> findCollectionDeserializer(
                 CollectionType type,
@@ -166,6 +162,11 @@ final class Jackson2Module extends Module {
         }
 
         @Override
+        public Class<?> handledType() {
+            return plain.getRawClass();
+        }
+
+        @Override
         public SettableBeanProperty findBackReference(String name) {
             return Objects.requireNonNull(reader).findBackReference(name);
         }
@@ -173,71 +174,6 @@ final class Jackson2Module extends Module {
         @Override
         public Object getEmptyValue(DeserializationContext context) throws JsonMappingException {
             return finish.apply(Objects.requireNonNull(reader).getEmptyValue(context));
-        }
-    }
-
-    private final class OfClasses extends BeanDeserializerModifier {
-        private static final long serialVersionUID = 1;
-
-        /** Jackson passes over the properties that are hidden from the web, unless it forgets them here. */
-        @Override
-        public JsonDeserializer<?> modifyDeserializer(
-                DeserializationConfig config, BeanDescription bean, JsonDeserializer<?> given) {
-            Class<?> type = bean.getBeanClass();
-            JsonDeserializer<?> reader = given;
-            if (given instanceof BeanDeserializerBase beans
-                    && !Throwable.class.isAssignableFrom(type)
-                    && !StoredClasses.takesAnyProperty(type)) {
-                var ignorals = config.getDefaultPropertyIgnorals(type, bean.getClassInfo());
-                reader = beans.withByNameInclusion(UnknownProperties.removed(type, ignorals), null);
-            }
-            Consumer<Map<String, Object>> migration = StoredClasses.migration(UnknownProperties.built(type));
-            Object singleton = dialect.isExact() ? StoredClasses.singleton(type) : null;
-            return migration == null && singleton == null ? reader : new Adapting(reader, migration, singleton);
-        }
-    }
-
-    /** Migrates the JSON of an object before it is read, or gives the one instance of a Kotlin object afterwards. */
-    @SuppressWarnings("serial") // a mapper of the codecs is never serialized
-    private final class Adapting extends DelegatingDeserializer {
-        private final @Nullable Consumer<Map<String, Object>> migration;
-        private final @Nullable Object singleton;
-
-        Adapting(
-                JsonDeserializer<?> reader,
-                @Nullable Consumer<Map<String, Object>> migration,
-                @Nullable Object singleton) {
-            super(reader);
-            this.migration = migration;
-            this.singleton = singleton;
-        }
-
-        @Override
-        protected JsonDeserializer<?> newDelegatingInstance(JsonDeserializer<?> reader) {
-            return new Adapting(reader, migration, singleton);
-        }
-
-        @Override
-        public Object deserialize(JsonParser json, DeserializationContext context) throws IOException {
-            if (migration == null || json.currentToken().isScalarValue() || json.isExpectedStartArrayToken()) {
-                Object value = super.deserialize(json, context);
-                return singleton == null ? value : singleton;
-            }
-            Map<String, Object> properties = new LinkedHashMap<>();
-            // After a type id, the parser is already within the object.
-            for (JsonToken token = json.isExpectedStartObjectToken() ? json.nextToken() : json.currentToken();
-                    token == JsonToken.FIELD_NAME;
-                    token = json.nextToken()) {
-                String name = json.currentName();
-                json.nextToken();
-                properties.put(name, trees.get().readValue(json, Object.class));
-            }
-            migration.accept(properties);
-            try (JsonParser migrated = trees.get().createParser(trees.get().writeValueAsBytes(properties))) {
-                migrated.setCodec(json.getCodec());
-                migrated.nextToken();
-                return super.deserialize(migrated, context);
-            }
         }
     }
 

@@ -100,8 +100,10 @@ record Jackson2Types(ObjectMapper mapper) implements JsonTypes {
         JavaType resolved = resolve(type);
         DeserializationConfig config = mapper.getDeserializationConfig();
         DeserializationContext context = context();
-        Object found = orFail(() -> context.findNonContextualValueDeserializer(resolved));
-        Object reader = found instanceof DelegatingDeserializer adapting ? adapting.getDelegatee() : found;
+        Object reader = orFail(() -> context.findNonContextualValueDeserializer(resolved));
+        while (reader instanceof DelegatingDeserializer wrapper) {
+            reader = wrapper.getDelegatee();
+        }
         List<Part> properties = new ArrayList<>();
         // Both sources are needed: only the deserializer lists a builder's properties, and only the bean description
         // lists unwrapped or derived properties.

@@ -1,12 +1,15 @@
 package io.reactorraft.spring;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonIncludeProperties;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.reactorraft.spring.internal.json.Dialect;
+import io.reactorraft.spring.internal.json.SealedTypes;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.AnnotationIntrospector;
+import tools.jackson.databind.DeserializationConfig;
 import tools.jackson.databind.cfg.MapperConfig;
 import tools.jackson.databind.introspect.Annotated;
 import tools.jackson.databind.introspect.AnnotatedClass;
@@ -24,10 +27,12 @@ final class Jackson3Annotations extends AnnotationIntrospectorPair {
     private interface WithId {}
 
     private final boolean ofMachine;
+    private final boolean isExact;
 
     Jackson3Annotations(AnnotationIntrospector given, Dialect dialect) {
         super(given, NopAnnotationIntrospector.instance);
         this.ofMachine = dialect.ofMachine();
+        this.isExact = dialect.isExact();
     }
 
     /** A helper gets a property of its own, or ignoring {@code getEmail()} would also ignore the component {@code email}. */
@@ -46,11 +51,18 @@ final class Jackson3Annotations extends AnnotationIntrospectorPair {
                 && StoredClasses.isHelper(method.getDeclaringClass(), method.getAnnotated(), method::hasAnnotation);
     }
 
-    /** Web teams put {@code ignoreUnknown} on their classes for the sake of requests. It does not allow losing stored data. */
     @Override
-    public JsonIgnoreProperties.@Nullable Value findPropertyIgnoralByName(MapperConfig<?> config, Annotated type) {
-        JsonIgnoreProperties.Value given = super.findPropertyIgnoralByName(config, type);
-        return given == null ? null : given.withoutIgnoreUnknown();
+    public JsonIgnoreProperties.@Nullable Value findPropertyIgnoralByName(MapperConfig<?> config, Annotated target) {
+        return UnknownProperties.ignorals(
+                super.findPropertyIgnoralByName(config, target), target instanceof AnnotatedMember, isExact);
+    }
+
+    /** On a property, {@code @JsonIncludeProperties} would drop all other data below it. */
+    @Override
+    public JsonIncludeProperties.@Nullable Value findPropertyInclusionByName(MapperConfig<?> config, Annotated target) {
+        return target instanceof AnnotatedMember && config instanceof DeserializationConfig
+                ? JsonIncludeProperties.Value.all()
+                : super.findPropertyInclusionByName(config, target);
     }
 
     @Override

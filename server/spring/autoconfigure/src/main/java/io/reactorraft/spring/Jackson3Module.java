@@ -2,19 +2,14 @@ package io.reactorraft.spring;
 
 import io.reactorraft.spring.internal.json.Containers;
 import io.reactorraft.spring.internal.json.Dialect;
-import io.reactorraft.spring.internal.json.JsonBinding;
 import io.reactorraft.spring.internal.json.JsonTypes;
-import io.reactorraft.spring.internal.json.StoredJson;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.Objects;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
+import org.springframework.util.ClassUtils;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.JsonParser;
-import tools.jackson.core.JsonToken;
 import tools.jackson.core.Version;
 import tools.jackson.databind.BeanDescription;
 import tools.jackson.databind.BeanProperty;
@@ -30,17 +25,15 @@ import tools.jackson.databind.ValueSerializer;
 import tools.jackson.databind.deser.DeserializationProblemHandler;
 import tools.jackson.databind.deser.Deserializers;
 import tools.jackson.databind.deser.SettableBeanProperty;
-import tools.jackson.databind.deser.ValueDeserializerModifier;
-import tools.jackson.databind.deser.bean.BeanDeserializerBase;
-import tools.jackson.databind.deser.std.DelegatingDeserializer;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.jsontype.TypeDeserializer;
 import tools.jackson.databind.ser.ValueSerializerModifier;
 import tools.jackson.databind.ser.jdk.JDKKeySerializers;
+import tools.jackson.databind.type.ArrayType;
 import tools.jackson.databind.type.CollectionType;
 import tools.jackson.databind.type.MapType;
 
-/** Connects {@link UnknownProperties}, {@link Containers}, {@link TypedId} and {@link JsonMigration} to Jackson 3. */
+/** Connects {@link UnknownProperties}, {@link Containers}, {@link TypedId} and {@link Jackson3Readers} to Jackson 3. */
 final class Jackson3Module extends JacksonModule {
     private final Dialect dialect;
     private final JsonTypes before;
@@ -67,7 +60,7 @@ final class Jackson3Module extends JacksonModule {
     public void setupModule(SetupContext context) {
         context.addHandler(new Unknown());
         context.addDeserializers(new OfContainers());
-        context.addDeserializerModifier(new OfClasses());
+        context.addDeserializerModifier(new Jackson3Readers(dialect, before, trees));
         if (dialect.isExact()) { // the application may have a reader for the toString() that release 0.7 wrote
             context.addSerializerModifier(new IdWriters());
         }
@@ -82,25 +75,28 @@ final class Jackson3Module extends JacksonModule {
                 ValueDeserializer<?> reader,
                 Object owner,
                 String name) {
-            boolean mayDrop = skipIsEmpty(json) || context.getAttribute(JsonBinding.Surplus.class) == null;
+            boolean mayDrop = Jackson3Readers.skip(json).isEmpty() || !Jackson3Readers.isRefusing(context);
             UnknownProperties.requireDroppable(owner, name, reader.getKnownPropertyNames(), mayDrop, dialect);
             return true;
-        }
-
-        private static boolean skipIsEmpty(JsonParser json) {
-            JsonToken first = json.currentToken();
-            if (!first.isStructStart()) {
-                return StoredJson.isEmpty(json.getString(), first == JsonToken.VALUE_STRING);
-            }
-            boolean isEmpty = true;
-            for (; !json.nextToken().isStructEnd(); json.skipChildren()) {
-                isEmpty = false;
-            }
-            return isEmpty;
         }
     }
 
     private final class OfContainers extends Deserializers.Base {
+        @Override
+        public @Nullable ValueDeserializer<?> findArrayDeserializer(
+                ArrayType type,
+                DeserializationConfig config,
+                BeanDescription.Supplier description,
+                TypeDeserializer ids,
+                ValueDeserializer<?> elements) {
+            Class<?> element = type.getContentType().getRawClass();
+            Containers.Conversion conversion = Containers.ofArray(element);
+            return conversion == null
+                    ? null
+                    : converting(
+                            conversion, config, config.constructType(ClassUtils.resolvePrimitiveIfNecessary(element)));
+        }
+
         @Override
         public @Nullable ValueDeserializer<?> findCollectionDeserializer(
                 CollectionType type,
@@ -170,6 +166,11 @@ final class Jackson3Module extends JacksonModule {
         }
 
         @Override
+        public Class<?> handledType() {
+            return plain.getRawClass();
+        }
+
+        @Override
         public SettableBeanProperty findBackReference(String name) {
             return Objects.requireNonNull(reader).findBackReference(name);
         }
@@ -177,69 +178,6 @@ final class Jackson3Module extends JacksonModule {
         @Override
         public Object getEmptyValue(DeserializationContext context) {
             return finish.apply(Objects.requireNonNull(reader).getEmptyValue(context));
-        }
-    }
-
-    private final class OfClasses extends ValueDeserializerModifier {
-        private static final long serialVersionUID = 1;
-
-        /** Jackson passes over the properties that are hidden from the web, unless it forgets them here. */
-        @Override
-        public ValueDeserializer<?> modifyDeserializer(
-                DeserializationConfig config, BeanDescription.Supplier bean, ValueDeserializer<?> given) {
-            Class<?> type = bean.getBeanClass();
-            ValueDeserializer<?> reader = given;
-            if (given instanceof BeanDeserializerBase beans
-                    && !Throwable.class.isAssignableFrom(type)
-                    && !StoredClasses.takesAnyProperty(type)) {
-                var ignorals = config.getDefaultPropertyIgnorals(type, bean.getClassInfo());
-                reader = beans.withByNameInclusion(UnknownProperties.removed(type, ignorals), null);
-            }
-            Consumer<Map<String, Object>> migration = StoredClasses.migration(UnknownProperties.built(type));
-            Object singleton = dialect.isExact() ? StoredClasses.singleton(type) : null;
-            return migration == null && singleton == null ? reader : new Adapting(reader, migration, singleton);
-        }
-    }
-
-    /** Migrates the JSON of an object before it is read, or gives the one instance of a Kotlin object afterwards. */
-    private final class Adapting extends DelegatingDeserializer {
-        private final @Nullable Consumer<Map<String, Object>> migration;
-        private final @Nullable Object singleton;
-
-        Adapting(
-                ValueDeserializer<?> reader,
-                @Nullable Consumer<Map<String, Object>> migration,
-                @Nullable Object singleton) {
-            super(reader);
-            this.migration = migration;
-            this.singleton = singleton;
-        }
-
-        @Override
-        protected ValueDeserializer<?> newDelegatingInstance(ValueDeserializer<?> reader) {
-            return new Adapting(reader, migration, singleton);
-        }
-
-        @Override
-        public Object deserialize(JsonParser json, DeserializationContext context) {
-            if (migration == null || json.currentToken().isScalarValue() || json.isExpectedStartArrayToken()) {
-                Object value = super.deserialize(json, context);
-                return singleton == null ? value : singleton;
-            }
-            Map<String, Object> properties = new LinkedHashMap<>();
-            // After a type id, the parser is already within the object.
-            for (JsonToken token = json.isExpectedStartObjectToken() ? json.nextToken() : json.currentToken();
-                    token == JsonToken.PROPERTY_NAME;
-                    token = json.nextToken()) {
-                String name = json.currentName();
-                json.nextToken();
-                properties.put(name, trees.get().readValue(json, Object.class));
-            }
-            migration.accept(properties);
-            try (JsonParser migrated = context.createParser(trees.get().writeValueAsBytes(properties))) {
-                migrated.nextToken();
-                return super.deserialize(migrated, context);
-            }
         }
     }
 

@@ -90,8 +90,10 @@ record Jackson3Types(JsonMapper mapper) implements JsonTypes {
         JavaType resolved = resolve(type);
         DeserializationConfig config = mapper.deserializationConfig();
         DeserializationContext context = mapper._deserializationContext();
-        Object found = context.findNonContextualValueDeserializer(resolved);
-        Object reader = found instanceof DelegatingDeserializer adapting ? adapting.getDelegatee() : found;
+        Object reader = context.findNonContextualValueDeserializer(resolved);
+        while (reader instanceof DelegatingDeserializer wrapper) {
+            reader = wrapper.getDelegatee();
+        }
         List<Part> properties = new ArrayList<>();
         // Both sources are needed: only the deserializer lists a builder's properties, and only the bean description
         // lists unwrapped or derived properties.

@@ -18,6 +18,7 @@ import io.reactorraft.spring.internal.json.JsonTypes;
 import io.reactorraft.spring.internal.json.JsonTypes.Part;
 import io.reactorraft.spring.internal.json.JsonTypes.Reading;
 import io.reactorraft.spring.internal.json.JsonTypes.Subtype;
+import io.reactorraft.spring.internal.json.SealedTypes;
 import java.io.IOException;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Executable;

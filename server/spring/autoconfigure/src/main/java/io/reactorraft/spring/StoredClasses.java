@@ -20,6 +20,7 @@ import java.lang.reflect.Modifier;
 import java.lang.reflect.Parameter;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -164,6 +165,14 @@ final class StoredClasses {
         return members(type).anyMatch(member -> member.isAnnotationPresent(JsonAnySetter.class));
     }
 
+    /** Whether the class writes again what its any-setter takes. */
+    static boolean keepsAnyProperty(Class<?> type) {
+        return takesAnyProperty(type)
+                && members(type)
+                        .anyMatch(member -> member.isAnnotationPresent(JsonAnyGetter.class)
+                                || (member.isAnnotationPresent(JsonAnySetter.class) && !(member instanceof Method)));
+    }
+
     /** The fields, methods, constructors and their parameters. */
     static Stream<AnnotatedElement> members(Class<?> type) {
         List<Executable> code = new ArrayList<>(List.of(type.getDeclaredConstructors()));
@@ -191,21 +200,31 @@ final class StoredClasses {
     private static Set<String> findDerived(Class<?> type) {
         Set<String> names = new HashSet<>();
         instanceFields(type).forEach(field -> names.add(field.getName()));
+        names.addAll(computedGetters(type, false).keySet());
+        names.removeIf(name -> hasField(type, name));
+        fields(type).stream().filter(field -> isComputed(type, field)).forEach(field -> names.add(field.getName()));
+        return names.stream().map(StoredJson::bare).collect(Collectors.toUnmodifiableSet());
+    }
+
+    /** The getters that are written although no field has their name, by the {@linkplain StoredJson#bare bare} name of their property. */
+    static Map<String, Method> computedGetters(Class<?> type, boolean withHelpers) {
+        Map<String, Method> byName = new HashMap<>();
         getters(type).stream()
-                .filter(getter -> !HELPERS.get(getter.getDeclaringClass()).contains(getter))
-                .forEach(getter -> names.add(propertyOf(getter)));
+                .filter(getter ->
+                        withHelpers || !HELPERS.get(getter.getDeclaringClass()).contains(getter))
+                .forEach(getter -> byName.put(StoredJson.bare(propertyOf(getter)), getter));
         for (Method method : ReflectionUtils.getAllDeclaredMethods(type)) {
             JsonProperty property = AnnotationUtils.findAnnotation(method, JsonProperty.class);
             JsonGetter getter = AnnotationUtils.findAnnotation(method, JsonGetter.class);
             String given = property != null ? property.value() : getter != null ? getter.value() : null;
             String own = GETTER.matcher(method.getName()).matches() ? propertyOf(method) : method.getName();
             if (given != null && method.getParameterCount() == 0 && !hasField(type, own)) {
-                names.add(given.isEmpty() ? own : given);
+                byName.put(StoredJson.bare(given.isEmpty() ? own : given), method);
             }
         }
-        names.removeIf(name -> hasField(type, name));
-        fields(type).stream().filter(field -> isComputed(type, field)).forEach(field -> names.add(field.getName()));
-        return names.stream().map(StoredJson::bare).collect(Collectors.toUnmodifiableSet());
+        byName.keySet().removeIf(name -> hasField(type, name));
+        byName.values().forEach(Method::trySetAccessible);
+        return byName;
     }
 
     /** Any other read-only field may have been data in an earlier release. */

@@ -25,7 +25,7 @@ final class UnknownProperties {
     static void requireDroppable(
             Object owner, String name, @Nullable Collection<Object> known, boolean mayDrop, Dialect dialect) {
         Class<?> type = built(owner instanceof Class<?> given ? given : owner.getClass());
-        if (StoredClasses.isDerived(type, name) || (!dialect.isExact() && StoredClasses.isOfHelper(type, name))) {
+        if (isComputed(type, name, dialect)) {
             return;
         }
         String otherNaming = StoredJson.otherNaming(name, known);
@@ -33,23 +33,45 @@ final class UnknownProperties {
             throw new JsonFailure(otherNaming, "", false, null);
         }
         if (!mayDrop) {
-            String cure = StoredClasses.hasField(type, name)
-                    ? "Let Jackson read it again. If it is no part of the data, annotate it with @NotStored"
-                    : "Run the release that wrote it. Or keep that name with @JsonProperty(\"" + name
-                            + "\"), convert it in a @JsonMigration, or drop it with @JsonIgnoreProperties(\"" + name
-                            + "\") on the class";
-            throw new JsonFailure(
-                    "the JSON has the property '" + name + "', which " + type.getName() + " does not read. " + cure,
-                    "",
-                    false,
-                    null);
+            throw notRead(type, name);
         }
+    }
+
+    /** Whether the class writes the property without reading it, or did so under release 0.7. */
+    static boolean isComputed(Class<?> type, String name, Dialect dialect) {
+        return StoredClasses.isDerived(type, name) || (!dialect.isExact() && StoredClasses.isOfHelper(type, name));
+    }
+
+    static JsonFailure notRead(Class<?> type, String name) {
+        String cure = StoredClasses.hasField(type, name)
+                ? "Let Jackson read it again. If it is no part of the data, annotate it with @NotStored"
+                : "Run the release that wrote it. Or keep that name with @JsonProperty(\"" + name
+                        + "\"), convert it in a @JsonMigration, or drop it with @JsonIgnoreProperties(\"" + name
+                        + "\") on the class";
+        return new JsonFailure(
+                "the JSON has the property '" + name + "', which " + type.getName() + " does not read. " + cure,
+                "",
+                false,
+                null);
     }
 
     /** The class that a builder builds, or else the class itself. */
     static Class<?> built(Class<?> type) {
         Method build = type.getEnclosingClass() == null ? null : ReflectionUtils.findMethod(type, "build");
         return build != null && build.getReturnType() == type.getEnclosingClass() ? build.getReturnType() : type;
+    }
+
+    /**
+     * What a {@code @JsonIgnoreProperties} means for stored data. Web teams use {@code ignoreUnknown}, and the annotation on a property, for
+     * the sake of requests and responses. Neither allows dropping data, except for what release 0.7 wrote and did not read.
+     */
+    static JsonIgnoreProperties.@Nullable Value ignorals(
+            JsonIgnoreProperties.@Nullable Value given, boolean isOnProperty, boolean isExact) {
+        if (given == null) {
+            return null;
+        }
+        JsonIgnoreProperties.Value strict = given.withoutIgnoreUnknown();
+        return isOnProperty && (isExact || !given.getAllowGetters()) ? strict.withAllowSetters() : strict;
     }
 
     /** Of the names in a class's {@code @JsonIgnoreProperties}, those that it has removed. The others only hide a field from the web. */

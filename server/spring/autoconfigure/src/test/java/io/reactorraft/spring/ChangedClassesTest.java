@@ -4,15 +4,22 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import com.fasterxml.jackson.annotation.JsonAlias;
+import com.fasterxml.jackson.annotation.JsonAnyGetter;
+import com.fasterxml.jackson.annotation.JsonAnySetter;
+import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonIncludeProperties;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.reactorraft.Codec;
 import io.reactorraft.spring.JsonMachineTest.Keeping;
 import java.math.BigDecimal;
 import java.nio.ByteBuffer;
 import java.time.OffsetDateTime;
 import java.time.ZonedDateTime;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -64,6 +71,144 @@ class ChangedClassesTest {
                 .isThrownBy(() -> read(json.of(Flags.class), "{'byTenant':{'a':[" + STORED + "]}}"))
                 .withMessageContainingAll(
                         "'percent'", "@JsonProperty(\"percent\")", "@JsonMigration", "@JsonIgnoreProperties");
+    }
+
+    static class Named {
+        @JsonAlias("title")
+        public String name = "";
+    }
+
+    static class Unwrapping {
+        @JsonUnwrapped
+        public Named named = new Named();
+    }
+
+    static class Discarding extends Named {
+        @JsonAnySetter
+        void ignore(String property, Object value) {}
+    }
+
+    record KeptGetter(String name, int rollout) {
+        @JsonProperty
+        public int getPercent() {
+            return rollout;
+        }
+    }
+
+    static class KeptGetterOfDefault extends Named {
+        public int rollout = 100;
+
+        public int getPercent() {
+            return rollout;
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource(BOTH)
+    void aPropertyThatJacksonDoesNotReportIsRefused(JsonCodecs json) {
+        for (Class<?> type : List.of(Unwrapping.class, Discarding.class, KeptGetter.class, KeptGetterOfDefault.class)) {
+            for (String mark : List.of("", " \n")) {
+                assertThatIllegalArgumentException()
+                        .as(type.getSimpleName())
+                        .isThrownBy(() -> read(json.of(type), STORED + mark))
+                        .withMessageContainingAll("'percent'", type.getName());
+            }
+        }
+    }
+
+    static class Keeper extends Named {
+        @JsonAnySetter
+        @JsonAnyGetter
+        public Map<String, Object> others = new LinkedHashMap<>();
+    }
+
+    @JsonIgnoreProperties("fax")
+    static class Address {
+        @JsonAlias("town")
+        public String city = "";
+
+        public String getLabel() {
+            return "in " + city;
+        }
+    }
+
+    @JsonIgnoreProperties("percent")
+    static class Customer extends Unwrapping {
+        @JsonUnwrapped(prefix = "home_")
+        public Address home = new Address();
+    }
+
+    @ParameterizedTest
+    @MethodSource(BOTH)
+    void unwrappedPartsAndAnySettersReadWhatBelongsToThem(JsonCodecs json) {
+        Codec<Customer> codec = json.of(Customer.class);
+        Customer customer =
+                read(codec, "{'name':'Ann','percent':25,'home_city':'Graz','home_fax':'1','home_label':'in Graz'}");
+
+        assertThat(codec.encode(customer)).isEqualTo(bytes("{'home_city':'Graz','name':'Ann'}"));
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> read(codec, "{'city':'Graz'}"))
+                .withMessageContaining("'city'");
+        assertThat(read(json.of(Keeper.class), STORED).others).isEqualTo(Map.of("percent", 25));
+    }
+
+    /** It depends on the version of Jackson whether a part with a prefix has aliases. */
+    @ParameterizedTest
+    @MethodSource(BOTH)
+    void anAliasInAnUnwrappedPartIsReadOrRefused(JsonCodecs json) {
+        assertThat(read(json.of(Customer.class), "{'title':'Ann'}").named.name).isEqualTo("Ann");
+        for (String name : List.of("home_town", "town")) {
+            try {
+                assertThat(read(json.of(Customer.class), "{'" + name + "':'Graz'}").home.city)
+                        .isEqualTo("Graz");
+            } catch (IllegalArgumentException refusal) {
+                assertThat(refusal).hasMessageContaining(name);
+            }
+        }
+    }
+
+    record Order(int count, long cents, String note) {
+        @JsonProperty
+        public long getTotal() {
+            return count * cents;
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource(BOTH)
+    void aComputedPropertyMayChangeWhileAnotherIsAdded(JsonCodecs json) {
+        for (String total : List.of("6", "7")) {
+            assertThat(read(json.of(Order.class), "{'count':2,'cents':3,'total':" + total + "} \n"))
+                    .isEqualTo(new Order(2, 3, null));
+        }
+    }
+
+    record HidingBelow(
+            @JsonIgnoreProperties("percent") Narrowed ignoring,
+            @JsonIncludeProperties("name") List<Narrowed> including,
+            @JsonIgnoreProperties("percent") Named without) {}
+
+    @ParameterizedTest
+    @MethodSource(BOTH)
+    void anAnnotationOnAPropertyDropsNothingBelowIt(JsonCodecs json) {
+        Codec<HidingBelow> codec = json.of(HidingBelow.class);
+        Narrowed flag = new Narrowed("beta", 25);
+
+        assertThat(read(codec, "{'ignoring':" + STORED + ",'including':[" + STORED + "]}"))
+                .isEqualTo(new HidingBelow(flag, List.of(flag), null));
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> read(codec, "{'without':" + STORED + "}"))
+                .withMessageContaining("'percent'");
+    }
+
+    @JsonFormat(shape = JsonFormat.Shape.ARRAY)
+    record Point(int x, int y) {}
+
+    @ParameterizedTest
+    @MethodSource(BOTH)
+    void anObjectInTheShapeOfAnArrayKeepsItsLastElement(JsonCodecs json) {
+        assertThat(read(json.of(Point.class), "[1,2]")).isEqualTo(new Point(1, 2));
+        assertThatIllegalArgumentException().isThrownBy(() -> read(json.of(Point.class), "[1,2,3]"));
     }
 
     /** It depends on the version of Jackson whether a constructor takes an ignored component. */

@@ -1,5 +1,6 @@
 package io.reactorraft.spring.internal.json;
 
+import java.lang.reflect.Array;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.EnumSet;
@@ -7,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -51,6 +53,21 @@ public final class Containers {
         return declared == Map.class && ofEnum
                 ? new Conversion(LinkedHashMap.class, map -> asEnumMap((Map<?, ?>) map, key))
                 : null;
+    }
+
+    /** Null unless the elements need the check of {@link Narrowing}, which Jackson's readers of primitive arrays pass by. */
+    public static @Nullable Conversion ofArray(Class<?> element) {
+        if (element != float.class && element != double.class) {
+            return null;
+        }
+        return new Conversion(ArrayList.class, read -> {
+            List<?> numbers = (List<?>) read;
+            Object array = Array.newInstance(element, numbers.size());
+            for (int i = 0; i < numbers.size(); i++) {
+                Array.set(array, i, Objects.requireNonNullElse(numbers.get(i), 0));
+            }
+            return array;
+        });
     }
 
     /** An {@code EnumSet} can do all that another set in its order can, but {@code EnumSet.copyOf} fails for another empty set. */

@@ -1,9 +1,8 @@
-package io.reactorraft.spring;
+package io.reactorraft.spring.internal.json;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.JsonTypeName;
-import io.reactorraft.spring.internal.json.JsonTypes;
 import java.lang.reflect.Modifier;
 import java.util.HashMap;
 import java.util.Map;
@@ -11,13 +10,13 @@ import java.util.stream.Stream;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 
 /** Says which sealed types get a type id without an annotation, and what the ids are. Both versions of Jackson share it. */
-final class SealedTypes {
-    static final String PROPERTY = "@type";
+public final class SealedTypes {
+    public static final String PROPERTY = "@type";
 
     private SealedTypes() {}
 
     /** Whether the type is sealed and needs an automatic type id. JDK types and types whose annotations define their decoding do not. */
-    static boolean needsId(Class<?> type) {
+    public static boolean needsId(Class<?> type) {
         return type.isSealed()
                 && Modifier.isAbstract(type.getModifiers())
                 && !type.isEnum()
@@ -33,7 +32,7 @@ final class SealedTypes {
      *
      * @throws IllegalArgumentException if two have the same id, since one would be read as the other
      */
-    static Map<String, Class<?>> byId(Class<?> sealed) {
+    public static Map<String, Class<?>> byId(Class<?> sealed) {
         Map<String, Class<?>> classes = new HashMap<>();
         concrete(sealed).distinct().forEach(type -> {
             JsonTypeName given = type.getAnnotation(JsonTypeName.class);

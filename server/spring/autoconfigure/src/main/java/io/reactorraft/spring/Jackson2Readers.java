@@ -1,0 +1,272 @@
+package io.reactorraft.spring;
+
+import com.fasterxml.jackson.annotation.JsonFormat;
+import com.fasterxml.jackson.annotation.JsonIdentityInfo;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.databind.BeanDescription;
+import com.fasterxml.jackson.databind.BeanProperty;
+import com.fasterxml.jackson.databind.DeserializationConfig;
+import com.fasterxml.jackson.databind.DeserializationContext;
+import com.fasterxml.jackson.databind.JavaType;
+import com.fasterxml.jackson.databind.JsonDeserializer;
+import com.fasterxml.jackson.databind.JsonMappingException;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.deser.BeanDeserializerBase;
+import com.fasterxml.jackson.databind.deser.BeanDeserializerModifier;
+import com.fasterxml.jackson.databind.deser.std.DelegatingDeserializer;
+import com.fasterxml.jackson.databind.type.CollectionType;
+import com.fasterxml.jackson.databind.type.MapType;
+import com.fasterxml.jackson.databind.util.NameTransformer;
+import com.fasterxml.jackson.databind.util.TokenBuffer;
+import io.reactorraft.spring.internal.json.Dialect;
+import io.reactorraft.spring.internal.json.JsonBinding;
+import io.reactorraft.spring.internal.json.JsonTypes;
+import io.reactorraft.spring.internal.json.Narrowing;
+import io.reactorraft.spring.internal.json.StoredJson;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.function.ToIntFunction;
+import org.jspecify.annotations.Nullable;
+import org.springframework.core.annotation.AnnotatedElementUtils;
+
+/** Wraps the deserializers of Jackson 2, for {@link JsonMigration}, {@link UnreportedProperties} and {@link Narrowing}. */
+@SuppressWarnings("serial") // a mapper of the codecs is never serialized
+final class Jackson2Readers extends BeanDeserializerModifier {
+    private final Dialect dialect;
+    private final JsonTypes types;
+    private final Supplier<ObjectMapper> trees;
+
+    Jackson2Readers(Dialect dialect, JsonTypes types, Supplier<ObjectMapper> trees) {
+        this.dialect = dialect;
+        this.types = types;
+        this.trees = trees;
+    }
+
+    @Override
+    public JsonDeserializer<?> modifyDeserializer(
+            DeserializationConfig config, BeanDescription bean, JsonDeserializer<?> given) {
+        Class<?> type = bean.getBeanClass();
+        if (Narrowing.concerns(type) && JsonTypes.isOfPlatform(given.getClass())) {
+            // Release 0.7 read every offset as UTC.
+            return type == Instant.class && !dialect.isExact() ? given : new OfLeaves(given, type);
+        }
+        JsonDeserializer<?> reader = given;
+        UnreportedProperties unreported = null;
+        Class<?> built = UnknownProperties.built(type);
+        if (given instanceof BeanDeserializerBase beans && !Throwable.class.isAssignableFrom(type)) {
+            unreported = UnreportedProperties.of(
+                    built == type ? bean.getType() : built, beans.getKnownPropertyNames(), types, dialect);
+            if (!StoredClasses.takesAnyProperty(type)) {
+                // Jackson passes over the properties that are hidden from the web, unless it forgets them here.
+                var ignorals = config.getDefaultPropertyIgnorals(type, bean.getClassInfo());
+                reader = beans.withByNameInclusion(UnknownProperties.removed(type, ignorals), null);
+            }
+            if (types.annotation(built, JsonFormat.class) instanceof JsonFormat format
+                    && format.shape() == JsonFormat.Shape.ARRAY) {
+                int places = beans.getPropertyCount()
+                        + StoredClasses.computedGetters(built, !dialect.isExact())
+                                .size();
+                reader = new Counting(reader, value -> places);
+            }
+        }
+        Consumer<Map<String, Object>> migration = StoredClasses.migration(built);
+        Object singleton = dialect.isExact() ? StoredClasses.singleton(type) : null;
+        return migration == null && singleton == null && unreported == null
+                ? reader
+                : new OfObjects(reader, migration, singleton, unreported);
+    }
+
+    @Override
+    public JsonDeserializer<?> modifyCollectionDeserializer(
+            DeserializationConfig config, CollectionType type, BeanDescription bean, JsonDeserializer<?> given) {
+        return type.isTypeOrSubTypeOf(Set.class) ? counting(type, given) : given;
+    }
+
+    @Override
+    public JsonDeserializer<?> modifyMapDeserializer(
+            DeserializationConfig config, MapType type, BeanDescription bean, JsonDeserializer<?> given) {
+        return type.getKeyType().hasRawClass(String.class) ? given : counting(type, given);
+    }
+
+    /** Jackson adds an element that is stored as an object id only once it has met the object. */
+    private static JsonDeserializer<?> counting(JavaType type, JsonDeserializer<?> given) {
+        return AnnotatedElementUtils.hasAnnotation(type.getContentType().getRawClass(), JsonIdentityInfo.class)
+                ? given
+                : new Counting(given, Narrowing::size);
+    }
+
+    /** Whether the reader must not drop data. */
+    static boolean isRefusing(DeserializationContext context) {
+        return context.getAttribute(JsonBinding.Surplus.class) != null;
+    }
+
+    /** Passes over a value, and returns its text as {@link UnreportedProperties#requireRead} takes it. */
+    static String skip(JsonParser json) throws IOException {
+        JsonToken first = json.currentToken();
+        if (!first.isStructStart()) {
+            String text = json.getText();
+            return StoredJson.isEmpty(text, first == JsonToken.VALUE_STRING) ? "" : text;
+        }
+        String text = "";
+        for (; !json.nextToken().isStructEnd(); json.skipChildren()) {
+            text = UnreportedProperties.STRUCTURE;
+        }
+        return text;
+    }
+
+    private static final class OfLeaves extends DelegatingDeserializer {
+        private final Class<?> type;
+
+        OfLeaves(JsonDeserializer<?> reader, Class<?> type) {
+            super(reader);
+            this.type = type;
+        }
+
+        @Override
+        protected JsonDeserializer<?> newDelegatingInstance(JsonDeserializer<?> reader) {
+            return new OfLeaves(reader, type);
+        }
+
+        /** A pattern reads only texts of its own form, and may give an {@code Instant} an offset. */
+        @Override
+        public JsonDeserializer<?> createContextual(DeserializationContext context, BeanProperty property)
+                throws JsonMappingException {
+            return findFormatOverrides(context, property, type).hasPattern()
+                    ? context.handleSecondaryContextualization(_delegatee, property, context.constructType(type))
+                    : super.createContextual(context, property);
+        }
+
+        @Override
+        public Object deserialize(JsonParser json, DeserializationContext context) throws IOException {
+            JsonToken token = json.currentToken();
+            if (token == null || !(token.isNumeric() || token == JsonToken.VALUE_STRING) || !isRefusing(context)) {
+                return super.deserialize(json, context);
+            }
+            String text = json.getText();
+            Object value = super.deserialize(json, context);
+            Narrowing.requireWhole(text, token.isNumeric(), type, value);
+            return value;
+        }
+    }
+
+    /** Refuses an array or an object that has more elements than the value has places. */
+    private static final class Counting extends DelegatingDeserializer {
+        private final ToIntFunction<Object> places;
+
+        Counting(JsonDeserializer<?> reader, ToIntFunction<Object> places) {
+            super(reader);
+            this.places = places;
+        }
+
+        @Override
+        protected JsonDeserializer<?> newDelegatingInstance(JsonDeserializer<?> reader) {
+            return new Counting(reader, places);
+        }
+
+        @Override
+        public Object deserialize(JsonParser json, DeserializationContext context) throws IOException {
+            boolean isCounted =
+                    (json.isExpectedStartArrayToken() || json.isExpectedStartObjectToken()) && isRefusing(context);
+            var stored = json.getParsingContext();
+            Object container = super.deserialize(json, context);
+            if (isCounted && container != null) {
+                Narrowing.requireAll(stored.getEntryCount(), places.applyAsInt(container));
+            }
+            return container;
+        }
+    }
+
+    private final class OfObjects extends DelegatingDeserializer {
+        private final @Nullable Consumer<Map<String, Object>> migration;
+        private final @Nullable Object singleton;
+        private final @Nullable UnreportedProperties unreported;
+
+        OfObjects(
+                JsonDeserializer<?> reader,
+                @Nullable Consumer<Map<String, Object>> migration,
+                @Nullable Object singleton,
+                @Nullable UnreportedProperties unreported) {
+            super(reader);
+            this.migration = migration;
+            this.singleton = singleton;
+            this.unreported = unreported;
+        }
+
+        @Override
+        protected JsonDeserializer<?> newDelegatingInstance(JsonDeserializer<?> reader) {
+            return new OfObjects(reader, migration, singleton, unreported);
+        }
+
+        /** The properties of an unwrapped part are checked with those of its owner. */
+        @Override
+        @SuppressWarnings("unchecked") // Jackson hides the type of what it delegates to
+        public JsonDeserializer<Object> unwrappingDeserializer(NameTransformer names) {
+            return (JsonDeserializer<Object>) _delegatee.unwrappingDeserializer(names);
+        }
+
+        @Override
+        public Object deserialize(JsonParser json, DeserializationContext context) throws IOException {
+            boolean hasProperties = !json.currentToken().isScalarValue() && !json.isExpectedStartArrayToken();
+            Object value;
+            if (hasProperties && migration != null) {
+                try (JsonParser migrated = migrate(json, migration)) {
+                    value = checked(migrated, context);
+                }
+            } else {
+                value = hasProperties ? checked(json, context) : super.deserialize(json, context);
+            }
+            return singleton == null ? value : singleton;
+        }
+
+        private JsonParser migrate(JsonParser json, Consumer<Map<String, Object>> change) throws IOException {
+            Map<String, Object> properties = new LinkedHashMap<>();
+            for (JsonToken token = firstName(json); token == JsonToken.FIELD_NAME; token = json.nextToken()) {
+                String name = json.currentName();
+                json.nextToken();
+                properties.put(name, trees.get().readValue(json, Object.class));
+            }
+            change.accept(properties);
+            JsonParser migrated = trees.get().createParser(trees.get().writeValueAsBytes(properties));
+            migrated.setCodec(json.getCodec());
+            migrated.nextToken();
+            return migrated;
+        }
+
+        private Object checked(JsonParser json, DeserializationContext context) throws IOException {
+            if (unreported == null || !isRefusing(context)) {
+                return super.deserialize(json, context);
+            }
+            TokenBuffer tokens = context.bufferForInputBuffering(json);
+            tokens.writeStartObject();
+            for (JsonToken token = firstName(json); token == JsonToken.FIELD_NAME; token = json.nextToken()) {
+                tokens.copyCurrentStructure(json);
+            }
+            tokens.writeEndObject();
+            Map<String, String> stored = new LinkedHashMap<>();
+            try (JsonParser names = tokens.asParser(json);
+                    JsonParser again = tokens.asParser(json)) {
+                names.nextToken();
+                while (names.nextToken() == JsonToken.FIELD_NAME) {
+                    String name = names.currentName();
+                    names.nextToken();
+                    stored.put(name, skip(names));
+                }
+                again.nextToken();
+                Object value = super.deserialize(again, context);
+                unreported.requireRead(stored, value);
+                return value;
+            }
+        }
+
+        /** After a type id, the parser is already within the object. */
+        private static JsonToken firstName(JsonParser json) throws IOException {
+            return json.isExpectedStartObjectToken() ? json.nextToken() : json.currentToken();
+        }
+    }
+}

@@ -1,0 +1,272 @@
+package io.reactorraft.spring;
+
+import com.fasterxml.jackson.annotation.JsonFormat;
+import com.fasterxml.jackson.annotation.JsonIdentityInfo;
+import io.reactorraft.spring.internal.json.Dialect;
+import io.reactorraft.spring.internal.json.JsonBinding;
+import io.reactorraft.spring.internal.json.JsonTypes;
+import io.reactorraft.spring.internal.json.Narrowing;
+import io.reactorraft.spring.internal.json.StoredJson;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.function.ToIntFunction;
+import org.jspecify.annotations.Nullable;
+import org.springframework.core.annotation.AnnotatedElementUtils;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.databind.BeanDescription;
+import tools.jackson.databind.BeanProperty;
+import tools.jackson.databind.DeserializationConfig;
+import tools.jackson.databind.DeserializationContext;
+import tools.jackson.databind.JavaType;
+import tools.jackson.databind.ValueDeserializer;
+import tools.jackson.databind.deser.ValueDeserializerModifier;
+import tools.jackson.databind.deser.bean.BeanDeserializerBase;
+import tools.jackson.databind.deser.std.DelegatingDeserializer;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.type.CollectionType;
+import tools.jackson.databind.type.MapType;
+import tools.jackson.databind.util.NameTransformer;
+import tools.jackson.databind.util.TokenBuffer;
+
+/** Wraps the deserializers of Jackson 3, for {@link JsonMigration}, {@link UnreportedProperties} and {@link Narrowing}. */
+@SuppressWarnings("serial") // a mapper of the codecs is never serialized
+final class Jackson3Readers extends ValueDeserializerModifier {
+    private final Dialect dialect;
+    private final JsonTypes types;
+    private final Supplier<JsonMapper> trees;
+
+    Jackson3Readers(Dialect dialect, JsonTypes types, Supplier<JsonMapper> trees) {
+        this.dialect = dialect;
+        this.types = types;
+        this.trees = trees;
+    }
+
+    @Override
+    public ValueDeserializer<?> modifyDeserializer(
+            DeserializationConfig config, BeanDescription.Supplier bean, ValueDeserializer<?> given) {
+        Class<?> type = bean.getBeanClass();
+        if (Narrowing.concerns(type) && JsonTypes.isOfPlatform(given.getClass())) {
+            // Release 0.7 read every offset as UTC.
+            return type == Instant.class && !dialect.isExact() ? given : new OfLeaves(given, type);
+        }
+        ValueDeserializer<?> reader = given;
+        UnreportedProperties unreported = null;
+        Class<?> built = UnknownProperties.built(type);
+        if (given instanceof BeanDeserializerBase beans && !Throwable.class.isAssignableFrom(type)) {
+            unreported = UnreportedProperties.of(
+                    built == type ? bean.getType() : built, beans.getKnownPropertyNames(), types, dialect);
+            if (!StoredClasses.takesAnyProperty(type)) {
+                // Jackson passes over the properties that are hidden from the web, unless it forgets them here.
+                var ignorals = config.getDefaultPropertyIgnorals(type, bean.getClassInfo());
+                reader = beans.withByNameInclusion(UnknownProperties.removed(type, ignorals), null);
+            }
+            if (types.annotation(built, JsonFormat.class) instanceof JsonFormat format
+                    && format.shape() == JsonFormat.Shape.ARRAY) {
+                int places = beans.getPropertyCount()
+                        + StoredClasses.computedGetters(built, !dialect.isExact())
+                                .size();
+                reader = new Counting(reader, value -> places);
+            }
+        }
+        Consumer<Map<String, Object>> migration = StoredClasses.migration(built);
+        Object singleton = dialect.isExact() ? StoredClasses.singleton(type) : null;
+        return migration == null && singleton == null && unreported == null
+                ? reader
+                : new OfObjects(reader, migration, singleton, unreported);
+    }
+
+    @Override
+    public ValueDeserializer<?> modifyCollectionDeserializer(
+            DeserializationConfig config,
+            CollectionType type,
+            BeanDescription.Supplier bean,
+            ValueDeserializer<?> given) {
+        return type.isTypeOrSubTypeOf(Set.class) ? counting(type, given) : given;
+    }
+
+    @Override
+    public ValueDeserializer<?> modifyMapDeserializer(
+            DeserializationConfig config, MapType type, BeanDescription.Supplier bean, ValueDeserializer<?> given) {
+        return type.getKeyType().hasRawClass(String.class) ? given : counting(type, given);
+    }
+
+    /** Jackson adds an element that is stored as an object id only once it has met the object. */
+    private static ValueDeserializer<?> counting(JavaType type, ValueDeserializer<?> given) {
+        return AnnotatedElementUtils.hasAnnotation(type.getContentType().getRawClass(), JsonIdentityInfo.class)
+                ? given
+                : new Counting(given, Narrowing::size);
+    }
+
+    /** Whether the reader must not drop data. */
+    static boolean isRefusing(DeserializationContext context) {
+        return context.getAttribute(JsonBinding.Surplus.class) != null;
+    }
+
+    /** Passes over a value, and returns its text as {@link UnreportedProperties#requireRead} takes it. */
+    static String skip(JsonParser json) {
+        JsonToken first = json.currentToken();
+        if (!first.isStructStart()) {
+            String text = json.getString();
+            return StoredJson.isEmpty(text, first == JsonToken.VALUE_STRING) ? "" : text;
+        }
+        String text = "";
+        for (; !json.nextToken().isStructEnd(); json.skipChildren()) {
+            text = UnreportedProperties.STRUCTURE;
+        }
+        return text;
+    }
+
+    private static final class OfLeaves extends DelegatingDeserializer {
+        private final Class<?> type;
+
+        OfLeaves(ValueDeserializer<?> reader, Class<?> type) {
+            super(reader);
+            this.type = type;
+        }
+
+        @Override
+        protected ValueDeserializer<?> newDelegatingInstance(ValueDeserializer<?> reader) {
+            return new OfLeaves(reader, type);
+        }
+
+        /** A pattern reads only texts of its own form, and may give an {@code Instant} an offset. */
+        @Override
+        public ValueDeserializer<?> createContextual(DeserializationContext context, BeanProperty property) {
+            return findFormatOverrides(context, property, type).hasPattern()
+                    ? context.handleSecondaryContextualization(_delegatee, property, context.constructType(type))
+                    : super.createContextual(context, property);
+        }
+
+        @Override
+        public Object deserialize(JsonParser json, DeserializationContext context) {
+            JsonToken token = json.currentToken();
+            if (token == null || !(token.isNumeric() || token == JsonToken.VALUE_STRING) || !isRefusing(context)) {
+                return super.deserialize(json, context);
+            }
+            String text = json.getString();
+            Object value = super.deserialize(json, context);
+            Narrowing.requireWhole(text, token.isNumeric(), type, value);
+            return value;
+        }
+    }
+
+    /** Refuses an array or an object that has more elements than the value has places. */
+    private static final class Counting extends DelegatingDeserializer {
+        private final ToIntFunction<Object> places;
+
+        Counting(ValueDeserializer<?> reader, ToIntFunction<Object> places) {
+            super(reader);
+            this.places = places;
+        }
+
+        @Override
+        protected ValueDeserializer<?> newDelegatingInstance(ValueDeserializer<?> reader) {
+            return new Counting(reader, places);
+        }
+
+        @Override
+        public Object deserialize(JsonParser json, DeserializationContext context) {
+            boolean isCounted =
+                    (json.isExpectedStartArrayToken() || json.isExpectedStartObjectToken()) && isRefusing(context);
+            var stored = json.streamReadContext();
+            Object container = super.deserialize(json, context);
+            if (isCounted && container != null) {
+                Narrowing.requireAll(stored.getEntryCount(), places.applyAsInt(container));
+            }
+            return container;
+        }
+    }
+
+    private final class OfObjects extends DelegatingDeserializer {
+        private final @Nullable Consumer<Map<String, Object>> migration;
+        private final @Nullable Object singleton;
+        private final @Nullable UnreportedProperties unreported;
+
+        OfObjects(
+                ValueDeserializer<?> reader,
+                @Nullable Consumer<Map<String, Object>> migration,
+                @Nullable Object singleton,
+                @Nullable UnreportedProperties unreported) {
+            super(reader);
+            this.migration = migration;
+            this.singleton = singleton;
+            this.unreported = unreported;
+        }
+
+        @Override
+        protected ValueDeserializer<?> newDelegatingInstance(ValueDeserializer<?> reader) {
+            return new OfObjects(reader, migration, singleton, unreported);
+        }
+
+        /** The properties of an unwrapped part are checked with those of its owner. */
+        @Override
+        @SuppressWarnings("unchecked") // Jackson hides the type of what it delegates to
+        public ValueDeserializer<Object> unwrappingDeserializer(DeserializationContext context, NameTransformer names) {
+            return (ValueDeserializer<Object>) _delegatee.unwrappingDeserializer(context, names);
+        }
+
+        @Override
+        public Object deserialize(JsonParser json, DeserializationContext context) {
+            boolean hasProperties = !json.currentToken().isScalarValue() && !json.isExpectedStartArrayToken();
+            Object value;
+            if (hasProperties && migration != null) {
+                try (JsonParser migrated = migrate(json, context, migration)) {
+                    value = checked(migrated, context);
+                }
+            } else {
+                value = hasProperties ? checked(json, context) : super.deserialize(json, context);
+            }
+            return singleton == null ? value : singleton;
+        }
+
+        private JsonParser migrate(
+                JsonParser json, DeserializationContext context, Consumer<Map<String, Object>> change) {
+            Map<String, Object> properties = new LinkedHashMap<>();
+            for (JsonToken token = firstName(json); token == JsonToken.PROPERTY_NAME; token = json.nextToken()) {
+                String name = json.currentName();
+                json.nextToken();
+                properties.put(name, trees.get().readValue(json, Object.class));
+            }
+            change.accept(properties);
+            JsonParser migrated = context.createParser(trees.get().writeValueAsBytes(properties));
+            migrated.nextToken();
+            return migrated;
+        }
+
+        private Object checked(JsonParser json, DeserializationContext context) {
+            if (unreported == null || !isRefusing(context)) {
+                return super.deserialize(json, context);
+            }
+            TokenBuffer tokens = context.bufferForInputBuffering(json);
+            tokens.writeStartObject();
+            for (JsonToken token = firstName(json); token == JsonToken.PROPERTY_NAME; token = json.nextToken()) {
+                tokens.copyCurrentStructure(json);
+            }
+            tokens.writeEndObject();
+            Map<String, String> stored = new LinkedHashMap<>();
+            try (JsonParser names = tokens.asParser(context, json);
+                    JsonParser again = tokens.asParser(context, json)) {
+                names.nextToken();
+                while (names.nextToken() == JsonToken.PROPERTY_NAME) {
+                    String name = names.currentName();
+                    names.nextToken();
+                    stored.put(name, skip(names));
+                }
+                again.nextToken();
+                Object value = super.deserialize(again, context);
+                unreported.requireRead(stored, value);
+                return value;
+            }
+        }
+
+        /** After a type id, the parser is already within the object. */
+        private static JsonToken firstName(JsonParser json) {
+            return json.isExpectedStartObjectToken() ? json.nextToken() : json.currentToken();
+        }
+    }
+}

@@ -1,0 +1,209 @@
+package io.reactorraft.spring;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+import com.fasterxml.jackson.annotation.JsonFormat;
+import io.reactorraft.Codec;
+import io.reactorraft.spring.JsonMachineTest.Keeping;
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.nio.ByteBuffer;
+import java.time.DayOfWeek;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.YearMonth;
+import java.time.ZonedDateTime;
+import java.util.ArrayList;
+import java.util.Date;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.pcollections.PSet;
+import org.springframework.core.ParameterizedTypeReference;
+import org.springframework.core.ResolvableType;
+
+/** A property whose type was changed is read whole, or refused. */
+class NarrowedTypesTest {
+    private static final String BOTH = "io.reactorraft.spring.JsonCodecsTest#both";
+    private static final ZonedDateTime TIME = ZonedDateTime.parse("2027-06-01T19:30:15.123456789+02:00[Europe/Berlin]");
+
+    record Box<T>(T value) {}
+
+    /** Each value uses all that its class can hold. */
+    private static final List<Object> SAMPLES = List.of(
+            true,
+            (byte) -7,
+            (short) 200,
+            16_777_217,
+            (1L << 53) + 1,
+            BigInteger.TEN.pow(400),
+            0.1f,
+            0.123456789012,
+            1e300,
+            1e-300,
+            new BigDecimal("0.1234567890123456789012345"),
+            TIME,
+            TIME.toOffsetDateTime(),
+            TIME.toInstant(),
+            TIME.toLocalDateTime(),
+            TIME.toLocalDate(),
+            TIME.toLocalTime(),
+            TIME.toOffsetDateTime().toOffsetTime(),
+            YearMonth.from(TIME),
+            Date.from(TIME.toInstant()));
+
+    /** A type that reads the JSON of another must give that value back, or its own JSON must be refused in turn. */
+    @ParameterizedTest
+    @MethodSource(BOTH)
+    void noChangeBetweenNumbersOrBetweenTimesLosesData(JsonCodecs json) {
+        List<String> losses = new ArrayList<>();
+        int read = 0;
+        for (Object before : SAMPLES) {
+            for (Object other : SAMPLES) {
+                Object after = convert(json, before, other.getClass());
+                if (after != null && isNumber(before) == isNumber(other)) {
+                    read++;
+                    Object back = convert(json, after, before.getClass());
+                    if (back != null && !before.equals(back)) {
+                        losses.add(before + " as " + other.getClass().getSimpleName() + " is " + after);
+                    }
+                }
+            }
+        }
+        assertThat(losses).isEmpty();
+        assertThat(read).isGreaterThan(2 * SAMPLES.size());
+    }
+
+    private static boolean isNumber(Object value) {
+        return value instanceof Number || value instanceof Boolean;
+    }
+
+    /** Null if it is refused. */
+    private static @Nullable Object convert(JsonCodecs json, Object value, Class<?> type) {
+        ByteBuffer stored = boxes(json, value.getClass()).encodeCommand(new Box<>(value));
+        try {
+            return boxes(json, type).decode(stored).value();
+        } catch (IllegalArgumentException refused) {
+            return null;
+        }
+    }
+
+    private static Codec<Box<Object>> boxes(JsonCodecs json, Class<?> type) {
+        return json.strict(ParameterizedTypeReference.forType(
+                ResolvableType.forClassWithGenerics(Box.class, type).getType()));
+    }
+
+    sealed interface Shape {}
+
+    record Narrow(
+            float ratio,
+            float[] weights,
+            List<Float> history,
+            LocalDate day,
+            Set<String> tags,
+            TreeSet<Long> ids,
+            PSet<String> roles,
+            EnumSet<DayOfWeek> days,
+            Map<Long, String> names)
+            implements Shape {}
+
+    @ParameterizedTest
+    @MethodSource(BOTH)
+    void whatDoesNotFitIsRefusedWithItsPath(JsonCodecs json) {
+        Codec<Shape> codec = new Keeping<Shape>(
+                new Narrow(0, null, null, null, null, null, null, null, null), json) {}.commandCodec();
+        for (String property : List.of(
+                "'ratio':0.123456789012",
+                "'ratio':16777217",
+                "'weights':[1.5,0.123456789012]",
+                "'history':[1e300]",
+                "'day':'2027-06-01T19:30:00'",
+                "'tags':['a','b','a']",
+                "'ids':[1,1]",
+                "'roles':['a','a']",
+                "'days':['MONDAY','MONDAY']",
+                "'names':{'1':'a','01':'b'}")) {
+            // Jackson buffers what comes before the type id.
+            for (String stored :
+                    List.of("{'@type':'Narrow',%s}", "{'@type':'Narrow',%s} \n", "{%s,'@type':'Narrow'} \n")) {
+                assertThatIllegalArgumentException()
+                        .as(stored, property)
+                        .isThrownBy(() -> codec.decode(bytes(stored.formatted(property))))
+                        .withMessageContainingAll(property.split("'", -1)[1], "@JsonMigration");
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource(BOTH)
+    void whatFitsIsRead(JsonCodecs json) {
+        Narrow read = json.of(Narrow.class)
+                .decode(bytes("{'ratio':0.10000000149011612,'weights':[2,12.50,'NaN'],'day':'2027-06-01T00:00:00',"
+                        + "'tags':['b','a'],'names':{'1':'a','2':'b'}} \n"));
+
+        assertThat(read.ratio()).isEqualTo(0.1f);
+        assertThat(read.weights()).containsExactly(2, 12.5f, Float.NaN);
+        assertThat(read.day()).isEqualTo("2027-06-01");
+        assertThat(read.tags()).containsExactly("b", "a");
+        assertThat(read.names()).hasSize(2);
+    }
+
+    record Measured(float[] floats, double[] doubles) {}
+
+    @ParameterizedTest
+    @MethodSource(BOTH)
+    void everyBinaryNumberIsReadAsWritten(JsonCodecs json) {
+        Random random = new Random(1);
+        Measured all = new Measured(new float[20_000], new double[20_000]);
+        for (int i = 0; i < all.floats().length; i++) {
+            all.floats()[i] = Float.intBitsToFloat(random.nextInt());
+            all.doubles()[i] = Double.longBitsToDouble(random.nextLong());
+        }
+        all.doubles()[0] = -0.0;
+        Codec<Measured> codec = json.of(Measured.class);
+        Measured copy = codec.decode(codec.encode(all));
+
+        assertThat(copy.floats()).isEqualTo(all.floats());
+        assertThat(copy.doubles()).isEqualTo(all.doubles());
+    }
+
+    /** JDK 17 prints the first, and JDK 19 the second. */
+    @ParameterizedTest
+    @MethodSource(BOTH)
+    void theDigitsOfAnotherJdkAreRead(JsonCodecs json) {
+        assertThat(json.of(double[].class).decode(bytes("[1.9999999999999998E23,2.0E23]")))
+                .containsExactly(2e23, 2e23);
+    }
+
+    record Zoned(
+            @JsonFormat(pattern = "yyyy-MM-dd'T'HH:mm:ss.SSSSSSSSSXXX", timezone = "Europe/Berlin")
+            Instant at) {}
+
+    @ParameterizedTest
+    @MethodSource(BOTH)
+    void anInstantMayHaveTheOffsetOfItsPattern(JsonCodecs json) {
+        assertThat(json.of(Zoned.class).decode(bytes("{'at':'2027-06-01T19:30:15.123456789+02:00'} \n")))
+                .isEqualTo(new Zoned(TIME.toInstant()));
+    }
+
+    @ParameterizedTest
+    @MethodSource(BOTH)
+    void theResultOfANewerReleaseIsCutToFit(JsonCodecs json) {
+        assertThat(json.of(Narrow.class)
+                        .decodeResult(bytes("{'tags':['a','a']}"))
+                        .tags())
+                .containsExactly("a");
+    }
+
+    private static ByteBuffer bytes(String json) {
+        return UTF_8.encode(json.replace('\'', '"'));
+    }
+}
