@@ -5,7 +5,9 @@ import io.reactorraft.internal.apply.PendingProposal;
 import io.reactorraft.internal.apply.ProposalBudget;
 import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.threads.SerialQueue;
+import io.reactorraft.internal.threads.TaskWatchdog;
 import io.reactorraft.spi.Metric;
+import io.reactorraft.spi.internal.EventLoops;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
@@ -15,7 +17,6 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.MonoSink;
-import reactor.core.scheduler.Schedulers;
 
 /**
  * Takes the application's codec and the dry run off event loops. A caller on another thread does that work itself, which saves waking a
@@ -24,41 +25,31 @@ import reactor.core.scheduler.Schedulers;
  * <p><b>Threads.</b> Any. The work runs in order, on a thread that may block.
  */
 final class CommandQueue {
-    /** Only reactor-netty marks its threads for Reactor. The class is known by its name, since Netty may be absent or shaded. */
-    private static final ClassValue<Boolean> IS_OF_NETTY = new ClassValue<>() {
-        @Override
-        protected Boolean computeValue(Class<?> thread) {
-            Class<?> parent = thread.getSuperclass();
-            return thread.getName().endsWith("FastThreadLocalThread") || (parent != null && get(parent));
-        }
-    };
-
     private final NodeContext node;
     private final ProposalBudget budget;
     private final SerialQueue worker;
+    private final TaskWatchdog watchdog;
     private final Queue<Task> tasks = new ConcurrentLinkedQueue<>();
     private final AtomicInteger unfinished = new AtomicInteger();
     private final AtomicInteger proposals = new AtomicInteger();
     private final AtomicBoolean isWatched = new AtomicBoolean();
     private volatile @Nullable RaftException ended;
 
-    /** A stream's command has no deadline. */
-    private record Task(
-            Runnable work,
-            Consumer<RaftException> refuse,
-            @Nullable Long deadlineNanos) {}
+    private record Task(Runnable work, Consumer<RaftException> refuse, long deadlineNanos, boolean isOfStream) {}
 
     CommandQueue(NodeContext node, ProposalBudget budget) {
         this.node = node;
         this.budget = budget;
         this.worker = new SerialQueue(node.threads().commands());
+        this.watchdog = new TaskWatchdog(
+                worker,
+                node.config().requestTimeout().dividedBy(2),
+                () -> node.settings().logPrefix() + ": the codec or the dry run of a command");
     }
 
     /** Whether the calling thread must leave its command to this queue. */
     boolean isNeeded() {
-        return unfinished.get() > 0
-                || Schedulers.isInNonBlockingThread()
-                || IS_OF_NETTY.get(Thread.currentThread().getClass());
+        return unfinished.get() > 0 || EventLoops.isCurrent();
     }
 
     /** Completes on the queue's thread, which the subscriber may then use. Fails if too many wait, or the wait was too long. */
@@ -73,11 +64,13 @@ final class CommandQueue {
                                 + limit + ")"));
                 return;
             }
-            long deadlineNanos =
-                    node.nanoTime() + node.config().requestTimeout().toNanos();
-            add(new Task(() -> begin(sink, deadlineNanos), why -> refuse(sink, why), deadlineNanos));
-            watch();
+            long deadlineNanos = deadlineNanos();
+            add(new Task(() -> begin(sink, deadlineNanos), why -> refuse(sink, why), deadlineNanos, false));
         });
+    }
+
+    private long deadlineNanos() {
+        return node.nanoTime() + node.config().requestTimeout().toNanos();
     }
 
     private void begin(MonoSink<Void> sink, long deadlineNanos) {
@@ -100,18 +93,23 @@ final class CommandQueue {
 
     @SuppressWarnings("ModifyCollectionInEnhancedForLoop") // the queue is concurrent
     private void refuseLate() {
-        isWatched.set(false);
         long now = node.nanoTime();
+        boolean unused = watchdog.isBlocked(now); // logs where the code hangs
+        isWatched.set(false);
         for (Task task : tasks) {
-            Long deadlineNanos = task.deadlineNanos();
-            if (deadlineNanos != null && now - deadlineNanos < 0) {
+            if (now - task.deadlineNanos() < 0) {
                 watch();
                 return;
             }
-            if (deadlineNanos != null && tasks.remove(task)) {
-                proposals.decrementAndGet();
-                unfinished.decrementAndGet();
+            if (task.isOfStream()) { // the stream ends first, or its next command could take the place of this one
                 task.refuse().accept(tooLate());
+            }
+            if (tasks.remove(task)) {
+                unfinished.decrementAndGet();
+                if (!task.isOfStream()) {
+                    proposals.decrementAndGet();
+                    task.refuse().accept(tooLate());
+                }
             }
         }
     }
@@ -129,9 +127,9 @@ final class CommandQueue {
         }
     }
 
-    /** Runs the work in its turn, or else {@code refuse} if the node stops first. The caller limits what it has waiting. */
+    /** Runs the work in its turn, or else {@code refuse} if the node stops first or the wait is too long. The caller limits what it has waiting. */
     void post(Runnable work, Consumer<RaftException> refuse) {
-        add(new Task(work, refuse, null));
+        add(new Task(work, refuse, deadlineNanos(), true));
     }
 
     private void add(Task task) {
@@ -140,6 +138,7 @@ final class CommandQueue {
         RaftException why = ended;
         if (why == null) {
             worker.post(this::runNext);
+            watch();
         } else {
             end(why);
         }

@@ -8,7 +8,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Notices when code of the application blocks one of the node's threads, so that all other tasks of that thread wait.
- * It logs where the code hangs. Loop only.
+ * It logs where the code hangs. One thread at a time.
  */
 public final class TaskWatchdog {
     private static final Logger LOG = LoggerFactory.getLogger(TaskWatchdog.class);

@@ -3,6 +3,7 @@ package io.reactorraft.coordination;
 import io.reactorraft.Codec;
 import io.reactorraft.RaftNode;
 import io.reactorraft.coordination.internal.backend.Backend;
+import io.reactorraft.coordination.internal.backend.EncodingQueue;
 import io.reactorraft.coordination.internal.backend.OnBackend;
 import io.reactorraft.coordination.internal.job.JobSpec;
 import io.reactorraft.coordination.internal.job.Jobs;
@@ -41,6 +42,7 @@ final class LocalCoordination implements Coordination, OnBackend {
     private final LockOwner owner;
     private final ThreadHolds threads;
     private final Leaderships leaderships;
+    private final EncodingQueue encoding = new EncodingQueue();
     private final UpdateQueues updates;
     private final Jobs jobs;
     private final Registrations registrations;
@@ -58,7 +60,7 @@ final class LocalCoordination implements Coordination, OnBackend {
         this.leaderships = new Leaderships(owner, workers);
         this.updates = new UpdateQueues(workers.signals(), UpdateQueues.MAX_UPDATES);
         this.jobs = new Jobs(backend, owner, leaderships, workers);
-        this.registrations = new Registrations(workers, Mono.defer(backend::ended));
+        this.registrations = new Registrations(workers, encoding, Mono.defer(backend::ended));
         owner.onSession(registrations::useSession);
     }
 
@@ -101,7 +103,7 @@ final class LocalCoordination implements Coordination, OnBackend {
 
     @Override
     public <V> SharedMap<V> map(String prefix, Codec<V> codec) {
-        return new LocalMap<>(prefix, codec, backend.maps(), workers.signals(), updates, registrations);
+        return new LocalMap<>(prefix, codec, backend.maps(), workers.signals(), encoding, updates, registrations);
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.reactorraft.coordination;
 
 import io.reactorraft.Codec;
 import io.reactorraft.coordination.internal.backend.Backend;
+import io.reactorraft.coordination.internal.backend.EncodingQueue;
 import io.reactorraft.coordination.internal.backend.KeyWriter;
 import io.reactorraft.coordination.internal.map.TransactionBuilder;
 import io.reactorraft.coordination.internal.rules.Limits;
@@ -49,8 +50,8 @@ public final class RemoteCoordination {
     }
 
     /** Starts a key-value transaction, whose conditions and changes are sent through the given writer. */
-    public static <V> Transaction<V> transaction(KeyWriter writer, Codec<V> codec) {
-        return new TransactionBuilder<>(codec, writer);
+    public static <V> Transaction<V> transaction(KeyWriter writer, Codec<V> codec, EncodingQueue queue) {
+        return new TransactionBuilder<>(codec, writer, queue);
     }
 
     /** Like {@link SharedMap#register}, using the session of a coordination created by {@link #over}. */

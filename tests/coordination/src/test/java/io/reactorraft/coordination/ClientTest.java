@@ -19,12 +19,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Schedulers;
 import reactor.test.StepVerifier;
 
 /** The client against three real servers. The client's own module has the faults that need virtual time. */
@@ -48,6 +50,28 @@ class ClientTest {
 
     private static <T> T await(Mono<T> answer) {
         return answer.blockOptional(PATIENCE).orElseThrow();
+    }
+
+    @Test
+    void noCodecRunsOnAnEventLoop() {
+        List<Boolean> onLoop = new CopyOnWriteArrayList<>();
+        Keys<String> watched = clients.get(0)
+                .keys(Codec.of(
+                        text -> {
+                            onLoop.add(Schedulers.isInNonBlockingThread());
+                            return Codec.utf8().encode(text);
+                        },
+                        Codec.utf8()::decode));
+
+        Mono.when(
+                        watched.put("loop/a", "1"),
+                        watched.putIf("loop/b", "2", Keys.ABSENT),
+                        watched.transaction().put("loop/c", "3").commit(),
+                        watched.register("loop/d", "4").next())
+                .subscribeOn(Schedulers.parallel())
+                .block(PATIENCE);
+
+        assertThat(onLoop).containsExactly(false, false, false, false);
     }
 
     @Test

@@ -24,6 +24,8 @@ import reactor.core.Disposables;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
+import reactor.core.scheduler.Scheduler;
+import reactor.core.scheduler.Schedulers;
 import reactor.test.StepVerifier;
 
 /** What every {@link Coordination} promises, embedded or through the client. Each test has names of its own. */
@@ -74,6 +76,38 @@ abstract class CoordinationContract {
 
         assertThat(together).hasSize(40).containsOnly(1);
         assertThat(fences).isSorted().doesNotHaveDuplicates();
+    }
+
+    @Test
+    void aMapRunsNoCodeOfTheApplicationOnAnEventLoopAndKeepsTheOrderOfItsWrites() {
+        List<Thread> threads = new CopyOnWriteArrayList<>();
+        List<Long> encoded = new CopyOnWriteArrayList<>();
+        SharedMap<Long> map = one.map(
+                "off-loop",
+                Codec.of(
+                        value -> {
+                            threads.add(Thread.currentThread());
+                            encoded.add(value);
+                            return Codec.int64().encode(value);
+                        },
+                        bytes -> {
+                            threads.add(Thread.currentThread());
+                            return Codec.int64().decode(bytes);
+                        }));
+        Scheduler loop = Schedulers.newSingle("event-loop");
+        running.add(loop);
+
+        Mono.when(
+                        map.put("a", 1L),
+                        map.put("b", 2L, Duration.ofHours(1)),
+                        map.transaction().put("c", 3L).commit(),
+                        map.register("d", 4L).next())
+                .then(Mono.when(map.get("a"), map.update("b", old -> 5L)).subscribeOn(loop))
+                .subscribeOn(loop)
+                .block(PATIENCE);
+
+        assertThat(encoded).startsWith(1L, 2L, 3L, 4L, 5L);
+        assertThat(threads).noneMatch(thread -> thread.getName().startsWith("event-loop"));
     }
 
     @Test

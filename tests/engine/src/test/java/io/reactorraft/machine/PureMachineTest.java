@@ -237,7 +237,10 @@ class PureMachineTest {
     void anExactCodecChecksASnapshotByItself() {
         PickyCodec states = new PickyCodec();
         var machine = PureMachine.of("a", states, Codec.utf8(), Codec.utf8(), PureMachineTest::edit);
-        StepVerifier.create(machine.snapshot()).expectNextCount(1).verifyComplete();
+        StepVerifier.create(machine.snapshot())
+                .expectNextCount(1)
+                .expectComplete()
+                .verify(Duration.ofSeconds(10));
         assertThat(states.encoded).hasValue(1);
         assertThat(states.decoded).hasValue(0);
 

@@ -98,7 +98,7 @@ final class StoredClasses {
         return name.equals(bare) || name.equals("is" + bare);
     }
 
-    /** Whether this getter only computes something from the stored fields, so that it is neither written nor called. */
+    /** Whether this getter only computes something from the stored fields, so that it is not written. */
     static boolean isHelper(Class<?> type, Method method, Predicate<Class<? extends Annotation>> hasAnnotation) {
         return WRITTEN.stream().noneMatch(hasAnnotation)
                 && HELPERS.get(type).stream().anyMatch(each -> each.getName().equals(method.getName()))

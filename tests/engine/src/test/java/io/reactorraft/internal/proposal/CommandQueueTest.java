@@ -150,6 +150,19 @@ class CommandQueueTest {
     }
 
     @Test
+    void aStreamEndsInTimeAlthoughTheQueueStandsStill() {
+        cluster.slowness().appliesAfter("n1", Duration.ofMinutes(10));
+        fromEventLoop(node.propose("a"));
+        Told<Void> stream = Told.of(node.proposeAll(Flux.just("b", "c")).then());
+        cluster.pass(VirtualCluster.CONFIG
+                .requestTimeout()
+                .plus(VirtualCluster.CONFIG.electionTimeout().multipliedBy(2)));
+
+        assertThat(stream.error()).isInstanceOf(RaftException.Overloaded.class);
+        assertThat(picky.encoded).hasValue(0);
+    }
+
+    @Test
     void aFailureOfTheCodecReachesTheCaller() {
         assertThat(fromEventLoop(node.propose("?")).after(cluster).error()).isInstanceOf(LossyValueException.class);
         assertThat(fromEventLoop(node.propose("deep")).after(cluster).error()).isInstanceOf(StackOverflowError.class);

@@ -89,14 +89,14 @@ public final class RemoteKeys<V> implements Keys<V> {
     }
 
     private Mono<Written> put(String key, V value, UnaryOperator<Document> condition) {
-        return Mono.defer(() -> {
+        return writes.encoding().inOrder(Mono.defer(() -> {
             byte[] bytes = encode(key, value);
             return writes.send(
                     "kv.put",
                     key.length() + bytes.length,
                     () -> condition.apply(request(key).with("value", bytes)),
                     RemoteKeys::written);
-        });
+        }));
     }
 
     @Override
@@ -131,7 +131,7 @@ public final class RemoteKeys<V> implements Keys<V> {
 
     @Override
     public Transaction<V> transaction() {
-        return RemoteCoordination.transaction(transactions, codec);
+        return RemoteCoordination.transaction(transactions, codec, writes.encoding());
     }
 
     @Override

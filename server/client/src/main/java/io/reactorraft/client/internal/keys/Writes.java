@@ -5,6 +5,7 @@ import io.reactorraft.client.internal.calls.Calls;
 import io.reactorraft.client.internal.connection.Connection;
 import io.reactorraft.client.internal.connection.Document;
 import io.reactorraft.client.internal.connection.Failure;
+import io.reactorraft.coordination.internal.backend.EncodingQueue;
 import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -19,6 +20,7 @@ import reactor.core.scheduler.Scheduler;
 public final class Writes {
     private final Calls calls;
     private final Scheduler loop;
+    private final EncodingQueue encoding = new EncodingQueue();
 
     /** The latest request for a writer. All writes share its answer. */
     private @Nullable Mono<Writer> opening;
@@ -107,6 +109,10 @@ public final class Writes {
 
     Calls calls() {
         return calls;
+    }
+
+    EncodingQueue encoding() {
+        return encoding;
     }
 
     Scheduler loop() {

@@ -9,6 +9,7 @@ import io.reactorraft.coordination.OnDelete;
 import io.reactorraft.coordination.SharedMap;
 import io.reactorraft.coordination.Transaction;
 import io.reactorraft.coordination.TransactionResult;
+import io.reactorraft.coordination.internal.backend.EncodingQueue;
 import io.reactorraft.coordination.internal.backend.MapStore;
 import io.reactorraft.coordination.internal.store.Versioned;
 import java.nio.ByteBuffer;
@@ -27,6 +28,7 @@ public final class LocalMap<V> implements SharedMap<V> {
     private final Codec<V> codec;
     private final MapStore store;
     private final Scheduler signals;
+    private final EncodingQueue encoding;
     private final UpdateQueues updates;
     private final Registrations registrations;
 
@@ -35,6 +37,7 @@ public final class LocalMap<V> implements SharedMap<V> {
             Codec<V> codec,
             MapStore store,
             Scheduler signals,
+            EncodingQueue encoding,
             UpdateQueues updates,
             Registrations registrations) {
         if (prefix.indexOf(MapStore.SEPARATOR) >= 0) {
@@ -44,6 +47,7 @@ public final class LocalMap<V> implements SharedMap<V> {
         this.codec = codec;
         this.store = store;
         this.signals = signals;
+        this.encoding = encoding;
         this.updates = updates;
         this.registrations = registrations;
     }
@@ -55,7 +59,7 @@ public final class LocalMap<V> implements SharedMap<V> {
 
     @Override
     public Mono<Long> put(String key, V value) {
-        return Mono.defer(() -> propose(key, value, null));
+        return encoding.inOrder(Mono.defer(() -> propose(key, value, null)));
     }
 
     @Override
@@ -67,7 +71,7 @@ public final class LocalMap<V> implements SharedMap<V> {
 
     @Override
     public Mono<Void> remove(String key) {
-        return Mono.defer(() -> propose(key, null, null)).then();
+        return encoding.inOrder(Mono.defer(() -> propose(key, null, null))).then();
     }
 
     /** Answers the entry, or that the key has no value now. Empty: somebody else was faster. */
@@ -125,7 +129,7 @@ public final class LocalMap<V> implements SharedMap<V> {
 
     @Override
     public Transaction<V> transaction() {
-        return new TransactionBuilder<>(codec, new MapWriter(store, prefix));
+        return new TransactionBuilder<>(codec, new MapWriter(store, prefix), encoding);
     }
 
     @Override

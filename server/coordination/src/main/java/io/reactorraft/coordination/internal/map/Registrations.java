@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.reactorraft.Codec;
 import io.reactorraft.RaftException;
 import io.reactorraft.coordination.OnDelete;
+import io.reactorraft.coordination.internal.backend.EncodingQueue;
 import io.reactorraft.coordination.internal.backend.KeyWriter;
 import io.reactorraft.coordination.internal.backend.RegisteredKey;
 import io.reactorraft.coordination.internal.store.Transactions;
@@ -33,6 +34,7 @@ public final class Registrations {
     private static final Logger LOG = LoggerFactory.getLogger(Registrations.class);
 
     private final Workers workers;
+    private final EncodingQueue encoding;
     private final Mono<Void> ended;
     private final Map<Name, Slot> slots = new LinkedHashMap<>();
     private long session; // 0: this process has none now
@@ -42,27 +44,29 @@ public final class Registrations {
     private record Subscriber(Step put, OnDelete onDelete, FluxSink<Long> sink) {}
 
     /** @param ended completes when the node or the client has ended */
-    public Registrations(Workers workers, Mono<Void> ended) {
+    public Registrations(Workers workers, EncodingQueue encoding, Mono<Void> ended) {
         this.workers = workers;
+        this.encoding = encoding;
         this.ended = ended;
     }
 
     /** As {@link io.reactorraft.coordination.SharedMap#register}. On any thread. */
     public <V> Flux<Long> register(KeyWriter writer, String key, V value, Codec<V> codec, OnDelete onDelete) {
-        return Flux.<Long>create(
-                        sink -> {
-                            Subscriber subscriber = new Subscriber(
-                                    TransactionBuilder.encodePut(key, value, codec)
-                                            .build(),
-                                    onDelete,
-                                    sink);
-                            Name name = new Name(writer, subscriber.put.getKey());
-                            workers.owner().schedule(() -> enter(name, subscriber));
-                            sink.onDispose(() -> workers.owner().schedule(() -> leave(name, subscriber)));
-                        },
-                        FluxSink.OverflowStrategy.LATEST)
+        return encoding.inOrder(Mono.fromSupplier(
+                        () -> TransactionBuilder.encodePut(key, value, codec).build()))
+                .flatMapMany(put -> keep(new Name(writer, put.getKey()), put, onDelete))
                 .takeUntilOther(ended)
                 .publishOn(workers.signals(), 1);
+    }
+
+    private Flux<Long> keep(Name name, Step put, OnDelete onDelete) {
+        return Flux.create(
+                sink -> {
+                    Subscriber subscriber = new Subscriber(put, onDelete, sink);
+                    workers.owner().schedule(() -> enter(name, subscriber));
+                    sink.onDispose(() -> workers.owner().schedule(() -> leave(name, subscriber)));
+                },
+                FluxSink.OverflowStrategy.LATEST);
     }
 
     /** This process has another session, or with 0 none. The keys of the session before end with that session. */

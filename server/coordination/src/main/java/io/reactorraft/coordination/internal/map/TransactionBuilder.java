@@ -6,6 +6,7 @@ import io.reactorraft.RaftException;
 import io.reactorraft.coordination.Grant;
 import io.reactorraft.coordination.Transaction;
 import io.reactorraft.coordination.TransactionResult;
+import io.reactorraft.coordination.internal.backend.EncodingQueue;
 import io.reactorraft.coordination.internal.backend.KeyWriter;
 import io.reactorraft.coordination.internal.store.Commands;
 import io.reactorraft.coordination.internal.store.Key;
@@ -25,11 +26,13 @@ import reactor.core.publisher.Mono;
 public final class TransactionBuilder<V> implements Transaction<V> {
     private final Codec<V> codec;
     private final KeyWriter writer;
+    private final EncodingQueue queue;
     private final List<Consumer<KeyTransaction.Builder>> parts = new ArrayList<>();
 
-    public TransactionBuilder(Codec<V> codec, KeyWriter writer) {
+    public TransactionBuilder(Codec<V> codec, KeyWriter writer, EncodingQueue queue) {
         this.codec = codec;
         this.writer = writer;
+        this.queue = queue;
     }
 
     @Override
@@ -110,7 +113,7 @@ public final class TransactionBuilder<V> implements Transaction<V> {
     @Override
     public Mono<TransactionResult> commit() {
         List<Consumer<KeyTransaction.Builder>> soFar = List.copyOf(parts);
-        return Mono.defer(() -> writer.commit(build(soFar))).map(TransactionBuilder::resultOf);
+        return queue.inOrder(Mono.defer(() -> writer.commit(build(soFar)))).map(TransactionBuilder::resultOf);
     }
 
     private static KeyTransaction build(List<Consumer<KeyTransaction.Builder>> parts) {
