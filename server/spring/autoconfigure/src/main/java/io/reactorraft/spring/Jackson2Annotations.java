@@ -54,7 +54,22 @@ final class Jackson2Annotations extends AnnotationIntrospectorPair {
     @Override
     public JsonIgnoreProperties.@Nullable Value findPropertyIgnoralByName(MapperConfig<?> config, Annotated target) {
         return UnknownProperties.ignorals(
-                super.findPropertyIgnoralByName(config, target), target instanceof AnnotatedMember, isExact);
+                super.findPropertyIgnoralByName(config, target),
+                target instanceof AnnotatedMember member && config instanceof DeserializationConfig
+                        ? readBy(member)
+                        : null,
+                isExact);
+    }
+
+    /** The class of the property, or of its elements. */
+    private static Class<?> readBy(AnnotatedMember member) {
+        JavaType type = member instanceof AnnotatedMethod setter && setter.getParameterCount() == 1
+                ? setter.getParameterType(0)
+                : member.getType();
+        while (type.getContentType() != null) {
+            type = type.getContentType();
+        }
+        return type.getRawClass();
     }
 
     /** On a property, {@code @JsonIncludeProperties} would drop all other data below it. */

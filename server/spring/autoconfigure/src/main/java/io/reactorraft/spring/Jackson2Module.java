@@ -75,7 +75,7 @@ final class Jackson2Module extends Module {
         public boolean handleUnknownProperty(
                 DeserializationContext context, JsonParser json, JsonDeserializer<?> reader, Object owner, String name)
                 throws IOException {
-            boolean mayDrop = Jackson2Readers.skip(json).isEmpty() || !Jackson2Readers.isRefusing(context);
+            boolean mayDrop = !Jackson2Readers.skipData(json) || !Jackson2Readers.isRefusing(context);
             UnknownProperties.requireDroppable(owner, name, reader.getKnownPropertyNames(), mayDrop, dialect);
             return true;
         }

@@ -2,6 +2,8 @@ package io.reactorraft.spring;
 
 import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonIdentityInfo;
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.BeanDescription;
@@ -61,7 +63,11 @@ final class Jackson2Readers extends BeanDeserializerModifier {
         Class<?> built = UnknownProperties.built(type);
         if (given instanceof BeanDeserializerBase beans && !Throwable.class.isAssignableFrom(type)) {
             unreported = UnreportedProperties.of(
-                    built == type ? bean.getType() : built, beans.getKnownPropertyNames(), types, dialect);
+                    built == type ? bean.getType() : built,
+                    beans.getKnownPropertyNames(),
+                    omits(config.getDefaultPropertyInclusion(type)),
+                    types,
+                    dialect);
             if (!StoredClasses.takesAnyProperty(type)) {
                 // Jackson passes over the properties that are hidden from the web, unless it forgets them here.
                 var ignorals = config.getDefaultPropertyIgnorals(type, bean.getClassInfo());
@@ -101,23 +107,27 @@ final class Jackson2Readers extends BeanDeserializerModifier {
                 : new Counting(given, Narrowing::size);
     }
 
+    private static boolean omits(JsonInclude.Value inclusion) {
+        return inclusion.getValueInclusion() != JsonInclude.Include.ALWAYS
+                && inclusion.getValueInclusion() != JsonInclude.Include.USE_DEFAULTS;
+    }
+
     /** Whether the reader must not drop data. */
     static boolean isRefusing(DeserializationContext context) {
         return context.getAttribute(JsonBinding.Surplus.class) != null;
     }
 
-    /** Passes over a value, and returns its text as {@link UnreportedProperties#requireRead} takes it. */
-    static String skip(JsonParser json) throws IOException {
+    /** Passes over a value, and tells whether it was more than null, zero, false or empty. */
+    static boolean skipData(JsonParser json) throws IOException {
         JsonToken first = json.currentToken();
         if (!first.isStructStart()) {
-            String text = json.getText();
-            return StoredJson.isEmpty(text, first == JsonToken.VALUE_STRING) ? "" : text;
+            return !StoredJson.isEmpty(json.getText(), first == JsonToken.VALUE_STRING);
         }
-        String text = "";
+        boolean hasData = false;
         for (; !json.nextToken().isStructEnd(); json.skipChildren()) {
-            text = UnreportedProperties.STRUCTURE;
+            hasData = true;
         }
-        return text;
+        return hasData;
     }
 
     private static final class OfLeaves extends DelegatingDeserializer {
@@ -150,7 +160,7 @@ final class Jackson2Readers extends BeanDeserializerModifier {
             }
             String text = json.getText();
             Object value = super.deserialize(json, context);
-            Narrowing.requireWhole(text, token.isNumeric(), type, value);
+            Narrowing.requireWhole(text, type, value);
             return value;
         }
     }
@@ -167,6 +177,18 @@ final class Jackson2Readers extends BeanDeserializerModifier {
         @Override
         protected JsonDeserializer<?> newDelegatingInstance(JsonDeserializer<?> reader) {
             return new Counting(reader, places);
+        }
+
+        @Override
+        public JsonDeserializer<?> createContextual(DeserializationContext context, BeanProperty property)
+                throws JsonMappingException {
+            JsonDeserializer<?> counting = super.createContextual(context, property);
+            return property != null
+                            && Narrowing.leavesOut(
+                                    property.getAnnotation(JsonIdentityInfo.class),
+                                    property.getAnnotation(JsonSetter.class))
+                    ? counting.getDelegatee()
+                    : counting;
         }
 
         @Override
@@ -248,19 +270,18 @@ final class Jackson2Readers extends BeanDeserializerModifier {
                 tokens.copyCurrentStructure(json);
             }
             tokens.writeEndObject();
-            Map<String, String> stored = new LinkedHashMap<>();
+            Map<String, Boolean> stored = new LinkedHashMap<>();
             try (JsonParser names = tokens.asParser(json);
                     JsonParser again = tokens.asParser(json)) {
                 names.nextToken();
                 while (names.nextToken() == JsonToken.FIELD_NAME) {
                     String name = names.currentName();
                     names.nextToken();
-                    stored.put(name, skip(names));
+                    stored.put(name, skipData(names));
                 }
+                unreported.requireRead(stored);
                 again.nextToken();
-                Object value = super.deserialize(again, context);
-                unreported.requireRead(stored, value);
-                return value;
+                return super.deserialize(again, context);
             }
         }
 

@@ -10,6 +10,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.AnnotationIntrospector;
 import tools.jackson.databind.DeserializationConfig;
+import tools.jackson.databind.JavaType;
 import tools.jackson.databind.cfg.MapperConfig;
 import tools.jackson.databind.introspect.Annotated;
 import tools.jackson.databind.introspect.AnnotatedClass;
@@ -54,7 +55,22 @@ final class Jackson3Annotations extends AnnotationIntrospectorPair {
     @Override
     public JsonIgnoreProperties.@Nullable Value findPropertyIgnoralByName(MapperConfig<?> config, Annotated target) {
         return UnknownProperties.ignorals(
-                super.findPropertyIgnoralByName(config, target), target instanceof AnnotatedMember, isExact);
+                super.findPropertyIgnoralByName(config, target),
+                target instanceof AnnotatedMember member && config instanceof DeserializationConfig
+                        ? readBy(member)
+                        : null,
+                isExact);
+    }
+
+    /** The class of the property, or of its elements. */
+    private static Class<?> readBy(AnnotatedMember member) {
+        JavaType type = member instanceof AnnotatedMethod setter && setter.getParameterCount() == 1
+                ? setter.getParameterType(0)
+                : member.getType();
+        while (type.getContentType() != null) {
+            type = type.getContentType();
+        }
+        return type.getRawClass();
     }
 
     /** On a property, {@code @JsonIncludeProperties} would drop all other data below it. */

@@ -75,7 +75,7 @@ final class Jackson3Module extends JacksonModule {
                 ValueDeserializer<?> reader,
                 Object owner,
                 String name) {
-            boolean mayDrop = Jackson3Readers.skip(json).isEmpty() || !Jackson3Readers.isRefusing(context);
+            boolean mayDrop = !Jackson3Readers.skipData(json) || !Jackson3Readers.isRefusing(context);
             UnknownProperties.requireDroppable(owner, name, reader.getKnownPropertyNames(), mayDrop, dialect);
             return true;
         }

@@ -2,6 +2,8 @@ package io.reactorraft.spring;
 
 import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonIdentityInfo;
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonSetter;
 import io.reactorraft.spring.internal.json.Dialect;
 import io.reactorraft.spring.internal.json.JsonBinding;
 import io.reactorraft.spring.internal.json.JsonTypes;
@@ -59,7 +61,11 @@ final class Jackson3Readers extends ValueDeserializerModifier {
         Class<?> built = UnknownProperties.built(type);
         if (given instanceof BeanDeserializerBase beans && !Throwable.class.isAssignableFrom(type)) {
             unreported = UnreportedProperties.of(
-                    built == type ? bean.getType() : built, beans.getKnownPropertyNames(), types, dialect);
+                    built == type ? bean.getType() : built,
+                    beans.getKnownPropertyNames(),
+                    omits(config.getDefaultPropertyInclusion(type)),
+                    types,
+                    dialect);
             if (!StoredClasses.takesAnyProperty(type)) {
                 // Jackson passes over the properties that are hidden from the web, unless it forgets them here.
                 var ignorals = config.getDefaultPropertyIgnorals(type, bean.getClassInfo());
@@ -102,23 +108,27 @@ final class Jackson3Readers extends ValueDeserializerModifier {
                 : new Counting(given, Narrowing::size);
     }
 
+    private static boolean omits(JsonInclude.Value inclusion) {
+        return inclusion.getValueInclusion() != JsonInclude.Include.ALWAYS
+                && inclusion.getValueInclusion() != JsonInclude.Include.USE_DEFAULTS;
+    }
+
     /** Whether the reader must not drop data. */
     static boolean isRefusing(DeserializationContext context) {
         return context.getAttribute(JsonBinding.Surplus.class) != null;
     }
 
-    /** Passes over a value, and returns its text as {@link UnreportedProperties#requireRead} takes it. */
-    static String skip(JsonParser json) {
+    /** Passes over a value, and tells whether it was more than null, zero, false or empty. */
+    static boolean skipData(JsonParser json) {
         JsonToken first = json.currentToken();
         if (!first.isStructStart()) {
-            String text = json.getString();
-            return StoredJson.isEmpty(text, first == JsonToken.VALUE_STRING) ? "" : text;
+            return !StoredJson.isEmpty(json.getString(), first == JsonToken.VALUE_STRING);
         }
-        String text = "";
+        boolean hasData = false;
         for (; !json.nextToken().isStructEnd(); json.skipChildren()) {
-            text = UnreportedProperties.STRUCTURE;
+            hasData = true;
         }
-        return text;
+        return hasData;
     }
 
     private static final class OfLeaves extends DelegatingDeserializer {
@@ -150,7 +160,7 @@ final class Jackson3Readers extends ValueDeserializerModifier {
             }
             String text = json.getString();
             Object value = super.deserialize(json, context);
-            Narrowing.requireWhole(text, token.isNumeric(), type, value);
+            Narrowing.requireWhole(text, type, value);
             return value;
         }
     }
@@ -167,6 +177,17 @@ final class Jackson3Readers extends ValueDeserializerModifier {
         @Override
         protected ValueDeserializer<?> newDelegatingInstance(ValueDeserializer<?> reader) {
             return new Counting(reader, places);
+        }
+
+        @Override
+        public ValueDeserializer<?> createContextual(DeserializationContext context, BeanProperty property) {
+            ValueDeserializer<?> counting = super.createContextual(context, property);
+            return property != null
+                            && Narrowing.leavesOut(
+                                    property.getAnnotation(JsonIdentityInfo.class),
+                                    property.getAnnotation(JsonSetter.class))
+                    ? counting.getDelegatee()
+                    : counting;
         }
 
         @Override
@@ -248,19 +269,18 @@ final class Jackson3Readers extends ValueDeserializerModifier {
                 tokens.copyCurrentStructure(json);
             }
             tokens.writeEndObject();
-            Map<String, String> stored = new LinkedHashMap<>();
+            Map<String, Boolean> stored = new LinkedHashMap<>();
             try (JsonParser names = tokens.asParser(context, json);
                     JsonParser again = tokens.asParser(context, json)) {
                 names.nextToken();
                 while (names.nextToken() == JsonToken.PROPERTY_NAME) {
                     String name = names.currentName();
                     names.nextToken();
-                    stored.put(name, skip(names));
+                    stored.put(name, skipData(names));
                 }
+                unreported.requireRead(stored);
                 again.nextToken();
-                Object value = super.deserialize(again, context);
-                unreported.requireRead(stored, value);
-                return value;
+                return super.deserialize(again, context);
             }
         }
 

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonKey;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.fasterxml.jackson.annotation.JsonValue;
 import io.reactorraft.spring.internal.json.JsonTypes;
 import io.reactorraft.spring.internal.json.StoredJson;
@@ -48,6 +49,8 @@ final class StoredClasses {
     private static final ClassValue<List<Field>> FIELDS = cached(StoredClasses::findFields);
     private static final ClassValue<List<Method>> HELPERS = cached(StoredClasses::findHelpers);
     private static final ClassValue<Set<String>> DERIVED = cached(StoredClasses::findDerived);
+    private static final ClassValue<Boolean> UNWRAPS =
+            cached(type -> members(type).anyMatch(member -> member.isAnnotationPresent(JsonUnwrapped.class)));
 
     private StoredClasses() {}
 
@@ -98,7 +101,7 @@ final class StoredClasses {
         return name.equals(bare) || name.equals("is" + bare);
     }
 
-    /** Whether this getter only computes something from the stored fields, so that it is not written. */
+    /** Whether this getter only computes something from the stored fields, so that it is neither written nor called. */
     static boolean isHelper(Class<?> type, Method method, Predicate<Class<? extends Annotation>> hasAnnotation) {
         return WRITTEN.stream().noneMatch(hasAnnotation)
                 && HELPERS.get(type).stream().anyMatch(each -> each.getName().equals(method.getName()))
@@ -165,6 +168,10 @@ final class StoredClasses {
         return members(type).anyMatch(member -> member.isAnnotationPresent(JsonAnySetter.class));
     }
 
+    static boolean unwraps(Class<?> type) {
+        return UNWRAPS.get(type);
+    }
+
     /** Whether the class writes again what its any-setter takes. */
     static boolean keepsAnyProperty(Class<?> type) {
         return takesAnyProperty(type)
@@ -223,7 +230,6 @@ final class StoredClasses {
             }
         }
         byName.keySet().removeIf(name -> hasField(type, name));
-        byName.values().forEach(Method::trySetAccessible);
         return byName;
     }
 

@@ -25,7 +25,9 @@ final class UnknownProperties {
     static void requireDroppable(
             Object owner, String name, @Nullable Collection<Object> known, boolean mayDrop, Dialect dialect) {
         Class<?> type = built(owner instanceof Class<?> given ? given : owner.getClass());
-        if (isComputed(type, name, dialect)) {
+        // Only some versions of Jackson report what unwrapped parts leave over, so UnreportedProperties decides about
+        // that.
+        if (isComputed(type, name, dialect) || StoredClasses.unwraps(type)) {
             return;
         }
         String otherNaming = StoredJson.otherNaming(name, known);
@@ -62,16 +64,20 @@ final class UnknownProperties {
     }
 
     /**
-     * What a {@code @JsonIgnoreProperties} means for stored data. Web teams use {@code ignoreUnknown}, and the annotation on a property, for
+     * What a {@code @JsonIgnoreProperties} means for stored data. Web teams use {@code ignoreUnknown}, and hide fields below a property, for
      * the sake of requests and responses. Neither allows dropping data, except for what release 0.7 wrote and did not read.
+     *
+     * @param below the class that the annotated property reads; null if it is a class that is annotated, or for writing
      */
     static JsonIgnoreProperties.@Nullable Value ignorals(
-            JsonIgnoreProperties.@Nullable Value given, boolean isOnProperty, boolean isExact) {
+            JsonIgnoreProperties.@Nullable Value given, @Nullable Class<?> below, boolean isExact) {
         if (given == null) {
             return null;
         }
         JsonIgnoreProperties.Value strict = given.withoutIgnoreUnknown();
-        return isOnProperty && (isExact || !given.getAllowGetters()) ? strict.withAllowSetters() : strict;
+        return below != null && (isExact || !given.getAllowGetters())
+                ? strict.withIgnored(removed(below, given))
+                : strict;
     }
 
     /** Of the names in a class's {@code @JsonIgnoreProperties}, those that it has removed. The others only hide a field from the web. */

@@ -1,25 +1,28 @@
 package io.reactorraft.spring;
 
+import com.fasterxml.jackson.annotation.JacksonInject;
 import com.fasterxml.jackson.annotation.JsonAlias;
+import com.fasterxml.jackson.annotation.JsonBackReference;
 import com.fasterxml.jackson.annotation.JsonIdentityInfo;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.reactorraft.spring.internal.json.Dialect;
+import io.reactorraft.spring.internal.json.GetterSources;
 import io.reactorraft.spring.internal.json.JsonTypes;
 import io.reactorraft.spring.internal.json.StoredJson;
-import java.lang.reflect.Method;
+import java.lang.annotation.Annotation;
 import java.lang.reflect.Type;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
-import org.springframework.util.ReflectionUtils;
 import org.springframework.util.StringUtils;
 
 /**
@@ -30,8 +33,9 @@ import org.springframework.util.StringUtils;
  * <p><b>Threads.</b> Any.
  */
 final class UnreportedProperties {
-    /** Stands for the text of an object or an array that is not empty. */
-    static final String STRUCTURE = "{...}";
+    /** A field with one of these has no property of its own name. */
+    private static final List<Class<? extends Annotation>> NOT_STORED =
+            List.of(JsonBackReference.class, JacksonInject.class, JsonUnwrapped.class);
 
     /** The class itself or a part that is unwrapped into it, with what the names of its properties begin and end with. */
     private record Owner(Class<?> type, String prefix, String suffix, Set<String> removed) {
@@ -49,19 +53,22 @@ final class UnreportedProperties {
     private final Dialect dialect;
     private final List<Owner> owners = new ArrayList<>();
 
-    /** For each property that is read, the names under which it may be stored. */
-    private final List<Set<String>> read = new ArrayList<>();
+    /** For each computed property, the stored names of the fields from which it is computed. */
+    private final Map<String, Set<String>> sources = new HashMap<>();
 
     private final Set<Object> known = new HashSet<>();
-    private final Map<String, Method> computed;
     private final boolean hidesUnknown;
 
-    private UnreportedProperties(Type declared, Collection<Object> ofReader, JsonTypes types, Dialect dialect) {
+    private UnreportedProperties(
+            Type declared, Collection<Object> ofReader, boolean omits, JsonTypes types, Dialect dialect) {
         this.type = types.classOf(declared);
         this.dialect = dialect;
-        this.computed = StoredClasses.computedGetters(type, !dialect.isExact());
         collect(declared, "", "", types);
         known.addAll(ofReader);
+        boolean mayOmit = omits || types.annotation(declared, JsonInclude.class) != null;
+        List<JsonTypes.Part> properties = types.declared(declared);
+        StoredClasses.computedGetters(type, !dialect.isExact())
+                .forEach((name, getter) -> findSources(name, new GetterSources(type, getter), properties, mayOmit));
         this.hidesUnknown = (owners.size() > 1 || StoredClasses.takesAnyProperty(type))
                 && owners.stream().map(Owner::type).noneMatch(StoredClasses::keepsAnyProperty);
     }
@@ -70,18 +77,19 @@ final class UnreportedProperties {
      * Null if Jackson reports all that the class drops.
      *
      * @param ofReader the properties that the deserializer lists, which for a builder are not those of the class
+     * @param omits whether the mapper leaves out properties without a value
      */
     static @Nullable UnreportedProperties of(
-            Type declared, Collection<Object> ofReader, JsonTypes types, Dialect dialect) {
+            Type declared, Collection<Object> ofReader, boolean omits, JsonTypes types, Dialect dialect) {
         Class<?> type = types.classOf(declared);
         if (JsonTypes.isOfPlatform(type)
                 || (StoredClasses.computedGetters(type, !dialect.isExact()).isEmpty()
                         && !StoredClasses.takesAnyProperty(type)
-                        && StoredClasses.members(type)
-                                .noneMatch(each -> each.isAnnotationPresent(JsonUnwrapped.class)))) {
+                        && !StoredClasses.unwraps(type))) {
             return null;
         }
-        return new UnreportedProperties(declared, ofReader, types, dialect);
+        var found = new UnreportedProperties(declared, ofReader, omits, types, dialect);
+        return found.hidesUnknown || !found.sources.isEmpty() ? found : null;
     }
 
     private void collect(Type declared, String prefix, String suffix, JsonTypes types) {
@@ -99,12 +107,29 @@ final class UnreportedProperties {
                     collect(content, prefix + part.prefix(), part.suffix() + suffix, types);
                 }
             } else if (property.name().endsWith(JsonTypes.UNWRAPPED)) {
-                Set<String> names = new HashSet<>();
                 namesOf(property, prefix.isEmpty() && suffix.isEmpty())
-                        .forEach(name -> names.add(prefix + name + suffix));
-                read.add(names);
-                known.addAll(names);
+                        .forEach(name -> known.add(prefix + name + suffix));
             }
+        }
+    }
+
+    /** Records nothing if a source may be missing from the JSON for another reason than a change of the class. */
+    private void findSources(String computed, GetterSources getter, List<JsonTypes.Part> properties, boolean mayOmit) {
+        Set<String> names = new HashSet<>();
+        for (String field : getter.fields()) {
+            JsonTypes.Part source = properties.stream()
+                    .filter(each -> StoredJson.bare(each.name()).equals(StoredJson.bare(field + JsonTypes.UNWRAPPED)))
+                    .findFirst()
+                    .orElse(null);
+            if (source == null
+                    || NOT_STORED.stream().anyMatch(each -> source.annotations().apply(each) != null)
+                    || (!getter.isPlain() && (mayOmit || source.annotations().apply(JsonInclude.class) != null))) {
+                return;
+            }
+            namesOf(source, true).forEach(name -> names.add(StoredJson.bare(name)));
+        }
+        if (!names.isEmpty()) {
+            sources.put(computed, names);
         }
     }
 
@@ -126,27 +151,25 @@ final class UnreportedProperties {
     }
 
     /**
-     * Throws as {@link UnknownProperties#requireDroppable} does.
+     * Throws {@link UnknownProperties#notRead} for a property with data that is lost.
      *
-     * @param stored the text of each property: empty if it has no data, or {@link #STRUCTURE}
-     * @param value what was read from these
+     * @param stored for each property, whether it has data
      */
-    void requireRead(Map<String, String> stored, @Nullable Object value) {
-        stored.forEach((name, text) -> {
-            if (text.isEmpty() || known.contains(name) || isRemoved(name)) {
-                return;
-            }
-            if (hidesUnknown && !isComputed(name)) {
-                UnknownProperties.requireDroppable(type, name, known, false, dialect);
-            }
-            Method getter = computed.get(StoredJson.bare(name));
-            if (getter != null
-                    && type.isInstance(value)
-                    && read.stream().anyMatch(names -> names.stream().noneMatch(stored::containsKey))
-                    && isLost(text, getter, Objects.requireNonNull(value))) {
+    void requireRead(Map<String, Boolean> stored) {
+        stored.forEach((name, hasData) -> {
+            if (hasData
+                    && !known.contains(name)
+                    && !isRemoved(name)
+                    && (isComputed(name) ? lacksItsSources(name, stored.keySet()) : hidesUnknown)) {
                 throw UnknownProperties.notRead(type, name);
             }
         });
+    }
+
+    /** The release that wrote this property had none of the fields from which this one computes it. So it was data. */
+    private boolean lacksItsSources(String computed, Set<String> stored) {
+        Set<String> names = sources.get(StoredJson.bare(computed));
+        return names != null && stored.stream().map(StoredJson::bare).noneMatch(names::contains);
     }
 
     private boolean isRemoved(String stored) {
@@ -159,26 +182,5 @@ final class UnreportedProperties {
             String name = owner.ownName(stored);
             return name != null && UnknownProperties.isComputed(owner.type(), name, dialect);
         });
-    }
-
-    /** Whether the getter now shows the default of a field that the JSON lacks. Any other difference is a changed computation. */
-    private boolean isLost(String stored, Method getter, Object owner) {
-        Object now;
-        try {
-            now = ReflectionUtils.invokeMethod(getter, owner);
-        } catch (RuntimeException lacksItsField) {
-            return true;
-        }
-        if (now instanceof Number || now instanceof Boolean || now instanceof String || now instanceof Enum<?>) {
-            String text = now instanceof Enum<?> constant ? constant.name() : now.toString();
-            return StoredJson.isEmpty(text, now instanceof String)
-                    || (!text.equals(stored)
-                            && StoredClasses.fields(type).stream()
-                                    .anyMatch(field -> now.equals(ReflectionUtils.getField(field, owner))));
-        }
-        return now == null
-                || now.equals(Optional.empty())
-                || (now instanceof Collection<?> elements && elements.isEmpty())
-                || (now instanceof Map<?, ?> map && map.isEmpty());
     }
 }

@@ -7,10 +7,13 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import com.fasterxml.jackson.annotation.JsonAlias;
 import com.fasterxml.jackson.annotation.JsonAnyGetter;
 import com.fasterxml.jackson.annotation.JsonAnySetter;
+import com.fasterxml.jackson.annotation.JsonBackReference;
 import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonIncludeProperties;
+import com.fasterxml.jackson.annotation.JsonManagedReference;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.reactorraft.Codec;
@@ -95,6 +98,14 @@ class ChangedClassesTest {
         }
     }
 
+    record Converting(String name, double share, double weight) {
+        @JsonProperty
+        public long getPercent() {
+            return Math.round(share() * weight * 100);
+        }
+    }
+
+    @JsonInclude(JsonInclude.Include.NON_NULL)
     static class KeptGetterOfDefault extends Named {
         public int rollout = 100;
 
@@ -106,7 +117,8 @@ class ChangedClassesTest {
     @ParameterizedTest
     @MethodSource(BOTH)
     void aPropertyThatJacksonDoesNotReportIsRefused(JsonCodecs json) {
-        for (Class<?> type : List.of(Unwrapping.class, Discarding.class, KeptGetter.class, KeptGetterOfDefault.class)) {
+        for (Class<?> type : List.of(
+                Unwrapping.class, Discarding.class, KeptGetter.class, Converting.class, KeptGetterOfDefault.class)) {
             for (String mark : List.of("", " \n")) {
                 assertThatIllegalArgumentException()
                         .as(type.getSimpleName())
@@ -183,6 +195,49 @@ class ChangedClassesTest {
         }
     }
 
+    @JsonInclude(JsonInclude.Include.NON_NULL)
+    static class Lease {
+        public long until;
+        public String holder;
+        public int reads;
+
+        @JsonProperty
+        public boolean isValid() {
+            throw new AssertionError("it may read the clock: " + until);
+        }
+
+        public boolean isFree() {
+            return holder == null;
+        }
+    }
+
+    static class Folder extends Named {
+        @JsonManagedReference
+        public List<Page> pages = List.of();
+    }
+
+    static class Page {
+        @JsonBackReference
+        public Folder folder;
+
+        @JsonProperty
+        public String getPath() {
+            return folder.name;
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource(BOTH)
+    void aComputedPropertyWhoseSourceIsNotStoredIsNoLoss(JsonCodecs json) {
+        assertThat(read(json.of(Lease.class), "{'until':7,'valid':true,'free':true}").until)
+                .isEqualTo(7);
+        assertThat(read(json.of(Folder.class), "{'name':'a','pages':[{'path':'a'}]} \n")
+                        .pages
+                        .get(0)
+                        .getPath())
+                .isEqualTo("a");
+    }
+
     record HidingBelow(
             @JsonIgnoreProperties("percent") Narrowed ignoring,
             @JsonIncludeProperties("name") List<Narrowed> including,
@@ -190,15 +245,13 @@ class ChangedClassesTest {
 
     @ParameterizedTest
     @MethodSource(BOTH)
-    void anAnnotationOnAPropertyDropsNothingBelowIt(JsonCodecs json) {
+    void anAnnotationOnAPropertyDropsOnlyWhatTheClassBelowHasRemoved(JsonCodecs json) {
         Codec<HidingBelow> codec = json.of(HidingBelow.class);
         Narrowed flag = new Narrowed("beta", 25);
 
         assertThat(read(codec, "{'ignoring':" + STORED + ",'including':[" + STORED + "]}"))
                 .isEqualTo(new HidingBelow(flag, List.of(flag), null));
-        assertThatIllegalArgumentException()
-                .isThrownBy(() -> read(codec, "{'without':" + STORED + "}"))
-                .withMessageContaining("'percent'");
+        assertThat(read(codec, "{'without':" + STORED + "}").without().name).isEqualTo("beta");
     }
 
     @JsonFormat(shape = JsonFormat.Shape.ARRAY)

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import com.fasterxml.jackson.annotation.JsonFormat;
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
 import io.reactorraft.Codec;
 import io.reactorraft.spring.JsonMachineTest.Keeping;
 import java.math.BigDecimal;
@@ -123,6 +125,7 @@ class NarrowedTypesTest {
         for (String property : List.of(
                 "'ratio':0.123456789012",
                 "'ratio':16777217",
+                "'ratio':'0.123456789012'",
                 "'weights':[1.5,0.123456789012]",
                 "'history':[1e300]",
                 "'day':'2027-06-01T19:30:00'",
@@ -146,14 +149,27 @@ class NarrowedTypesTest {
     @MethodSource(BOTH)
     void whatFitsIsRead(JsonCodecs json) {
         Narrow read = json.of(Narrow.class)
-                .decode(bytes("{'ratio':0.10000000149011612,'weights':[2,12.50,'NaN'],'day':'2027-06-01T00:00:00',"
-                        + "'tags':['b','a'],'names':{'1':'a','2':'b'}} \n"));
+                .decode(bytes(
+                        "{'ratio':0.10000000149011612,'weights':[2,19.99000000,'NaN'],'day':'2027-06-01T00:00:00',"
+                                + "'tags':['b','a'],'names':{'1':'a','2':'b'}} \n"));
 
         assertThat(read.ratio()).isEqualTo(0.1f);
-        assertThat(read.weights()).containsExactly(2, 12.5f, Float.NaN);
+        assertThat(read.weights()).containsExactly(2, 19.99f, Float.NaN);
         assertThat(read.day()).isEqualTo("2027-06-01");
         assertThat(read.tags()).containsExactly("b", "a");
         assertThat(read.names()).hasSize(2);
+    }
+
+    record WithoutNulls(
+            @JsonSetter(contentNulls = Nulls.SKIP) Set<String> tags) {}
+
+    @ParameterizedTest
+    @MethodSource(BOTH)
+    void aSetMayLeaveOutNulls(JsonCodecs json) {
+        assertThat(json.of(WithoutNulls.class)
+                        .decode(bytes("{'tags':['a',null]}"))
+                        .tags())
+                .containsExactly("a");
     }
 
     record Measured(float[] floats, double[] doubles) {}

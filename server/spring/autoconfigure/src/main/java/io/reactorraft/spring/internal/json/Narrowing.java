@@ -1,5 +1,8 @@
 package io.reactorraft.spring.internal.json;
 
+import com.fasterxml.jackson.annotation.JsonIdentityInfo;
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
 import java.math.BigDecimal;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -16,6 +19,7 @@ import org.springframework.util.ClassUtils;
 /** Refuses stored data that Jackson would cut to fit a narrower type, as after a change from {@code double} to {@code float}. */
 public final class Narrowing {
     private static final Set<Class<?>> NUMBERS = Set.of(Float.class, Double.class, Byte.class, Boolean.class);
+    private static final Pattern NUMBER = Pattern.compile("-?\\d+(\\.\\d+)?([eE][-+]?\\d{1,9})?");
     private static final String DAY = "[-+]?\\d+-\\d\\d-\\d\\dT";
     private static final String OFFSET = DAY + "[\\d:.]+([-+](?!00:?00$)[\\d:]+|.*])";
     private static final Pattern BELOW_MILLIS = Pattern.compile(DAY + "[\\d:]+\\.\\d{3}0*[1-9].*|\\d+\\.0*[1-9].*");
@@ -36,9 +40,9 @@ public final class Narrowing {
     }
 
     /** Throws a {@link JsonFailure} that quotes no data, unless the value has all that its stored text says. */
-    public static void requireWhole(String text, boolean isNumber, Class<?> type, @Nullable Object value) {
+    public static void requireWhole(String text, Class<?> type, @Nullable Object value) {
         Pattern wider = TIMES.get(type);
-        if (wider != null ? wider.matcher(text).matches() : isNumber && !holds(value, text)) {
+        if (wider != null ? wider.matcher(text).matches() : !holds(value, text)) {
             throw refusal("a value that does not fit a " + type.getSimpleName());
         }
     }
@@ -50,24 +54,30 @@ public final class Narrowing {
         }
     }
 
+    /** Whether a property with these annotations has fewer elements on purpose, or gets them only later by their object ids. */
+    public static boolean leavesOut(@Nullable JsonIdentityInfo identity, @Nullable JsonSetter setter) {
+        return identity != null || (setter != null && setter.contentNulls() == Nulls.SKIP);
+    }
+
     /** The size of a map or a collection. */
     public static int size(Object container) {
         return container instanceof Map<?, ?> map ? map.size() : ((Collection<?>) container).size();
     }
 
     private static boolean holds(@Nullable Object value, String text) {
-        if (value instanceof Boolean) {
-            return text.equals("0") || text.equals("1");
-        }
-        if (!(value instanceof Number number) || text.equals(number.toString())) {
+        if (text.equals(String.valueOf(value)) || !NUMBER.matcher(text).matches()) {
             return true;
+        }
+        if (!(value instanceof Number number)) {
+            return text.equals("0") || text.equals("1"); // a boolean
         }
         if (!Double.isFinite(number.doubleValue())) {
             return false;
         }
         // Versions of the JDK print the same binary number with different last digits.
         BigDecimal stored = new BigDecimal(text);
-        return stored.subtract(new BigDecimal(number.doubleValue())).abs().compareTo(stored.ulp()) < 0;
+        return stored.compareTo(new BigDecimal(number.toString())) == 0
+                || stored.subtract(new BigDecimal(number.doubleValue())).abs().compareTo(stored.ulp()) < 0;
     }
 
     private static JsonFailure refusal(String what) {
