@@ -27,6 +27,7 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -101,24 +102,22 @@ public final class RemoteKeys<V> implements Keys<V> {
 
     @Override
     public Mono<Boolean> delete(String key) {
-        return writes.send(
-                "kv.delete",
-                key.length(),
-                () -> request(key),
-                answer -> answer.map(deleted -> deleted.number("deleted") > 0));
+        return delete(key, () -> request(key), answer -> answer.map(deleted -> deleted.number("deleted") > 0));
     }
 
     /** As {@link #delete}; answers the store's revision afterwards. */
     public Mono<Long> deleteForRevision(String key) {
-        return writes.send("kv.delete", key.length(), () -> request(key), RemoteKeys::written)
-                .map(Written::revision);
+        return delete(key, () -> request(key), RemoteKeys::written).map(Written::revision);
     }
 
     @Override
     public Mono<Written> deleteIf(String key, long revision) {
         requireRevision(revision, 1);
-        return writes.send(
-                "kv.delete", key.length(), () -> request(key).with("ifMatch", revision), RemoteKeys::written);
+        return delete(key, () -> request(key).with("ifMatch", revision), RemoteKeys::written);
+    }
+
+    private <T> Mono<T> delete(String key, Supplier<Document> request, Function<Mono<Document>, Mono<T>> reading) {
+        return writes.encoding().afterEarlier(writes.send("kv.delete", key.length(), request, reading));
     }
 
     /** The servers remember a failed condition as the write's result. So it is an answer, also after a try with an unknown outcome. */

@@ -64,14 +64,14 @@ public final class LocalMap<V> implements SharedMap<V> {
 
     @Override
     public Mono<Entry<V>> update(String key, Function<? super @Nullable V, ? extends @Nullable V> change) {
-        return updates.inTurn(
-                        prefix + key, Mono.defer(() -> tryUpdate(key, change)).repeatWhenEmpty(conflicts -> conflicts))
+        return encoding.afterEarlier(updates.inTurn(
+                        prefix + key, Mono.defer(() -> tryUpdate(key, change)).repeatWhenEmpty(conflicts -> conflicts)))
                 .flatMap(Mono::justOrEmpty);
     }
 
     @Override
     public Mono<Void> remove(String key) {
-        return encoding.inOrder(Mono.defer(() -> propose(key, null, null))).then();
+        return encoding.afterEarlier(Mono.defer(() -> propose(key, null, null))).then();
     }
 
     /** Answers the entry, or that the key has no value now. Empty: somebody else was faster. */

@@ -7,10 +7,12 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 import reactor.test.StepVerifier;
 
+@Isolated // virtual time replaces the schedulers of the whole JVM
 class EncodingQueueTest {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
@@ -54,6 +56,30 @@ class EncodingQueueTest {
         StepVerifier.create(write).expectError(RaftException.Overloaded.class).verify(PATIENCE);
         released.complete(null);
         assertThat(last).succeedsWithin(PATIENCE).isEqualTo(1);
+    }
+
+    @Test
+    void aWriteThatWaitsTooLongIsRefusedAndNotMade() {
+        AtomicInteger made = new AtomicInteger();
+        hang();
+
+        StepVerifier.withVirtualTime(() -> queue.afterEarlier(Mono.fromSupplier(made::incrementAndGet)))
+                .thenAwait(EncodingQueue.MAX_WAIT)
+                .expectError(RaftException.Overloaded.class)
+                .verify(PATIENCE);
+        released.complete(null);
+        assertThat(queue.inOrder(Mono.fromSupplier(made::get)).block(PATIENCE)).isZero();
+    }
+
+    @Test
+    void anErrorOfTheJvmReachesTheCaller() {
+        Mono<Object> write = Mono.defer(() -> {
+            throw new NoClassDefFoundError();
+        });
+
+        StepVerifier.create(queue.inOrder(write).subscribeOn(Schedulers.parallel()))
+                .expectError(NoClassDefFoundError.class)
+                .verify(PATIENCE);
     }
 
     @Test
