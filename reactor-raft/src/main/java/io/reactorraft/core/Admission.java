@@ -9,7 +9,7 @@ import java.util.List;
  * Validates incoming messages. A peer may run another version or another program, or may be hostile, and no message may
  * break this node. So everything that the rest of the core relies on is checked here, once.
  *
- * <p>Who sent a message cannot be checked here: that {@code from} is true is the transport's promise.
+ * <p>Who sent a message cannot be checked here: that {@code from} and {@code from_data_id} are true is the transport's promise.
  */
 final class Admission {
 
@@ -25,7 +25,9 @@ final class Admission {
     }
 
     boolean admits(Message message) {
-        boolean misaddressed = !message.getTo().isEmpty() && !node.isSelf(message.getTo());
+        // The commit index of a heartbeat holds only for the log that the leader has compared with its own.
+        boolean misaddressed = (!message.getTo().isEmpty() && !node.isSelf(message.getTo()))
+                || !node.isMeantBy(message.getRecordedDataId());
         return !misaddressed && areNumbersSane(message) && isFromTheRightSide(message) && isWellFormed(message);
     }
 
@@ -49,17 +51,19 @@ final class Admission {
         return switch (message.getType()) {
             // Answers of members alone, so that nothing is kept of others. The node's own disk answers, too: what it
             // voted and appended itself, even if the node was removed meanwhile.
-            case MSG_VOTE_RESPONSE, MSG_PRE_VOTE_RESPONSE -> isMember(from) || node.isSelf(from);
-            case MSG_APPEND_RESPONSE -> node.isSelf(from) ? !message.getReject() : isMember(from);
-            case MSG_HEARTBEAT_RESPONSE, MSG_READ_INDEX_RESPONSE -> isMember(from) && isPeer(from);
+            case MSG_VOTE_RESPONSE, MSG_PRE_VOTE_RESPONSE -> isOfMember(message) || node.isSelf(from);
+            case MSG_APPEND_RESPONSE -> node.isSelf(from) ? !message.getReject() : isOfMember(message);
+            case MSG_HEARTBEAT_RESPONSE -> isOfMember(message) && isPeer(from);
+            case MSG_READ_INDEX_RESPONSE -> node.configuration().has(from) && isPeer(from);
             case MSG_PROPOSE, MSG_READ_INDEX, MSG_TRANSFER_LEADER -> isPeer(from) || node.isSelf(from);
             case MSG_APPEND, MSG_VOTE, MSG_PRE_VOTE, MSG_SNAPSHOT, MSG_HEARTBEAT, MSG_TIMEOUT_NOW -> isPeer(from);
             default -> false; // local, or unknown to this version
         };
     }
 
-    private boolean isMember(String id) {
-        return node.configuration().has(id);
+    /** These answers count towards a majority. */
+    private boolean isOfMember(Message answer) {
+        return node.isMember(answer.getFrom(), answer.getFromDataId());
     }
 
     private boolean isPeer(String id) {

@@ -1,5 +1,6 @@
 package io.reactorraft.core;
 
+import com.google.protobuf.ByteString;
 import io.reactorraft.proto.TermStart;
 import java.util.List;
 
@@ -37,6 +38,8 @@ public final class CoreConfig implements Cloneable {
     long seed;
     boolean marksTerms;
     List<TermStart> termStarts = List.of();
+    ByteString dataId = ByteString.EMPTY;
+    Disks disks = Disks.UNRECORDED;
 
     private CoreConfig(String id) {
         this.id = id;
@@ -207,6 +210,18 @@ public final class CoreConfig implements Cloneable {
         /** The latest terms of the log, as a snapshot and the log have them; none that is missing, up to the end of the log. None. */
         public Builder termStarts(List<TermStart> termStarts) {
             draft.termStarts = List.copyOf(termStarts);
+            return this;
+        }
+
+        /** The id of this node's own data directory. None. */
+        public Builder dataId(ByteString dataId) {
+            draft.dataId = dataId;
+            return this;
+        }
+
+        /** The data directories of the configuration with which the node starts. None are recorded. */
+        public Builder disks(Disks disks) {
+            draft.disks = disks;
             return this;
         }
 

@@ -111,6 +111,7 @@ final class Following {
             log.restore(snapshot);
             node.restore(configuration, index);
             node.keepApart(false);
+            node.adopt(Disks.of(snapshot.getGroup()));
         }
     }
 

@@ -1,5 +1,6 @@
 package io.reactorraft.core;
 
+import com.google.protobuf.ByteString;
 import io.reactorraft.proto.HardState;
 import io.reactorraft.quorum.Quorum;
 import java.util.List;
@@ -11,13 +12,14 @@ final class NodeState {
     static final String NOBODY = "";
 
     private final String id;
+    private final ByteString dataId;
     private final Quorum ownQuorum;
     private long term;
     private String vote;
     private Configuration configuration;
     private String firstLeaderOfTerm = NOBODY;
     private boolean isKeptApart;
-    private boolean isItself = true;
+    private Disks disks;
     private String otherVoter;
     private long votersSince;
     private boolean wasSoleVoter;
@@ -33,8 +35,10 @@ final class NodeState {
     }
 
     /** The configuration is that of the entry at this index. */
-    NodeState(String id, HardState hardState, Configuration configuration, long index) {
-        this.id = id;
+    NodeState(CoreConfig config, HardState hardState, Configuration configuration, long index) {
+        this.id = config.id;
+        this.dataId = config.dataId;
+        this.disks = config.disks;
         this.term = hardState.getTerm();
         this.vote = hardState.getVote();
         this.configuration = configuration;
@@ -177,13 +181,27 @@ final class NodeState {
         isKeptApart = apart;
     }
 
-    /** See {@link RawNode#setItself}. */
-    void setItself(boolean itself) {
-        isItself = itself;
+    /** See {@link RawNode#applyDisks}. */
+    void adopt(Disks next) {
+        disks = next;
     }
 
-    /** Whether this node is a voter, and not only a new disk with the id of a former voter. */
+    /** Whether the configuration has this member, and means this data directory by it. */
+    boolean isMember(String member, ByteString itsDataId) {
+        return configuration.has(member) && disks.isOf(member, itsDataId);
+    }
+
+    ByteString recordedDataId(String member) {
+        return disks.recorded(member);
+    }
+
+    /** Whether a peer that has recorded this data id for this node's id means this node. */
+    boolean isMeantBy(ByteString recorded) {
+        return recorded.isEmpty() || recorded.equals(dataId);
+    }
+
+    /** Whether this node is a voter. A new data directory reads of voters from before its own time, and one of them may have its id. */
     boolean mayLead() {
-        return isItself && configuration.votes(id);
+        return configuration.votes(id) && disks.isOf(id, dataId);
     }
 }

@@ -68,7 +68,7 @@ public final class RawNode {
         this.config = config;
         log = new RaftLog(view, new Applying(config.maxCommittedBytes, start), commit, entrySize);
         log.begin(config.termStarts);
-        node = new NodeState(config.id, hardState, ConfStates.read(confState), start);
+        node = new NodeState(config, hardState, ConfStates.read(confState), start);
         core = new RaftCore(RoleContext.of(config, node, log));
         promises = core.context.promises();
         admission = new Admission(node, log);
@@ -180,6 +180,13 @@ public final class RawNode {
         return node.configuration().toConfState();
     }
 
+    /** The committed change at this index records these data directories. Call this right before {@link #applyConfChange}. */
+    public void applyDisks(long index, Disks disks) {
+        if (index > log.restoredIndex()) {
+            node.adopt(disks);
+        }
+    }
+
     /** The last entry that is durable here. */
     public long durableIndex() {
         return log.durableIndex();
@@ -216,8 +223,8 @@ public final class RawNode {
     /**
      * Takes a message from a peer, or one that a {@link Write} has released to this node.
      *
-     * <p>Its {@code from} is believed: the transport must have made sure of it, and must let nobody else use this node's
-     * own id.
+     * <p>Its {@code from} and {@code from_data_id} are believed: the transport must have made sure of them, and must let nobody else use
+     * this node's own id. An answer is refused unless the configuration has its sender with that data directory.
      */
     public StepOutcome step(Message message) {
         return admission.admits(message) ? core.step(message) : StepOutcome.REFUSED;
@@ -301,15 +308,6 @@ public final class RawNode {
      */
     public void promisedNothing() {
         core.changePromises(promises::promisedNothing);
-    }
-
-    /**
-     * Whether this node is the member that the configuration in force names by its id, and not another one that had the id before:
-     * a new disk reads of voters from before its own time, and must not be elected by them. It votes and takes entries all the
-     * same. True until said otherwise.
-     */
-    public void setItself(boolean itself) {
-        node.setItself(itself);
     }
 
     /** Hands leadership to {@code toId} (thesis §3.10); at a follower, asks the leader to. */

@@ -3,6 +3,7 @@ package io.reactorraft.replicated;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.reactorraft.core.ConfStates;
+import io.reactorraft.core.Disks;
 import io.reactorraft.proto.ConfChangeSingle;
 import io.reactorraft.proto.ConfChangeType;
 import io.reactorraft.proto.ConfChangeV2;
@@ -281,6 +282,10 @@ public record Roster(
     /** Whether the group is still on its way to its target. */
     public boolean isUnderWay() {
         return target != null && !isAt(target);
+    }
+
+    public Disks disks() {
+        return new Disks(members, dataIds);
     }
 
     /** Whether this disk is, or was, a member's. */

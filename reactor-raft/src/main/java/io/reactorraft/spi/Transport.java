@@ -175,8 +175,14 @@ public interface Transport {
     /** Receives a group's messages and connection events. Called on the transport's threads, and must not block. */
     interface Receiver {
 
-        /** Delivers a message from a peer whose handshake was accepted. */
-        void receive(Message message);
+        /**
+         * Delivers a message from a peer whose handshake was accepted. Raft's safety depends on {@code dataId}, because a vote or an
+         * acknowledgement counts only if the group's log records its sender with that id.
+         *
+         * @param dataId what the peer presented in the handshake of this very connection: the data id in its {@linkplain #standing
+         *     standing} in this group if it has one there, and otherwise that of its {@link Identity#self}
+         */
+        void receive(Message message, ByteString dataId);
 
         /** Reports that the last message to the peer was or may have been lost. */
         void unreachable(String peerId);

@@ -17,6 +17,8 @@ import io.reactorraft.proto.ConfChangeV2;
 import io.reactorraft.proto.ConfState;
 import io.reactorraft.proto.Entry;
 import io.reactorraft.proto.EntryType;
+import io.reactorraft.proto.GroupState;
+import io.reactorraft.proto.Member;
 import io.reactorraft.proto.Message;
 import io.reactorraft.proto.MessageType;
 import java.util.ArrayList;
@@ -377,16 +379,26 @@ class MembershipChangeTest {
     /** Or two new disks could be the majority of voters from before their time. */
     @Test
     void aNodeThatOnlySharesItsIdWithAVoterDoesNotCampaign() {
-        TestNode node = new TestNode("n1", PaperNodes.THREE, config -> config.preVote(false));
-        node.raw().setItself(false);
+        TestNode node = new TestNode(
+                "n1",
+                PaperNodes.THREE,
+                config -> config.preVote(false)
+                        .dataId(ByteString.copyFromUtf8("new"))
+                        .disks(n1With("old")));
         node.raw().campaign();
         for (int i = 0; i < 100; i++) {
             node.raw().tick();
         }
         assertThat(node.raw().role()).isEqualTo(RaftRole.FOLLOWER);
-        node.raw().setItself(true);
+        node.raw().applyDisks(1, n1With("new"));
         node.raw().campaign();
         assertThat(node.raw().role()).isEqualTo(RaftRole.CANDIDATE);
+    }
+
+    private static Disks n1With(String dataId) {
+        return Disks.of(GroupState.newBuilder()
+                .addMembers(Member.newBuilder().setId("n1").setDataId(ByteString.copyFromUtf8(dataId)))
+                .build());
     }
 
     /** Those that stay hear at once of what their smaller number has committed. */

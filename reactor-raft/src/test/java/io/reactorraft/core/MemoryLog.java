@@ -61,8 +61,11 @@ final class MemoryLog implements LogView {
 
     /** Lets go of entries up to {@code index}, in exchange for a snapshot that is offered from now on. */
     void compact(long index, ConfState confState) {
-        SnapshotMetadata snapshot = snapshotAt(index, term(index), confState);
-        entries.subList(0, position(index + 1)).clear();
+        compact(snapshotAt(index, term(index), confState));
+    }
+
+    void compact(SnapshotMetadata snapshot) {
+        entries.subList(0, position(snapshot.getIndex() + 1)).clear();
         base = snapshot;
         offered = snapshot;
     }

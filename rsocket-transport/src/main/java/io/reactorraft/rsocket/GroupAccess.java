@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import io.reactorraft.proto.GroupRefusal;
 import io.reactorraft.proto.HelloReply;
 import io.reactorraft.proto.Message;
-import io.reactorraft.proto.MessageType;
 import io.reactorraft.rsocket.internal.standings.Introduction;
 import io.reactorraft.spi.Transport.Refusal;
 import java.util.HashMap;
@@ -17,9 +16,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Tracks which groups accept messages from one inbound connection. Each group decides separately, and may decide again. Thread-safe.
  *
- * <p>Once a group rejects the caller, the caller's acknowledgements are dropped immediately. Another data directory may now have the same
- * member id, and they would otherwise be credited to it. Other messages are delivered during a grace period, because they may be the last
- * messages of a removed leader.
+ * <p>The messages of a caller that was removed are still delivered during a grace period, because it may have been the leader.
  */
 final class GroupAccess {
 
@@ -59,15 +56,18 @@ final class GroupAccess {
         }
         Access access = accessOf(message.getGroupId());
         return access.refusal() == null
-                || (message.getType() != MessageType.MSG_APPEND_RESPONSE
-                        && message.getType() != MessageType.MSG_HEARTBEAT_RESPONSE
+                || (access.refusal().verdict() == HelloReply.Verdict.REMOVED
                         && access.closesNanos() - System.nanoTime() > 0);
+    }
+
+    /** The data id by which its group knows the sender of a message that was {@linkplain #admits admitted}. */
+    ByteString dataIdOf(Message message) {
+        return message.getFromDataId().isEmpty() ? caller.hello().getSelf().getDataId() : message.getFromDataId();
     }
 
     /** Returns why the group rejects the connecting peer's requests, or null if the group accepts them. */
     @Nullable
     Refusal refusalOf(String groupId) {
-
         Access access = accessOf(groupId);
         return access.closesNanos() - System.nanoTime() > 0 ? null : access.refusal();
     }

@@ -79,14 +79,14 @@ final class Groups {
         return receivers.get(groupId);
     }
 
-    void receive(Message message) {
+    void receive(Message message, ByteString senderDataId) {
         Receiver receiver = receivers.get(message.getGroupId());
         // Read the id after the receiver, so that a new receiver never gets a message for its predecessor.
         if (receiver == null || !message.getToDataId().equals(dataId(message.getGroupId()))) {
             return;
         }
         try {
-            receiver.receive(message);
+            receiver.receive(message, senderDataId);
         } catch (RuntimeException e) {
             LOG.error("group '{}' threw at a message from '{}'", message.getGroupId(), message.getFrom(), e);
         }

@@ -177,7 +177,7 @@ final class InboundTraffic {
                 }
                 check(message, known);
                 if (known.access().admits(message)) {
-                    wiring.groups().receive(message);
+                    wiring.groups().receive(message, known.access().dataIdOf(message));
                 }
             }
         } catch (InvalidProtocolBufferException e) {

@@ -1,5 +1,6 @@
 package io.reactorraft.rsocket;
 
+import com.google.protobuf.ByteString;
 import io.reactorraft.proto.Member;
 import io.reactorraft.proto.Message;
 import io.reactorraft.proto.MessageType;
@@ -134,7 +135,7 @@ final class BigSnapshot {
         }
 
         @Override
-        public synchronized void receive(Message message) {
+        public synchronized void receive(Message message, ByteString dataId) {
             if (message.getType() == MessageType.MSG_HEARTBEAT) {
                 delays.add(System.nanoTime() - message.getIndex());
             }

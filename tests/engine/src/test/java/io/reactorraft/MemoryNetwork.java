@@ -1,5 +1,6 @@
 package io.reactorraft;
 
+import com.google.protobuf.ByteString;
 import io.reactorraft.proto.HelloReply.Verdict;
 import io.reactorraft.proto.Member;
 import io.reactorraft.proto.Message;
@@ -169,7 +170,13 @@ public final class MemoryNetwork {
 
     /** As if its sender had sent it. */
     public void deliver(Message message) {
-        Objects.requireNonNull(receivers.get(message.getTo())).receive(message);
+        Link sender = links.get(message.getFrom());
+        deliver(message, sender == null ? ByteString.EMPTY : sender.dataId);
+    }
+
+    /** As if it came from this data directory, and no handshake had objected. */
+    public void deliver(Message message, ByteString dataId) {
+        Objects.requireNonNull(receivers.get(message.getTo())).receive(message, dataId);
     }
 
     /** As if the node had asked it. */
@@ -271,9 +278,9 @@ public final class MemoryNetwork {
         }
 
         @Override
-        public void receive(Message message) {
+        public void receive(Message message, ByteString dataId) {
             if (!id.equals(readsOnly) || message.getType() == MessageType.MSG_READ_INDEX_RESPONSE) {
-                node.receive(message);
+                node.receive(message, dataId);
             }
         }
 
@@ -353,6 +360,7 @@ public final class MemoryNetwork {
         private final String id;
         private final Transport transport = network.transport();
         private String address = "";
+        private ByteString dataId = ByteString.EMPTY;
         private boolean dead;
 
         Link(String id) {
@@ -367,6 +375,7 @@ public final class MemoryNetwork {
         @Override
         public Mono<String> start(Identity self, String listenAddress) {
             address = self.self().getAddresses(0);
+            dataId = self.self().getDataId();
             return step("start").then(transport.start(self, address));
         }
 

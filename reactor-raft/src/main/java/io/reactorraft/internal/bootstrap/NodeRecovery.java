@@ -3,6 +3,7 @@ package io.reactorraft.internal.bootstrap;
 import com.google.protobuf.ByteString;
 import io.reactorraft.RaftConfig;
 import io.reactorraft.core.CoreConfig;
+import io.reactorraft.core.Disks;
 import io.reactorraft.core.LogView;
 import io.reactorraft.core.RawNode;
 import io.reactorraft.core.TermStarts;
@@ -336,6 +337,8 @@ public final class NodeRecovery {
                         false) // Forwarding does it, by request and response, so that nothing is applied twice
                 .marksTerms(true)
                 .termStarts(termStarts())
+                .dataId(self.getDataId())
+                .disks(Disks.of(snapshot.getGroup()))
                 .seed(seed)
                 .build();
         try {

@@ -1,5 +1,6 @@
 package io.reactorraft.internal.bootstrap;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.reactorraft.proto.Beginning;
 import io.reactorraft.proto.ForwardReply;
@@ -53,7 +54,7 @@ final class WaitingGate implements Transport.Receiver {
     }
 
     @Override
-    public void receive(Message message) {}
+    public void receive(Message message, ByteString dataId) {}
 
     @Override
     public void unreachable(String peerId) {}

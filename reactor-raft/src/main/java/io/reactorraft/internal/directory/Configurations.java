@@ -10,12 +10,10 @@ import io.reactorraft.proto.ConfState;
 import io.reactorraft.proto.Entry;
 import io.reactorraft.proto.Member;
 import io.reactorraft.proto.MembershipChange;
-import io.reactorraft.proto.SnapshotMetadata;
 import io.reactorraft.replicated.Roster;
 import io.reactorraft.spi.Transport;
 import java.util.Collection;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,12 +25,6 @@ public final class Configurations {
     private final Transport transport;
     private final MemberDirectory members;
 
-    /** The members according to the entries and snapshots that the applier has applied. */
-    private Roster applied = Roster.EMPTY;
-
-    /** A leader's snapshot that the core has accepted and the applier has not restored yet, or null. */
-    private @Nullable SnapshotMetadata restoring;
-
     public Configurations(NodeContext node, MemberDirectory members) {
         this.settings = node.settings();
         this.transport = node.services().transport();
@@ -43,10 +35,12 @@ public final class Configurations {
         return members.roster().confState().getLearnersList().contains(settings.id());
     }
 
-    /** Applies these entries, in the order of the log; {@code next} is what all entries so far make of the members. */
-    public void apply(RawNode core, List<Entry> changes, Roster next) {
-        Roster before = applied;
+    /** Applies these entries, in the order of the log; {@code next} is what all entries up to {@code index} make of the members. */
+    public void apply(RawNode core, List<Entry> changes, Roster next, long index) {
+        Roster before = members.roster();
         for (Entry entry : changes) {
+            Roster after = before.after(entry);
+            core.applyDisks(entry.getIndex(), after.disks());
             try {
                 ConfChangeV2 change = ConfChangeV2.parseFrom(entry.getData());
                 for (ConfChangeV2 step : before.steps(change, MembershipChange.parseFrom(change.getContext()))) {
@@ -60,52 +54,29 @@ public final class Configurations {
                         entry.getIndex(),
                         garbled.getMessage());
             }
-            before = before.after(entry);
+            before = after;
         }
-        membersChanged(next);
+        membersChanged(next, index);
     }
 
-    /**
-     * Records that the core has accepted a leader's snapshot. The core counts the snapshot's voters at once, so peers are checked against
-     * the snapshot's data directories at once too. Otherwise a peer with a replaced directory could vote in place of its successor.
-     * A node that has not applied its own admission checks no peers, so it does not campaign until the snapshot is restored.
-     */
-    public void restores(RawNode core, SnapshotMetadata snapshot) {
-        restoring = snapshot;
-        membersChanged(applied);
-        recognise(core);
-    }
-
-    /** Records that the applier has reached this index. Must be called before {@link #membersChanged} for that index. */
-    public void reached(long index) {
-        if (restoring != null && index >= restoring.getIndex()) {
-            restoring = null;
-        }
-    }
-
-    /** Records the members that the applier has reached, and dials new members. A snapshot that is being restored takes precedence. */
-    public void membersChanged(Roster ofState) {
-        applied = ofState;
-        SnapshotMetadata snapshot = restoring != null && members.isItselfIn(ofState) ? restoring : null;
-        Roster next = snapshot == null ? ofState : Roster.of(snapshot.getConfState(), snapshot.getGroup());
+    /** Records the members that the applier has reached, and dials new members. */
+    public void membersChanged(Roster next, long index) {
         Roster before = members.roster();
-        if (before.equals(next)) {
-            return;
+        boolean isChanged = !before.equals(next);
+        if (isChanged) {
+            putInForce(next);
         }
-        putInForce(next);
-        if (snapshot != null) {
-            // This must precede the dial, because the dial makes the transport check its connected peers again.
-            members.takenFromSnapshot(snapshot.getIndex());
-        }
-        if (next.generation() > before.generation() || !next.members().equals(before.members())) {
+        members.reached(index); // before the dial, which makes the transport judge its peers again
+        if (isChanged
+                && (next.generation() > before.generation() || !next.members().equals(before.members()))) {
             dial();
         }
     }
 
     /** These are the members now. Nobody is dialled yet. */
-    public void beginWith(Roster ofState) {
-        applied = ofState;
+    public void beginWith(Roster ofState, long index) {
         putInForce(ofState);
+        members.reached(index);
     }
 
     private void putInForce(Roster next) {
@@ -150,14 +121,6 @@ public final class Configurations {
         return confState.getVotersCount() == 1
                 && confState.getVotersOutgoingCount() == 0
                 && confState.getVoters(0).equals(settings.id());
-    }
-
-    /**
-     * Tells the core whether this node is the member that the configuration means. A node that came with a new disk reads of voters
-     * from before its own time, its own id among them, and two such nodes might elect each other.
-     */
-    public void recognise(RawNode core) {
-        core.setItself(members.knowsItself());
     }
 
     /** The only voter has nobody to wait for, and campaigns at once. */

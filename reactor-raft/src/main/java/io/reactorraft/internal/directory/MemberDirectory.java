@@ -30,7 +30,7 @@ public final class MemberDirectory {
     private final Map<String, List<Part>> partsAtBootstrap = new ConcurrentHashMap<>();
     private volatile Roster roster = Roster.EMPTY;
     private volatile Roster first = Roster.EMPTY;
-    private volatile long snapshotIndex;
+    private volatile long index;
     private final String selfId;
     private volatile long generation = Transport.Identity.NO_GENERATION;
     private volatile ByteString rejoinedAs = ByteString.EMPTY;
@@ -54,17 +54,14 @@ public final class MemberDirectory {
         first = Roster.EMPTY;
     }
 
-    /** Records that the members now come from a leader's snapshot at this index. Must follow {@link #membersChanged}. Loop only. */
-    void takenFromSnapshot(long index) {
-        snapshotIndex = index;
+    /** The members are those of the log up to this index. Must follow {@link #membersChanged}. Loop only. */
+    void reached(long appliedIndex) {
+        index = appliedIndex;
     }
 
-    /**
-     * Returns the index up to which the members are known. That index exceeds the applied index while a leader's snapshot is being
-     * installed. Any thread.
-     */
-    public long knownUpTo(long appliedIndex) {
-        return Math.max(appliedIndex, snapshotIndex);
+    /** At least so far goes the log of a {@link #roster} that is read afterwards. The core is further while it installs a snapshot. */
+    public long index() {
+        return index;
     }
 
     /** Forgets what others than the members have told. For a self-managing group, whose log has each member's tags and disk. Loop only. */
@@ -177,12 +174,8 @@ public final class MemberDirectory {
 
     /** Whether this node is a member by its own log, with the disk that it told its peers. Any thread. */
     public boolean knowsItself() {
-        return isItselfIn(roster);
-    }
-
-    boolean isItselfIn(Roster known) {
         return PeerVerdict.knows(
-                known, Member.newBuilder().setId(selfId).setDataId(ownDataId()).build());
+                roster, Member.newBuilder().setId(selfId).setDataId(ownDataId()).build());
     }
 
     /** Whether its own log has recorded this node with its present data id. Any thread. */

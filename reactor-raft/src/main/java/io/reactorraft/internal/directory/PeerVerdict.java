@@ -68,8 +68,7 @@ public final class PeerVerdict {
         Member gone = roster.removed().get(id);
         boolean isUsed = roster.hasSeen(peer.getDataId());
         if (known != null) {
-            boolean another = known.getDataId().isEmpty() ? isUsed : isAnother(known.getDataId(), peer.getDataId());
-            return another
+            return !roster.disks().isOf(id, peer.getDataId())
                     ? new Refusal(
                             Verdict.WIPED,
                             "the group knows '" + id

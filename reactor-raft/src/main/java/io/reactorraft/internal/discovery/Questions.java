@@ -1,5 +1,6 @@
 package io.reactorraft.internal.discovery;
 
+import com.google.protobuf.ByteString;
 import io.reactorraft.proto.Message;
 import io.reactorraft.proto.SearchNote;
 import io.reactorraft.proto.SnapshotMetadata;
@@ -97,7 +98,7 @@ public final class Questions implements Transport.Receiver {
     }
 
     @Override
-    public void receive(Message message) {}
+    public void receive(Message message, ByteString dataId) {}
 
     @Override
     public void unreachable(String peerId) {}

@@ -62,12 +62,10 @@ final class AppliedWork implements ApplyListener {
     private Inbox.Event following(long index, List<Entry> changes, Roster roster, Inbox.Event then) {
         Configurations configurations = parts.configurations();
         return core -> {
-            configurations.reached(index);
-            configurations.apply(core, changes, roster);
+            configurations.apply(core, changes, roster, index);
             then.runOn(core);
             boolean hadNoLeases = leases.update(core);
             if (hadNoLeases || !changes.isEmpty()) {
-                configurations.recognise(core);
                 configurations.leadAlone(core); // not before the change counts as applied: the core would refuse
             }
             if (!roster.equals(followed)) {
@@ -100,9 +98,7 @@ final class AppliedWork implements ApplyListener {
         parts.snapshots().beginsWith(snapshot);
         parts.streams().wake();
         parts.node().loop().post(core -> {
-            parts.configurations().reached(snapshot.getIndex());
-            parts.configurations().membersChanged(roster);
-            parts.configurations().recognise(core);
+            parts.configurations().membersChanged(roster, snapshot.getIndex());
             followed = roster;
             parts.members().membersChanged(roster);
         });

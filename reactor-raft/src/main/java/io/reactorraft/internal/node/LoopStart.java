@@ -41,8 +41,10 @@ final class LoopStart {
         AppliedWork applied = new AppliedWork(parts, leases, messages);
         parts.applier().begin(applied);
         if (parts.applier().view().index() > 0) {
-            parts.configurations().beginWith(parts.applier().view().roster());
-            parts.configurations().recognise(core);
+            parts.configurations()
+                    .beginWith(
+                            parts.applier().view().roster(),
+                            parts.applier().view().index());
         }
         parts.status().begin(core);
         parts.peers().begin();
@@ -68,7 +70,7 @@ final class LoopStart {
                         new Eviction(node),
                         memory,
                         ticks);
-        ReadyPipeline pipeline = new ReadyPipeline(parts, core, messages, log, sleep);
+        ReadyPipeline pipeline = new ReadyPipeline(parts, messages, log, sleep);
         node.loop().readies().subscribe(pipeline);
         leases.begin(core);
         running.add(pipeline);

@@ -1,6 +1,7 @@
 package io.reactorraft.internal.node;
 
 import io.reactorraft.internal.directory.Genesis;
+import io.reactorraft.internal.directory.MemberDirectory;
 import io.reactorraft.internal.leadership.LeadershipHandover;
 import io.reactorraft.internal.leadership.NodeFitness;
 import io.reactorraft.internal.peers.PeerWatch;
@@ -14,6 +15,7 @@ final class MessageFilter {
     private final NodeFitness health;
     private final LeadershipHandover handover;
     private final PeerWatch peers;
+    private final MemberDirectory members;
 
     MessageFilter(NodeComponents<?, ?> parts) {
         this.selfId = parts.node().settings().id();
@@ -21,15 +23,21 @@ final class MessageFilter {
         this.health = parts.health();
         this.handover = parts.handover();
         this.peers = parts.peers();
+        this.members = parts.directory();
     }
 
     /** Whether a peer's message may come in. Any thread. */
     boolean mayReceive(Message message) {
         return switch (message.getType()) {
-            case MSG_TIMEOUT_NOW -> health.mayCampaign(); // an unfit node does not campaign, whoever asks it to
+            case MSG_TIMEOUT_NOW -> mayCampaign(); // an unfit node does not campaign, whoever asks it to
             case MSG_VOTE, MSG_PRE_VOTE -> mayVote();
             default -> true;
         };
+    }
+
+    /** A new voter knows no addresses until it has restored its first snapshot, and so could not lead. */
+    private boolean mayCampaign() {
+        return health.mayCampaign() && members.knowsItself();
     }
 
     /**
@@ -50,7 +58,7 @@ final class MessageFilter {
     boolean maySend(Message message) {
         return message.getFrom().equals(selfId)
                 && switch (message.getType()) {
-                    case MSG_PRE_VOTE -> health.mayCampaign();
+                    case MSG_PRE_VOTE -> mayCampaign();
                     case MSG_APPEND, MSG_HEARTBEAT -> !handover.isSilent();
                     default -> true;
                 };

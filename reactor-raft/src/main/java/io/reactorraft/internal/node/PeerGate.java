@@ -1,5 +1,6 @@
 package io.reactorraft.internal.node;
 
+import com.google.protobuf.ByteString;
 import io.reactorraft.internal.bootstrap.NodeRecovery;
 import io.reactorraft.internal.catchup.ReceivedSnapshots;
 import io.reactorraft.internal.context.NodeContext;
@@ -68,7 +69,7 @@ final class PeerGate implements Transport.Receiver {
     }
 
     @Override
-    public void receive(Message message) {
+    public void receive(Message message, ByteString dataId) {
         if (message.getType() == MessageType.MSG_HOST_HEARTBEAT) {
             sleep.hostHeard(message);
             return;
@@ -84,7 +85,7 @@ final class PeerGate implements Transport.Receiver {
         }
         if (message.getType() != MessageType.MSG_SNAPSHOT) {
             if (snapshots.hasRoomFor(message)) {
-                pass(message);
+                pass(marked(message, dataId));
             }
             return;
         }
@@ -93,6 +94,15 @@ final class PeerGate implements Transport.Receiver {
             pass(install);
             node.loop().post(core -> snapshots.offered(install.getSnapshot(), core.restoredIndex()));
         }
+    }
+
+    /** The core counts an answer only for the data directory that has sent it. */
+    private static Message marked(Message message, ByteString dataId) {
+        return switch (message.getType()) {
+            case MSG_APPEND_RESPONSE, MSG_HEARTBEAT_RESPONSE, MSG_VOTE_RESPONSE, MSG_PRE_VOTE_RESPONSE ->
+                message.toBuilder().setFromDataId(dataId).build();
+            default -> message;
+        };
     }
 
     private void pass(Message taken) {

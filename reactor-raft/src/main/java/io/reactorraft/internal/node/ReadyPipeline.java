@@ -2,12 +2,10 @@ package io.reactorraft.internal.node;
 
 import io.reactorraft.core.ApplyBatch;
 import io.reactorraft.core.LogRead;
-import io.reactorraft.core.RawNode;
 import io.reactorraft.core.Ready;
 import io.reactorraft.core.Write;
 import io.reactorraft.internal.apply.Applier;
 import io.reactorraft.internal.context.NodeContext;
-import io.reactorraft.internal.directory.Configurations;
 import io.reactorraft.internal.directory.MemberDirectory;
 import io.reactorraft.internal.leadership.NodeFitness;
 import io.reactorraft.internal.log.LogQueue;
@@ -39,7 +37,6 @@ import reactor.core.publisher.BaseSubscriber;
  */
 final class ReadyPipeline extends BaseSubscriber<Ready> {
     private final NodeContext node;
-    private final RawNode core;
     private final HeldMessages messages;
     private final LogQueue log;
     private final Applier<?, ?> applier;
@@ -48,12 +45,10 @@ final class ReadyPipeline extends BaseSubscriber<Ready> {
     private final CommitStreams streams;
     private final NodeFitness health;
     private final MemberDirectory directory;
-    private final Configurations configurations;
     private final GroupSleep sleep;
     private long handedOut;
 
-    ReadyPipeline(NodeComponents<?, ?> parts, RawNode core, HeldMessages messages, LogQueue log, GroupSleep sleep) {
-        this.core = core;
+    ReadyPipeline(NodeComponents<?, ?> parts, HeldMessages messages, LogQueue log, GroupSleep sleep) {
         this.sleep = sleep;
         this.node = parts.node();
         this.applier = parts.applier();
@@ -62,7 +57,6 @@ final class ReadyPipeline extends BaseSubscriber<Ready> {
         this.streams = parts.streams();
         this.health = parts.health();
         this.directory = parts.directory();
-        this.configurations = parts.configurations();
         this.messages = messages;
         this.log = log;
     }
@@ -98,7 +92,6 @@ final class ReadyPipeline extends BaseSubscriber<Ready> {
         SnapshotMetadata snapshot = write.snapshot();
         if (snapshot != null) { // a leader's, which takes the place of the log and of the state
             reportUndoneBy(snapshot);
-            configurations.restores(core, snapshot);
             applier.overtake(snapshot.getIndex()); // before the log loses what the applier may be about to read
             snapshots.giveUp();
         }

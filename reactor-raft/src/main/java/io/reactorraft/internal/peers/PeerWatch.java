@@ -178,7 +178,7 @@ public final class PeerWatch {
                             "'" + settings.id() + "' is still starting, and has yet to read who its members are");
         }
         RaftStatus now = status.latest(); // before the members: they may know more, not less
-        long knownIndex = members.knownUpTo(now.appliedIndex());
+        long knownIndex = members.index();
         Standing shown = shownBy(peer);
         Refusal another = otherGroups.objectionTo(peer, shown, members.roster());
         if (another != null) {
@@ -197,21 +197,7 @@ public final class PeerWatch {
         if (refusal != null && !hasReadFurther(shown, knownIndex)) {
             return refusal;
         }
-        if (refusal != null && mayPassForItsPredecessor(refusal, shown)) {
-            return new Refusal(
-                    Verdict.NOT_YET,
-                    "neither '" + settings.id() + "' nor '" + peer.getId() + "' has read yet that the group has let"
-                            + " the new data of '" + peer.getId() + "' in");
-        }
         return disks.objectionTo(peer, shown, now.appliedIndex());
-    }
-
-    /**
-     * A successor that has yet to read of its own admission may vote for this node, whose log may go further, and this node would count
-     * that as the vote of the earlier member. Once the successor has its admission, it votes only for logs that have it, too.
-     */
-    private static boolean mayPassForItsPredecessor(Refusal refusal, Standing shown) {
-        return refusal.verdict() == Verdict.WIPED && shown.hasIsNoted() && !shown.getIsNoted();
     }
 
     /**

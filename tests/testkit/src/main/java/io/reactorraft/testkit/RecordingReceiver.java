@@ -1,5 +1,6 @@
 package io.reactorraft.testkit;
 
+import com.google.protobuf.ByteString;
 import io.reactorraft.proto.Member;
 import io.reactorraft.proto.Message;
 import io.reactorraft.proto.SnapshotMetadata;
@@ -33,6 +34,7 @@ public final class RecordingReceiver implements Receiver {
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
     private final List<Message> messages = new ArrayList<>();
+    private final List<ByteString> dataIds = new ArrayList<>();
     private final List<String> unreachable = new ArrayList<>();
     private final List<Member> met = new ArrayList<>();
     private final List<byte[]> snapshotBuffers = new ArrayList<>();
@@ -111,9 +113,12 @@ public final class RecordingReceiver implements Receiver {
     }
 
     @Override
-    public void receive(Message message) {
+    public void receive(Message message, ByteString dataId) {
         onMessage.accept(message);
-        change(() -> messages.add(message));
+        change(() -> {
+            messages.add(message);
+            dataIds.add(dataId);
+        });
     }
 
     @Override
@@ -180,6 +185,11 @@ public final class RecordingReceiver implements Receiver {
     /** Returns the messages received so far. */
     public List<Message> messages() {
         return copy(messages);
+    }
+
+    /** Returns the data id of the sender of each of those messages. */
+    public List<ByteString> dataIds() {
+        return copy(dataIds);
     }
 
     /** Returns the refusals that peers have sent to this member so far. */

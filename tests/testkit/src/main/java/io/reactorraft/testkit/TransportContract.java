@@ -50,7 +50,7 @@ public abstract class TransportContract extends TransportPeersContract {
     }
 
     @Test
-    void aMessageArrivesAsItWasSent() {
+    void aMessageArrivesAsItWasSentWithTheDataIdOfItsSender() {
         TransportNode a = start("a");
         TransportNode b = start("b");
         introduce(a, b);
@@ -64,6 +64,7 @@ public abstract class TransportContract extends TransportPeersContract {
 
         b.awaitHeard(1);
         assertThat(b.heard()).containsExactly(append);
+        assertThat(b.ear().dataIds()).containsExactly(a.identity().self().getDataId());
     }
 
     @Test

@@ -207,6 +207,7 @@ abstract class TransportGroupsContract extends TransportExchangesContract {
         ofA.peers(a, b);
         ofA.awaitWayTo(ofB);
         ofB.awaitWayTo(ofA);
+        assertThat(ofA.ear.dataIds()).endsWith(fresh);
     }
 
     /** Its own generation counts for each group: one of them may have been forced to go on alone. */

@@ -1,5 +1,6 @@
 package io.reactorraft.benchmarks.compare;
 
+import com.google.protobuf.ByteString;
 import io.reactorraft.benchmarks.processes.RunDirectory;
 import io.reactorraft.benchmarks.processes.RunScope;
 import io.reactorraft.benchmarks.results.ResultTable;
@@ -197,7 +198,7 @@ public final class SnapshotCommand implements Callable<Integer> {
         }
 
         @Override
-        public void receive(Message message) {}
+        public void receive(Message message, ByteString dataId) {}
 
         @Override
         public void unreachable(String peerId) {}

@@ -7,34 +7,28 @@ import com.google.protobuf.ByteString;
 import io.reactorraft.RaftConfig;
 import io.reactorraft.RaftNode;
 import io.reactorraft.RaftStatus.CatchUp;
-import io.reactorraft.Role;
 import io.reactorraft.Told;
 import io.reactorraft.VirtualCluster;
-import io.reactorraft.proto.HelloReply.Verdict;
 import io.reactorraft.proto.Member;
-import io.reactorraft.proto.SnapshotMetadata;
-import io.reactorraft.proto.Standing;
-import io.reactorraft.replicated.Roster;
-import io.reactorraft.spi.Transport.Refusal;
+import io.reactorraft.proto.Message;
+import io.reactorraft.proto.MessageType;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
-/** A member that installs a leader's snapshot must not count the vote of a replaced data directory. */
+/** A node tells its core which data directories the log records, and from which one each answer comes. */
 class PeersDuringRestoreTest {
     private static final Duration SECOND = Duration.ofSeconds(1);
+    private static final Duration MOMENT = Duration.ofMillis(20);
     private static final RaftConfig OFTEN = RaftConfig.defaults()
             .withSnapshotEntries(20)
             .withSnapshotPause(Duration.ofMillis(100))
             .withKeepEntries(2);
 
-    /** The member can be elected meanwhile, and would count the vote of the old disk as that of the new one. */
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void aMemberRefusesAReplacedDiskWhileItInstallsTheSnapshotThatTellsOfIt(boolean isMarkDurable) {
+    /** The member can be elected meanwhile. Its directory of the members is still the old one. */
+    @Test
+    void aMemberCountsNoReplacedDiskWhileItInstallsTheSnapshotThatTellsOfIt() {
         VirtualCluster cluster = new VirtualCluster(52, 5).config(OFTEN).started();
         cluster.pass(SECOND);
         String leader = cluster.leader();
@@ -44,43 +38,82 @@ class PeersDuringRestoreTest {
                 .toList();
         String away = followers.get(0);
         String replaced = followers.get(1);
-        Member.Builder beforeReplacement = Member.newBuilder()
-                .setId(replaced)
-                .setDataId(ByteString.copyFrom(
-                        HexFormat.of().parseHex(cluster.node(away).membership().dataId(replaced))));
+        ByteString oldDisk = dataId(cluster, replaced);
         cluster.network.isolate(away);
         cluster.kill(replaced);
         Told.of(cluster.node(leader).membership().replace(replaced));
         cluster.pass(SECOND.multipliedBy(5));
+        cluster.join(replaced, cluster.member(leader).address());
+        cluster.pass(SECOND.multipliedBy(10));
         write(cluster, leader, 0, 100);
-        SnapshotMetadata snapshot = cluster.log(leader).snapshotMark("default");
+        ByteString newDisk = dataId(cluster, replaced);
         long awayIndex = cluster.node(away).status().appliedIndex();
-        Member oldDisk = beforeReplacement
-                .addStandings(Standing.newBuilder()
-                        .setGroupId("default")
-                        .setFounding(Roster.of(snapshot.getConfState(), snapshot.getGroup())
-                                .founding())
-                        .setIsNoted(true)
-                        .setHeldIndex(awayIndex + 1))
-                .build();
-        assertThat(cluster.network.verdictOf(away, oldDisk)).isNull();
         cluster.slowness().restoresIn(away, Duration.ofMinutes(1));
-        if (!isMarkDurable) {
-            cluster.log(away).stall();
-        }
-
         cluster.network.heal();
         cluster.pass(SECOND.multipliedBy(5));
+        assertThat(cluster.node(away).status().catchUps())
+                .extracting(CatchUp::phase)
+                .contains(CatchUp.Phase.RESTORING);
+        assertThat(cluster.network.verdictOf(
+                        away,
+                        Member.newBuilder().setId(replaced).setDataId(newDisk).build()))
+                .as("a refusal of the successor says how little the directory knows")
+                .satisfies(refusal -> assertThat(refusal.knownIndex()).isLessThanOrEqualTo(awayIndex));
+        cluster.network.isolate(away);
+        cluster.pass(SECOND.multipliedBy(3));
+        long term = cluster.node(away).status().leadership().term();
 
-        assertThat(cluster.node(away).status().appliedIndex() > awayIndex).isEqualTo(isMarkDurable);
-        assertThat(cluster.node(away).status().catchUps()).isNotEmpty();
-        assertThat(cluster.network.verdictOf(away, oldDisk))
-                .isNotNull()
-                .extracting(Refusal::verdict)
-                .isEqualTo(Verdict.WIPED);
+        grantPreVote(cluster, away, leader, dataId(cluster, leader));
+        grantPreVote(cluster, away, replaced, oldDisk);
+        cluster.pass(MOMENT);
+        assertThat(cluster.node(away).status().leadership().term()).isEqualTo(term);
+        grantPreVote(cluster, away, leader, dataId(cluster, leader));
+        grantPreVote(cluster, away, replaced, newDisk);
+        cluster.pass(MOMENT);
+        assertThat(cluster.node(away).status().leadership().term()).isEqualTo(term + 1);
     }
 
-    /** Such a node does not check its peers yet, so it must not count their votes. */
+    @Test
+    void aMemberCountsNoReplacedDiskOnceItHasAppliedTheChange() {
+        VirtualCluster cluster = new VirtualCluster(54, 3).started();
+        String leader = cluster.leader();
+        String replaced = cluster.follower();
+        ByteString oldDisk = dataId(cluster, replaced);
+        cluster.kill(replaced);
+        Told.of(cluster.node(leader).membership().replace(replaced));
+        cluster.pass(SECOND.multipliedBy(5));
+        cluster.join(replaced, cluster.member(leader).address());
+        cluster.pass(SECOND.multipliedBy(10));
+        ByteString newDisk = dataId(cluster, replaced);
+        cluster.network.isolate(leader);
+        cluster.pass(SECOND.multipliedBy(5));
+        long term = cluster.node(leader).status().leadership().term();
+
+        grantPreVote(cluster, leader, replaced, oldDisk);
+        cluster.pass(MOMENT);
+        assertThat(cluster.node(leader).status().leadership().term()).isEqualTo(term);
+        grantPreVote(cluster, leader, replaced, newDisk);
+        cluster.pass(MOMENT);
+        assertThat(cluster.node(leader).status().leadership().term()).isEqualTo(term + 1);
+    }
+
+    private static ByteString dataId(VirtualCluster cluster, String id) {
+        return ByteString.copyFrom(HexFormat.of()
+                .parseHex(cluster.node(cluster.leader()).membership().dataId(id)));
+    }
+
+    private static void grantPreVote(VirtualCluster cluster, String candidate, String voter, ByteString dataId) {
+        cluster.network.deliver(
+                Message.newBuilder()
+                        .setType(MessageType.MSG_PRE_VOTE_RESPONSE)
+                        .setFrom(voter)
+                        .setTo(candidate)
+                        .setTerm(cluster.node(candidate).status().leadership().term() + 1)
+                        .build(),
+                dataId);
+    }
+
+    /** Such a node does not know where its peers are. */
     @Test
     void aNewVoterDoesNotCampaignUntilItHasRestoredItsFirstSnapshot() {
         VirtualCluster cluster = new VirtualCluster(53, 3).config(OFTEN).started();
@@ -97,11 +130,9 @@ class PeersDuringRestoreTest {
         assertThat(cluster.node(leader).membership().members()).hasSize(4).noneMatch(member -> member.learner());
 
         cluster.network.isolate("n4");
-        for (int i = 0; i < 100; i++) {
-            cluster.pass(Duration.ofMillis(100));
-            assertThat(added.status().leadership().role()).isIn(Role.FOLLOWER, Role.LEARNER);
-        }
+        cluster.pass(SECOND.multipliedBy(10));
 
+        assertThat(cluster.network.preVotesAskedBy("n4")).isZero();
         assertThat(added.status().catchUps()).extracting(CatchUp::phase).contains(CatchUp.Phase.RESTORING);
     }
 }

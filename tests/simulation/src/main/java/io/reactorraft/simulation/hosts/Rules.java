@@ -246,13 +246,11 @@ final class Rules {
         }
     }
 
-    void heard(Host host, Group group, Message message) {
+    /** A stale member may hear a newcomer, but its core must be told that the answer is of another disk. */
+    void heard(Host host, Group group, Message message, ByteString dataId) {
         Set<String> former = answers.remove(message);
         Shard shard = host.shard(group);
-        if (former != null
-                && !former.isEmpty()
-                && shard != null
-                && former.contains(shard.node.membership().dataId(message.getFrom()))) {
+        if (former != null && shard != null && former.contains(HexFormat.of().formatHex(dataId.toByteArray()))) {
             shard.violation("takes " + message.getType() + " of " + message.getFrom() + " for one of its former self");
         }
     }

@@ -1,5 +1,6 @@
 package io.reactorraft.simulation.hosts;
 
+import com.google.protobuf.ByteString;
 import io.reactorraft.proto.Member;
 import io.reactorraft.proto.Message;
 import io.reactorraft.proto.SnapshotMetadata;
@@ -52,7 +53,7 @@ final class Wire implements Transport {
             }
             if (method.getName().equals("receive") && arguments[0] instanceof Message message) {
                 group.heard(message);
-                scene.rules.heard(host, group, message);
+                scene.rules.heard(host, group, message, (ByteString) arguments[1]);
             }
             Object answer =
                     method.getName().equals("equals") ? proxy == arguments[0] : method.invoke(receiver, arguments);

@@ -255,7 +255,7 @@ public final class CoreNode implements Transport.Receiver {
     // ------------------------------------------------------------------------------------------ what others tell it
 
     @Override
-    public void receive(Message message) {
+    public void receive(Message message, ByteString dataId) {
         loopLane.schedule(() -> turn(() -> watch.step(message)));
     }
 
@@ -280,7 +280,7 @@ public final class CoreNode implements Transport.Receiver {
         return content.next()
                 .doOnNext(bytes -> {
                     try {
-                        receive(Message.parseFrom(bytes));
+                        receive(Message.parseFrom(bytes), ByteString.EMPTY);
                     } catch (InvalidProtocolBufferException garbled) {
                         around.story.violation("a snapshot message arrived garbled: " + garbled);
                     }

@@ -322,16 +322,16 @@ public final class InMemoryTransport implements Transport {
             if (closed || other != reach(self, peer) || !haveSameData) {
                 unreachable(groupId, peer.getId());
             } else if (!network.loses()) {
-                other.deliver(groupId, message);
+                other.deliver(groupId, message, from.isEmpty() ? self.self().getDataId() : from);
             }
         });
         return true;
     }
 
-    private void deliver(String groupId, Message message) {
+    private void deliver(String groupId, Message message, ByteString dataId) {
         Receiver receiver = receivers.get(groupId);
         if (receiver != null) {
-            receiver.receive(message);
+            receiver.receive(message, dataId);
         }
     }
 

@@ -182,7 +182,7 @@ final class DialledPeer {
         if (open != null) {
             open.socket().send(() -> {
                 if (group.isAsIn(open.sent()) && open.answerer().isAsIn(open.remote())) {
-                    open.answerer().receive(message);
+                    open.answerer().receive(message, open.sent());
                 } else { // one side has rejoined, so the verdicts of this connection are about other data
                     open.socket().remote().close();
                 }

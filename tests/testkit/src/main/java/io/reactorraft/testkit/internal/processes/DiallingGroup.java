@@ -1,6 +1,7 @@
 package io.reactorraft.testkit.internal.processes;
 
 import com.google.protobuf.ByteString;
+import io.reactorraft.internal.directory.PeerVerdict;
 import io.reactorraft.proto.HelloReply.Verdict;
 import io.reactorraft.proto.Member;
 import io.reactorraft.proto.Message;
@@ -167,9 +168,10 @@ final class DiallingGroup {
         }
     }
 
-    void receive(Message message) {
+    void receive(Message message, Identity sender) {
         if (receiver != null) {
-            receiver.receive(message);
+            receiver.receive(
+                    message, PeerVerdict.inGroup(sender.self(), groupId).getDataId());
         }
     }
 

@@ -20,6 +20,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
@@ -50,12 +51,16 @@ public final class SimulatedTransport implements Transport {
     private final SimulatedNetwork network;
     private final Map<String, Receiver> receivers = new LinkedHashMap<>();
     private final Set<SimulatedTransport> met = new HashSet<>();
+    private final Map<SimulatedTransport, Connection> connections = new LinkedHashMap<>();
     private final Map<SimulatedTransport, Refusal> refused = new HashMap<>();
     private final Map<String, String> told = new HashMap<>(); // by peer, the address of its last handshake
     private final Map<String, ByteString> dataIds = new HashMap<>(); // of each group's latest receiver
     private @Nullable Member self;
     private Map<String, List<String>> dialled = Map.of(); // by peer, where the group says that it is
     private boolean closed;
+
+    /** The link's connection on which a handshake succeeded, and what the peer said of itself then. */
+    private record Connection(long number, Member shown) {}
 
     SimulatedTransport(String id, Incarnation process, SimulatedNetwork network) {
         this.id = id;
@@ -77,8 +82,9 @@ public final class SimulatedTransport implements Transport {
 
     void receive(SimulatedTransport from, String groupId, Message message) {
         Receiver receiver = receivers.get(groupId);
-        if (receiver != null && message.getFromDataId().equals(from.dataId(groupId)) && shakeHands(from)) {
-            receiver.receive(message);
+        ByteString rejoinedAs = message.getFromDataId();
+        if (receiver != null && rejoinedAs.equals(from.dataId(groupId)) && shakeHands(from)) {
+            receiver.receive(message, rejoinedAs.isEmpty() && from.self != null ? from.self.getDataId() : rejoinedAs);
         }
     }
 
@@ -117,10 +123,7 @@ public final class SimulatedTransport implements Transport {
         return process == null || network.isCut(id, process) || network.isCut(process, id) ? null : network.at(process);
     }
 
-    /**
-     * What a handshake would end with now: those who talk to one another are judged at every message, and told of a verdict
-     * once, and when there is news. Null: it is welcome.
-     */
+    /** What a handshake would end with now. A peer is told of a verdict once, and when there is news. Null: it is welcome. */
     private @Nullable Refusal refusalOf(SimulatedTransport peer) {
         Member known = peer.self;
         if (known == null) {
@@ -139,7 +142,7 @@ public final class SimulatedTransport implements Transport {
             if (refusal != null) {
                 Refusal last = refused.put(peer, refusal);
                 if (refusal.isNotYet() || refusal.isNewsAfter(last)) {
-                    met.remove(peer);
+                    disconnect(peer::equals);
                     network.time().after(network.travel(), () -> peer.refusedBy(memberId(), refusal));
                 }
                 return refusal;
@@ -153,8 +156,13 @@ public final class SimulatedTransport implements Transport {
     /** They agree to talk to one another. Said once for each connection. */
     private void meet(SimulatedTransport peer) {
         Member known = peer.self;
+        if (known != null) {
+            connections.put(
+                    peer,
+                    new Connection(network.connection(new SimulatedNetwork.Link(peer.id, id)), peer.shown(known)));
+        }
         if (known != null && met.add(peer)) {
-            met.removeIf(each -> !each.equals(peer) && each.memberId().equals(peer.memberId())); // it took their place
+            disconnect(each -> !each.equals(peer) && each.memberId().equals(peer.memberId())); // it took their place
             Member shown = peer.shown(known);
             receivers.values().forEach(receiver -> receiver.met(shown));
         }
@@ -170,7 +178,7 @@ public final class SimulatedTransport implements Transport {
 
     private void refusedBy(String peerId, Refusal refusal) {
         if (!process.dead() && !closed) {
-            met.removeIf(peer -> peer.memberId().equals(peerId)); // their connection ends with a refusal
+            disconnect(peer -> peer.memberId().equals(peerId)); // their connection ends with a refusal
             receivers.values().forEach(receiver -> receiver.refused(peerId, refusal));
         }
     }
@@ -203,7 +211,11 @@ public final class SimulatedTransport implements Transport {
     public Disposable join(String groupId, Receiver receiver) {
         receivers.put(groupId, receiver);
         dataIds.put(groupId, receiver.standing().getDataId());
-        return () -> receivers.remove(groupId, receiver);
+        connections.clear(); // a group that comes or goes calls for a new handshake
+        return () -> {
+            receivers.remove(groupId, receiver);
+            connections.clear();
+        };
     }
 
     @Override
@@ -215,8 +227,9 @@ public final class SimulatedTransport implements Transport {
                 .filter(peer -> !peer.getId().equals(memberId()))
                 .forEach(peer -> now.put(peer.getId(), peer.getAddressesList()));
         dialled = now;
-        met.removeIf(peer ->
+        disconnect(peer ->
                 !before.contains(peer.memberId()) && now.containsKey(peer.memberId())); // and is to say who it is
+        network.time().after(0, this::judgeAgain);
         if (first) {
             network.time().after(network.travel(), this::dial);
         }
@@ -236,7 +249,34 @@ public final class SimulatedTransport implements Transport {
         network.time().after(REDIAL_NANOS + network.travel(), this::dial);
     }
 
+    /** As with RSocket, connected peers are judged again only when the members change, and by what they said in the handshake. */
+    private void judgeAgain() {
+        if (!process.dead() && !closed) {
+            connections
+                    .values()
+                    .removeIf(connection -> receivers.values().stream()
+                            .anyMatch(receiver -> receiver.judge(connection.shown()) != null));
+        }
+    }
+
+    private void disconnect(Predicate<SimulatedTransport> peers) {
+        met.removeIf(peers);
+        connections.keySet().removeIf(peers);
+    }
+
+    private boolean isConnectedTo(SimulatedTransport peer) {
+        return hasConnection(peer) && peer.hasConnection(this);
+    }
+
+    private boolean hasConnection(SimulatedTransport peer) {
+        Connection known = connections.get(peer);
+        return known != null && known.number() == network.connection(new SimulatedNetwork.Link(peer.id, id));
+    }
+
     private boolean shakeHands(SimulatedTransport caller) {
+        if (isConnectedTo(caller)) {
+            return true;
+        }
         boolean agree = refusalOf(caller) == null && caller.refusalOf(this) == null;
         if (agree) {
             meet(caller);
@@ -368,7 +408,7 @@ public final class SimulatedTransport implements Transport {
                 settle(new LostException(to));
                 return;
             }
-            Refusal refusal = other.refusalOf(SimulatedTransport.this);
+            Refusal refusal = isConnectedTo(other) ? null : other.refusalOf(SimulatedTransport.this);
             if (refusal != null) {
                 settle(new NotSentException(refusal, to + " refuses " + id, new LostException(to)));
                 return;

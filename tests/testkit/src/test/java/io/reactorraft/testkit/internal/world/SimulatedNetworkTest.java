@@ -231,7 +231,7 @@ class SimulatedNetworkTest {
         private boolean isBusy;
 
         @Override
-        public void receive(Message message) {
+        public void receive(Message message, ByteString dataId) {
             indexes.add(message.getIndex());
         }
 
