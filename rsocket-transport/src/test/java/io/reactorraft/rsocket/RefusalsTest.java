@@ -188,7 +188,7 @@ class RefusalsTest {
         assertThat(log.containing("as REMOVED")).hasSizeGreaterThan(1).allMatch(line -> line.startsWith("INFO"));
     }
 
-    /** Another disk may have the id of a removed one by then, and must not get the credit for what that one acknowledges. */
+    /** A clone has its original's data id, so only the transport can keep its acknowledgements from the core. */
     @Test
     void aGroupThatRefusesAPeerGetsNoMessagesFromItThoughTheConnectionStays() throws InterruptedException {
         TransportNode a = cluster.start("a");
@@ -201,7 +201,7 @@ class RefusalsTest {
         b.send(a, 1);
         a.awaitHeard(1);
 
-        a.ear().judging(peer -> new Refusal(Verdict.REMOVED, "it was removed"));
+        a.ear().judging(peer -> new Refusal(Verdict.WIPED, "it is a clone"));
         a.peers(a);
         awaitChange(a);
         Message acknowledgement = b.append(a, 2).toBuilder()

@@ -221,6 +221,7 @@ public final class RecordingReceiver implements Receiver {
     public void forget() {
         change(() -> {
             messages.clear();
+            dataIds.clear();
             unreachable.clear();
             met.clear();
             refusals.clear();

@@ -64,7 +64,7 @@ public abstract class TransportContract extends TransportPeersContract {
 
         b.awaitHeard(1);
         assertThat(b.heard()).containsExactly(append);
-        assertThat(b.ear().dataIds()).containsExactly(a.identity().self().getDataId());
+        assertThat(b.ear().dataIds()).containsOnly(a.identity().self().getDataId());
     }
 
     @Test

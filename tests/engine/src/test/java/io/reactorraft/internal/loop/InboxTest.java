@@ -2,6 +2,7 @@ package io.reactorraft.internal.loop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import io.reactorraft.RealNode;
 import io.reactorraft.internal.context.NodeServices;
 import io.reactorraft.internal.state.ElectionOnly;
@@ -44,10 +45,10 @@ class InboxTest {
                 .setTerm(1)
                 .build();
         for (int i = 0; i < Inbox.MAX_MESSAGES; i++) {
-            Objects.requireNonNull(receiver.get()).receive(question);
+            Objects.requireNonNull(receiver.get()).receive(question, ByteString.EMPTY);
         }
         assertThat(dropped).hasValue(0);
-        Objects.requireNonNull(receiver.get()).receive(question);
+        Objects.requireNonNull(receiver.get()).receive(question, ByteString.EMPTY);
         assertThat(dropped).hasValue(1);
         free.countDown();
         real.node.stop().block(LIMIT);
