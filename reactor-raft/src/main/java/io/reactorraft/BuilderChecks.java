@@ -3,6 +3,7 @@ package io.reactorraft;
 import io.reactorraft.spi.LogStore;
 import io.reactorraft.spi.SettingRefusedException;
 import io.reactorraft.spi.Transport;
+import io.reactorraft.spi.internal.BuiltInMachine;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -76,14 +77,17 @@ final class BuilderChecks {
         }
     }
 
-    /** Throws unless every state machine declares, through {@link StateMachine#acceptsLoss}, that its state may be lost. */
+    private static boolean acceptsLoss(StateMachine<?, ?> machine) {
+        return machine instanceof BuiltInMachine builtIn && builtIn.acceptsLoss();
+    }
+
     private static void requireAcceptedLoss(StateMachine<?, ?> own, Map<String, StateMachine<?, ?>> parts) {
         List<String> durable = new ArrayList<>();
-        if (!own.acceptsLoss()) {
+        if (!acceptsLoss(own)) {
             durable.add("the state machine " + own.getClass().getName());
         }
         parts.forEach((name, part) -> {
-            if (!part.acceptsLoss()) {
+            if (!acceptsLoss(part)) {
                 durable.add("the part '" + name + "'");
             }
         });

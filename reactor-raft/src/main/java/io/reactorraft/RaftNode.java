@@ -94,6 +94,17 @@ public interface RaftNode<C, R> {
     RaftStatus status();
 
     /**
+     * Emits the present {@link #status}, and then each change apart from the timers. A change of the leadership or of the alarms is emitted
+     * as soon as the node notices it, and any other about once per heartbeat interval. A slow subscriber misses the values in between.
+     * Completes with the last status when the node terminates, and never fails.
+     *
+     * <pre>{@code
+     * node.statuses().map(RaftStatus::alarms).distinctUntilChanged().subscribe(pager::show);
+     * }</pre>
+     */
+    Flux<RaftStatus> statuses();
+
+    /**
      * Starts the node, which recovers its log, binds its port and takes part in the group. Does not wait for other
      * members. Repeated calls return the same result until the node terminates.
      *

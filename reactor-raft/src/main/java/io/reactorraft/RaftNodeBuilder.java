@@ -79,8 +79,7 @@ public final class RaftNodeBuilder<C, R> {
 
     /**
      * Accepts that a group with a {@link Discovery} loses its state when its last instance stops, and may lose its latest writes when a
-     * majority of its voters is lost. This is required unless the state machine and each {@link #part} {@linkplain StateMachine#acceptsLoss
-     * accept the loss}.
+     * majority of its voters is lost. This is required for a state machine or a {@link #part} of your own.
      */
     public RaftNodeBuilder<C, R> stateMayBeLost() {
         plan.stateMayBeLost = true;

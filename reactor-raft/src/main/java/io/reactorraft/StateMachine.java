@@ -10,6 +10,9 @@ import reactor.core.publisher.Mono;
  * The state that a group replicates. The same commands in the same order must produce the same state on every member.
  * So do not use a clock (use {@link Committed#time}), randomness, or anything else that differs between nodes.
  *
+ * <p>Implement five methods: {@link #commandCodec}, {@link #resultCodec}, {@link #apply}, {@link #snapshot()} and {@link #restore}. The
+ * others have defaults, and concern upgrades, recovery and threads.
+ *
  * <p>Except for the codecs, all methods run on the node's <em>apply thread</em>, which they may block. Plain fields are
  * therefore safe if you read them through {@link RaftNode#read}. {@link #needsOneThread} can allow two threads to take
  * turns. No call starts after {@link RaftNode#stop} has completed.
@@ -27,7 +30,7 @@ import reactor.core.publisher.Mono;
 public interface StateMachine<C, R> {
 
     /**
-     * Returns the codec for commands. A command is encoded on the proposer's thread. {@link #apply} receives the
+     * Returns the codec for commands. A command is encoded by the member that proposes it. {@link #apply} receives the
      * <em>decoded</em> command on every member, including the member that proposed it.
      */
     Codec<C> commandCodec();
@@ -48,27 +51,6 @@ public interface StateMachine<C, R> {
     R apply(Committed<C> entry);
 
     /**
-     * Called when the clock that timestamps log entries was set back because a leader's clock had been more than a minute ahead. Every
-     * replica is called between the same two commands. If the state stores values of {@link Committed#time}, correct those that are later
-     * than {@code time}. Otherwise, anything that depends on them waits until the timestamps catch up.
-     */
-    default void timeSetBack(Instant time) {}
-
-    /**
-     * Called when the group restarts from an older state, after a restore from a backup or after
-     * {@link RaftNodeBuilder#forceNewCluster}. Every replica is called between the same two commands. With a
-     * {@link Discovery}, it is called at each bootstrap, only on the bootstrapping instance. The other replicas then
-     * {@link #restore} the resulting state.
-     *
-     * <p>The commands after the older state are lost, but clients may have seen their results. So advance every counter
-     * that issues unique numbers beyond any number that it may have issued.
-     *
-     * @param version the state machine version that the group currently uses, as in {@link Committed#version}. If you add this method to a
-     *     running group, increase {@link #version} and do nothing here for earlier versions
-     */
-    default void begunAnew(int version) {}
-
-    /**
      * Captures the whole state. Capture it before returning, because the node subscribes to the Flux in the background
      * while {@link #apply} continues. A node that starts without a snapshot also calls this method before any call that
      * changes the state.
@@ -77,19 +59,6 @@ public interface StateMachine<C, R> {
      * frequent garbage collections. The snapshot fails if a buffer exceeds 64 MiB.
      */
     Flux<ByteBuffer> snapshot();
-
-    /**
-     * Captures the whole state in the format of the given version. The default calls {@link #snapshot()}. Override this
-     * method when your snapshot format changes, so that members with the old code can still load the snapshot.
-     *
-     * <p>If old code ignores data in a newer snapshot, it loses that data. If {@link #restore} fails, the node
-     * terminates.
-     *
-     * @param version the state machine version that the group currently uses, as in {@link Committed#version}
-     */
-    default Flux<ByteBuffer> snapshot(int version) {
-        return snapshot();
-    }
 
     /**
      * Replaces the whole state with a snapshot. The buffers arrive exactly as {@link #snapshot} emitted them, so the
@@ -117,6 +86,19 @@ public interface StateMachine<C, R> {
     }
 
     /**
+     * Captures the whole state in the format of the given version. The default calls {@link #snapshot()}. Override this
+     * method when your snapshot format changes, so that members with the old code can still load the snapshot.
+     *
+     * <p>If old code ignores data in a newer snapshot, it loses that data. If {@link #restore} fails, the node
+     * terminates.
+     *
+     * @param version the state machine version that the group currently uses, as in {@link Committed#version}
+     */
+    default Flux<ByteBuffer> snapshot(int version) {
+        return snapshot();
+    }
+
+    /**
      * Returns the version to which this member, as the leader, moves the group once all members support it, even if no
      * command requires it. Rollback remains possible while the group is at the old version. Applies only to a
      * {@linkplain RaftNodeBuilder#part part} and to {@link VersionedCommands}. Any other state machine always moves to
@@ -140,6 +122,27 @@ public interface StateMachine<C, R> {
     }
 
     /**
+     * Called when the clock that timestamps log entries was set back because a leader's clock had been more than a minute ahead. Every
+     * replica is called between the same two commands. If the state stores values of {@link Committed#time}, correct those that are later
+     * than {@code time}. Otherwise, anything that depends on them waits until the timestamps catch up.
+     */
+    default void timeSetBack(Instant time) {}
+
+    /**
+     * Called when the group restarts from an older state, after a restore from a backup or after
+     * {@link RaftNodeBuilder#forceNewCluster}. Every replica is called between the same two commands. With a
+     * {@link Discovery}, it is called at each bootstrap, only on the bootstrapping instance. The other replicas then
+     * {@link #restore} the resulting state.
+     *
+     * <p>The commands after the older state are lost, but clients may have seen their results. So advance every counter
+     * that issues unique numbers beyond any number that it may have issued.
+     *
+     * @param version the state machine version that the group currently uses, as in {@link Committed#version}. If you add this method to a
+     *     running group, increase {@link #version} and do nothing here for earlier versions
+     */
+    default void begunAnew(int version) {}
+
+    /**
      * Returns whether all calls must come from the same thread. The default is true, because some libraries require it.
      *
      * <p>Returning false increases read throughput. The thread that applies commands then also signals the waiting
@@ -148,22 +151,5 @@ public interface StateMachine<C, R> {
      */
     default boolean needsOneThread() {
         return true;
-    }
-
-    /**
-     * Returns whether this state machine is designed for a group with a {@link Discovery}, which loses its state when
-     * the last instance stops. If true, the state machine does not require {@link RaftNodeBuilder#stateMayBeLost}.
-     */
-    default boolean acceptsLoss() {
-        return false;
-    }
-
-    /**
-     * Returns the index of the latest entry whose effect a caller on another member is waiting for, or 0. The node calls this after
-     * applying entries. Followers normally learn the new commit index with the next entries, or up to 5 ms later. If the returned index has
-     * changed, the leader notifies them immediately.
-     */
-    default long awaitedIndex() {
-        return 0;
     }
 }

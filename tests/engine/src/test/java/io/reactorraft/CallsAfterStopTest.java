@@ -10,6 +10,7 @@ import io.reactorraft.proto.HardState;
 import io.reactorraft.spi.LogStore;
 import io.reactorraft.spi.RaftMetrics;
 import io.reactorraft.spi.Tracing;
+import io.reactorraft.spi.internal.BuiltInMachine;
 import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -49,7 +50,7 @@ class CallsAfterStopTest {
     private boolean hasStopped;
     private boolean stoppedDuringACall;
 
-    private final class Noted implements StateMachine<String, String> {
+    private final class Noted implements StateMachine<String, String>, BuiltInMachine {
         @Override
         public Codec<String> commandCodec() {
             return codec("command");

@@ -8,6 +8,7 @@ import io.reactorraft.proto.Entry;
 import io.reactorraft.proto.HardState;
 import io.reactorraft.spi.Metric;
 import io.reactorraft.spi.Tracing;
+import io.reactorraft.spi.internal.BuiltInMachine;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -349,7 +350,7 @@ public final class VirtualCluster {
     }
 
     /** Keeps every command; answers how many there were. */
-    public static class Journal implements StateMachine<String, Long> {
+    public static class Journal implements StateMachine<String, Long>, BuiltInMachine {
         /** Cannot be encoded. */
         public static final String UNWRITABLE = "unwritable";
 

@@ -92,6 +92,11 @@ public final class LocalNode<C, R> extends PartBackedNode<C, R> {
     }
 
     @Override
+    public Flux<RaftStatus> statuses() {
+        return parts.status().stream().flux();
+    }
+
+    @Override
     public RaftStatus status() {
         return parts.status().latest();
     }

@@ -164,6 +164,7 @@ final class NodeStart<C, R> implements Disposable {
             parts.proposals().tickBeforeStart();
         }
         parts.reads().tickBeforeStart();
+        parts.status().stream().offer();
         ticker.await(node.share() == null ? 1 : HOSTED_TICKS);
     }
 

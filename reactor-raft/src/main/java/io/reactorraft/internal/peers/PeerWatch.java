@@ -13,8 +13,8 @@ import io.reactorraft.internal.directory.MemberDirectory;
 import io.reactorraft.internal.directory.PeerVerdict;
 import io.reactorraft.internal.leadership.LeadershipHandover;
 import io.reactorraft.internal.loop.Ticker;
+import io.reactorraft.internal.status.Broadcaster;
 import io.reactorraft.internal.status.NodeStatus;
-import io.reactorraft.internal.status.PeerBroadcaster;
 import io.reactorraft.proto.HelloReply.Verdict;
 import io.reactorraft.proto.Member;
 import io.reactorraft.proto.Standing;
@@ -55,7 +55,7 @@ public final class PeerWatch {
     private final WithoutLeader withoutLeader;
     private final GoneMembers goneMembers;
     private final MissingVoters missingVoters;
-    private final PeerBroadcaster broadcaster;
+    private final Broadcaster<List<Peer>> broadcaster;
     private List<Alarm> alarms = List.of();
     private Set<String> halted = Set.of();
     private List<Alarm> fullVoters = List.of();
@@ -86,7 +86,7 @@ public final class PeerWatch {
         this.withoutLeader = new WithoutLeader(node.config().electionTimeout());
         this.goneMembers = new GoneMembers(members);
         this.missingVoters = new MissingVoters(settings, goneMembers);
-        this.broadcaster = new PeerBroadcaster(node.signals());
+        this.broadcaster = new Broadcaster<>(node.signals());
     }
 
     /** How all members are; see {@link Membership#peers}. */

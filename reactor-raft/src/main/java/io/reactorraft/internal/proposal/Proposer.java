@@ -13,6 +13,7 @@ import io.reactorraft.proto.Payload;
 import io.reactorraft.replicated.RuntimeState;
 import io.reactorraft.replicated.SharedSettings;
 import io.reactorraft.spi.Metric;
+import io.reactorraft.spi.internal.BuiltInMachine;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -28,9 +29,6 @@ import reactor.util.context.ContextView;
  * thread.
  */
 public final class Proposer<C, R> {
-    /** The codecs of these state machines are quick and run no code of the application, so an event loop may call them. */
-    private static final String BUILT_IN = "io.reactorraft.coordination.";
-
     private final NodeContext node;
     private final Machine<C, R> machine;
     private final Applier<?, ?> applier;
@@ -54,7 +52,7 @@ public final class Proposer<C, R> {
         this.trial = trial;
         this.largestEntryBytes = node.services().log().maxEntryBytes();
         this.latestVersion = applier.machines().program().latest(machine.part());
-        this.isBuiltIn = machine.state().getClass().getName().startsWith(BUILT_IN);
+        this.isBuiltIn = machine.state() instanceof BuiltInMachine;
         this.turn = Mono.defer(() -> mustQueue() ? proposals.commands().turn() : Mono.empty());
     }
 

@@ -5,6 +5,7 @@ import io.reactorraft.Committed;
 import io.reactorraft.RaftException;
 import io.reactorraft.StateMachine;
 import io.reactorraft.evolution.FirstStateMachine;
+import io.reactorraft.spi.internal.BuiltInMachine;
 import java.nio.ByteBuffer;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -13,7 +14,7 @@ import reactor.core.publisher.Mono;
  * The state machine of a node that only takes part in elections. It takes no commands. Once the group does, {@code EntryApplication}
  * halts in front of the first one.
  */
-public final class ElectionOnly implements StateMachine<Void, Void>, FirstStateMachine {
+public final class ElectionOnly implements StateMachine<Void, Void>, FirstStateMachine, BuiltInMachine {
 
     private static final Codec<Void> NOTHING = Codec.of(
             command -> {

@@ -5,6 +5,7 @@ import io.reactorraft.codec.EvolvingCodec;
 import io.reactorraft.proto.Part;
 import io.reactorraft.proto.Payload;
 import io.reactorraft.replicated.NewerRulesException;
+import io.reactorraft.spi.internal.BuiltInMachine;
 import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.Collections;
@@ -230,11 +231,11 @@ public final class Machines<C, R> {
         return all().anyMatch(each -> each.machine().state().needsOneThread());
     }
 
-    /** The highest {@link StateMachine#awaitedIndex}. Apply thread. */
+    /** The highest {@link BuiltInMachine#awaitedIndex}. Apply thread. */
     public long awaitedIndex() {
-        long highest = application.state().awaitedIndex();
+        long highest = application.awaitedIndex();
         for (PartState part : parts()) {
-            highest = Math.max(highest, part.state().awaitedIndex());
+            highest = Math.max(highest, part.awaitedIndex());
         }
         return highest;
     }

@@ -9,6 +9,7 @@ import io.reactorraft.proto.SnapshotMetadata;
 import io.reactorraft.replicated.NewerRulesException;
 import io.reactorraft.replicated.RuntimeState;
 import io.reactorraft.spi.StartRefusedException;
+import io.reactorraft.spi.internal.BuiltInMachine;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.stream.Stream;
@@ -82,6 +83,11 @@ public final class PartState {
     /** The latest version of its rules that this program knows. */
     int knownVersion() {
         return knownVersion;
+    }
+
+    long awaitedIndex() {
+        BuiltInMachine builtIn = Wrapper.find(state(), BuiltInMachine.class);
+        return builtIn == null ? 0 : builtIn.awaitedIndex();
     }
 
     /** See {@link StateMachine#firstVersion}. */

@@ -51,6 +51,7 @@ public final class NodeStatus implements RunLoop.Turn {
     private final PeerView view;
     private final KnownRules rules;
     private final Gauges gauges;
+    private final StatusStream stream;
     private final long tickNanos;
     private volatile Supplier<List<Alarm>> search = List::of;
     private volatile @Nullable LoopBeginning begun;
@@ -100,12 +101,17 @@ public final class NodeStatus implements RunLoop.Turn {
         this.view = new PeerView(node, members, health, handover.successors());
         this.rules = new KnownRules(node, members, applier::view);
         this.gauges = new Gauges(node, applier);
+        this.stream = new StatusStream(node, this::latest);
         this.tickNanos = node.config().heartbeatInterval().toNanos();
     }
 
     /** The node waits for its group meanwhile, and these alarms say whom for. */
     public void searches(Supplier<List<Alarm>> alarms) {
         search = alarms;
+    }
+
+    public StatusStream stream() {
+        return stream;
     }
 
     /** The log is recovered. */
@@ -232,6 +238,7 @@ public final class NodeStatus implements RunLoop.Turn {
         }
         show(core, Objects.requireNonNull(begun).log.firstIndex());
         renewStanding(core);
+        stream.offer();
         return false;
     }
 

@@ -1,5 +1,5 @@
 /**
- * The status and the gauges of a node. Begin with {@code NodeStatus}. {@code PeerBroadcaster} reports the members to
+ * The status and the gauges of a node. Begin with {@code NodeStatus}. {@code StatusStream} reports its changes to
  * subscribers.
  *
  * <p><b>Threads.</b> The loop renews the status. Any thread reads it.

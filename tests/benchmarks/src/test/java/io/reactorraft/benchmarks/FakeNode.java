@@ -72,6 +72,11 @@ final class FakeNode implements RaftNode<byte[], Long> {
     }
 
     @Override
+    public Flux<RaftStatus> statuses() {
+        return Flux.defer(() -> Flux.just(status()));
+    }
+
+    @Override
     public RaftStatus status() {
         return new RaftStatus(
                 leadershipNow(),

@@ -21,6 +21,7 @@ import io.reactorraft.internal.leadership.HandoverDrains;
 import io.reactorraft.internal.node.LocalNode;
 import io.reactorraft.internal.state.DiskStore;
 import io.reactorraft.internal.state.Machines;
+import io.reactorraft.internal.status.StatusStream;
 import io.reactorraft.internal.status.Statuses;
 import io.reactorraft.proto.GroupOrigin;
 import java.time.Duration;
@@ -388,6 +389,18 @@ final class Memberships<C, R> implements SelfManagedGroup, MembershipRun.Owner<C
                 withRisingTerm(status.leadership()),
                 Stream.concat(status.alarms().stream(), alarms.stream()).toList(),
                 status.takenNanos());
+    }
+
+    /** Some alarms of discovery begin and end with the passing of time, and a search has no member that would tell of them. */
+    Flux<RaftStatus> raftStatuses() {
+        Flux<Long> clock = Flux.interval(
+                instance.settings().config().electionTimeout(),
+                instance.threads().timers());
+        return StatusStream.of(
+                Flux.merge(ofEachMember(LocalNode::statuses, Flux.empty()), clock.onBackpressureDrop()),
+                this::raftStatus,
+                instance.lifecycle().closed(),
+                instance.signals());
     }
 
     @Override

@@ -105,6 +105,11 @@ public final class SelfManagedNode<C, R> extends PartBackedNode<C, R> {
     }
 
     @Override
+    public Flux<RaftStatus> statuses() {
+        return memberships.raftStatuses();
+    }
+
+    @Override
     public RaftStatus status() {
         return memberships.raftStatus();
     }

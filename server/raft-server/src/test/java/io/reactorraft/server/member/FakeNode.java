@@ -190,6 +190,11 @@ public final class FakeNode implements RaftNode<Command, Result> {
     }
 
     @Override
+    public Flux<RaftStatus> statuses() {
+        return Flux.defer(() -> Flux.just(status()));
+    }
+
+    @Override
     public RaftStatus status() {
         Member self = new Member("n1", "127.0.0.1:7001", false, Map.of("http", "http://127.0.0.1:8001"));
         boolean leads = current.role() == Role.LEADER;

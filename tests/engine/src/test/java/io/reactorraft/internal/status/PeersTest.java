@@ -135,7 +135,7 @@ class PeersTest {
     @Test
     void theFirstValueComesOnTheThreadThatSignalsLikeAllOthers() {
         Scheduler signalling = Schedulers.newSingle("signalling", true);
-        PeerBroadcaster broadcaster = new PeerBroadcaster(new SerialQueue(signalling));
+        Broadcaster<List<Peer>> broadcaster = new Broadcaster<>(new SerialQueue(signalling));
         broadcaster.show(cluster.node("n1").status().peers());
         StepVerifier.create(
                         broadcaster.flux().map(peers -> Thread.currentThread().getName()))

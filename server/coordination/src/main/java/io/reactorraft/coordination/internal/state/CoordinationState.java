@@ -23,6 +23,7 @@ import io.reactorraft.coordination.proto.Open;
 import io.reactorraft.coordination.proto.Result;
 import io.reactorraft.coordination.proto.Result.Outcome;
 import io.reactorraft.coordination.proto.Result.Reason;
+import io.reactorraft.spi.internal.BuiltInMachine;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
@@ -44,7 +45,7 @@ import reactor.core.publisher.Mono;
  *
  * <p>Whoever changes what a command does adds a version to {@link Rules}.
  */
-public final class CoordinationState implements StateMachine<Command, Result>, Claimant {
+public final class CoordinationState implements StateMachine<Command, Result>, Claimant, BuiltInMachine {
     private static final Codec<Command> COMMANDS = MessageCodecs.of(Command.parser());
     private static final Codec<Result> RESULTS = MessageCodecs.of(Result.parser());
 

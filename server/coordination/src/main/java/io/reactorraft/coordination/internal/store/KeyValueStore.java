@@ -16,6 +16,7 @@ import io.reactorraft.coordination.internal.store.proto.Settings;
 import io.reactorraft.coordination.internal.store.proto.SettingsChange;
 import io.reactorraft.coordination.internal.store.proto.SnapshotHeader;
 import io.reactorraft.coordination.internal.store.proto.StoredWriter;
+import io.reactorraft.spi.internal.BuiltInMachine;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.time.Instant;
@@ -34,7 +35,7 @@ import reactor.core.publisher.Mono;
  * So call {@link #view} through {@link io.reactorraft.RaftNode#read}. The view is immutable, and may be passed to other
  * threads.
  */
-public final class KeyValueStore implements StateMachine<Command, Result> {
+public final class KeyValueStore implements StateMachine<Command, Result>, BuiltInMachine {
 
     private static final Codec<Command> COMMANDS = codec(Command.parser());
     private static final Codec<Result> RESULTS = codec(Result.parser());

@@ -37,6 +37,11 @@ public abstract class WrappedNode<C, R> implements RaftNode<C, R> {
     }
 
     @Override
+    public Flux<RaftStatus> statuses() {
+        return node.statuses();
+    }
+
+    @Override
     public RaftStatus status() {
         return node.status();
     }

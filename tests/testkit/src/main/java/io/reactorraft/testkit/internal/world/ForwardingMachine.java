@@ -64,14 +64,4 @@ public abstract class ForwardingMachine<C, R> implements StateMachine<C, R>, Wra
     public boolean needsOneThread() {
         return machine.needsOneThread();
     }
-
-    @Override
-    public boolean acceptsLoss() {
-        return machine.acceptsLoss();
-    }
-
-    @Override
-    public long awaitedIndex() {
-        return machine.awaitedIndex();
-    }
 }

@@ -32,6 +32,10 @@ public final class LeadershipStreams {
                         null)));
     }
 
+    public <T> Flux<T> completeAtTheEnd(Flux<T> stream) {
+        return stream.takeUntilOther(ended.asMono());
+    }
+
     /** The changes until then, and a last one to no leader. */
     public Flux<Leadership> untilTheEnd(Flux<Leadership> changes) {
         return Flux.defer(() -> {

@@ -143,6 +143,11 @@ public class InjectedNode<C, R> implements RaftNode<C, R> {
     }
 
     @Override
+    public Flux<RaftStatus> statuses() {
+        return streams.completeAtTheEnd(node.statuses());
+    }
+
+    @Override
     public RaftStatus status() {
         return node.status();
     }

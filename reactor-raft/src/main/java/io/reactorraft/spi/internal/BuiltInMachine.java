@@ -1,0 +1,19 @@
+package io.reactorraft.spi.internal;
+
+/** What only this project's own state machines tell their node. Their codecs run no code of the application, so an event loop may call them. */
+public interface BuiltInMachine {
+
+    /** Whether it is made for a group with discovery, and so needs no {@code stateMayBeLost()}. */
+    default boolean acceptsLoss() {
+        return false;
+    }
+
+    /**
+     * Returns the index of the latest entry whose effect a caller on another member is waiting for, or 0. The node calls this after
+     * applying entries. Followers normally learn the new commit index with the next entries, or up to 5 ms later. If the returned index has
+     * changed, the leader notifies them immediately.
+     */
+    default long awaitedIndex() {
+        return 0;
+    }
+}
