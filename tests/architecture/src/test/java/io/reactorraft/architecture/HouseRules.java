@@ -16,6 +16,7 @@ final class HouseRules {
 
     private static final String[] JDK = {"java..", "javax..", "org.jspecify.."};
 
+    private static final String FOR_OUR_MODULES = "io.reactorraft.spi.internal";
     private static final String STORE = "io.reactorraft.coordination.internal.store";
 
     /** What the server may use of the store, with their nested types. The messages of {@code kv.proto} come on top. */
@@ -150,7 +151,7 @@ final class HouseRules {
             .that()
             .resideInAPackage("io.reactorraft.coordination..")
             .should()
-            .dependOnClassesThat(residesInOurs("io.reactorraft")
+            .dependOnClassesThat(residesInOurs("io.reactorraft", FOR_OUR_MODULES)
                     .and(JavaClass.Predicates.resideOutsideOfPackage("io.reactorraft.coordination..")))
             .because("it is an application of the library");
 
@@ -158,7 +159,7 @@ final class HouseRules {
             .that()
             .resideInAPackage(STORE)
             .should()
-            .dependOnClassesThat(residesInOurs("io.reactorraft", STORE, STORE + ".proto"))
+            .dependOnClassesThat(residesInOurs("io.reactorraft", FOR_OUR_MODULES, STORE, STORE + ".proto"))
             .because("the shared map is built on it");
 
     static final ArchRule SERVER_KNOWS_THE_API_OF_THE_STORE_ALONE = noClasses()

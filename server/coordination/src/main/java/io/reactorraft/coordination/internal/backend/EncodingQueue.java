@@ -2,6 +2,7 @@ package io.reactorraft.coordination.internal.backend;
 
 import io.reactorraft.RaftException;
 import io.reactorraft.spi.internal.EventLoops;
+import io.reactorraft.spi.internal.RaftSchedulers;
 import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -12,7 +13,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import reactor.core.Disposable;
 import reactor.core.Disposables;
 import reactor.core.publisher.Mono;
-import reactor.core.scheduler.Schedulers;
 import reactor.util.context.Context;
 
 /**
@@ -88,6 +88,6 @@ public final class EncodingQueue {
 
     /** A subscriber that blocks on the queue's thread would hold up all writes. Without {@code hide()}, Reactor may interrupt it. */
     private static <T> Mono<T> elsewhere(Throwable error) {
-        return Mono.<T>error(error).hide().publishOn(Schedulers.boundedElastic());
+        return Mono.<T>error(error).hide().publishOn(RaftSchedulers.blocking());
     }
 }
