@@ -4,6 +4,7 @@ import io.reactorraft.RaftException;
 import io.reactorraft.spi.internal.EventLoops;
 import io.reactorraft.spi.internal.RaftSchedulers;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -66,8 +67,13 @@ public final class EncodingQueue {
                     worker.execute(() -> {
                         try {
                             if (!running.isDisposed() && isDecided.compareAndSet(false, true)) {
-                                running.update(write.subscribe(
-                                        sink::success, sink::error, sink::success, Context.of(sink.contextView())));
+                                running.update(write.map(Optional::of)
+                                        .defaultIfEmpty(Optional.empty())
+                                        .subscribe(
+                                                result -> result.ifPresentOrElse(sink::success, sink::success),
+                                                sink::error,
+                                                null,
+                                                Context.of(sink.contextView())));
                             }
                         } catch (
                                 Throwable

@@ -72,6 +72,19 @@ class EncodingQueueTest {
     }
 
     @Test
+    void aResultWaitsForASubscriberThatAsksLate() {
+        hang();
+
+        StepVerifier.create(queue.inOrder(Mono.just(7)), 0)
+                .then(() -> released.complete(null))
+                .then(() -> queue.inOrder(Mono.empty()).block(PATIENCE))
+                .thenRequest(1)
+                .expectNext(7)
+                .expectComplete()
+                .verify(PATIENCE);
+    }
+
+    @Test
     void anErrorOfTheJvmReachesTheCaller() {
         Mono<Object> write = Mono.defer(() -> {
             throw new NoClassDefFoundError();
