@@ -34,7 +34,7 @@ final class AppliedWork implements ApplyListener {
         long awaitedBefore = awaitedIndex;
         awaitedIndex = parts.applier().machines().awaitedIndex();
         boolean isAwaited = awaitedIndex != awaitedBefore;
-        Inbox.Event report = following(lastIndex, changes, roster, core -> {
+        Inbox.Event report = following(changes, roster, core -> {
             if (isAwaited) {
                 messages.releaseCommits(core);
             }
@@ -55,11 +55,14 @@ final class AppliedWork implements ApplyListener {
     /** The changes take effect, so that the node can be elected. */
     @Override
     public void halted(List<Entry> changes, Roster roster, long index) {
-        parts.node().loop().post(following(index, changes, roster, core -> core.configuredUpTo(index)));
+        parts.node().loop().post(following(changes, roster, core -> core.configuredUpTo(index)));
         parts.streams().wake();
     }
 
-    private Inbox.Event following(long index, List<Entry> changes, Roster roster, Inbox.Event then) {
+    private Inbox.Event following(List<Entry> changes, Roster roster, Inbox.Event then) {
+        long index = parts.applier()
+                .view()
+                .index(); // of the roster: entries that a snapshot overtakes are reported, but not applied
         Configurations configurations = parts.configurations();
         return core -> {
             configurations.apply(core, changes, roster, index);

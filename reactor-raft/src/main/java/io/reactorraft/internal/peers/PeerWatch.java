@@ -195,7 +195,11 @@ public final class PeerWatch {
         boolean knowsEnough = now.leadership().leading() || knowsOfAdmission(shown);
         Refusal refusal = members.judge(peer, knownIndex, knowsEnough);
         if (refusal != null && !hasReadFurther(shown, knownIndex)) {
-            return refusal;
+            return now.appliedIndex() <= knownIndex
+                    ? refusal
+                    : new Refusal(
+                            Verdict.NOT_YET,
+                            "'" + settings.id() + "' installs a snapshot, and has yet to read who its members are");
         }
         return disks.objectionTo(peer, shown, now.appliedIndex());
     }

@@ -42,6 +42,7 @@ class HostsTest {
     @ValueSource(
             longs = {
                 363, // A member is elected while it restores a snapshot in which another member has a new disk.
+                56, // A member hears a successor before its directory has the snapshot that tells of it.
                 1339, // A sender cancels its stream before the receiver begins to save it.
                 1606, // A short absence follows right after a disk was nearly full.
                 1157, // Two followers wait for snapshots, and their last entries keep the shared log.

@@ -9,9 +9,11 @@ import io.reactorraft.RaftNode;
 import io.reactorraft.RaftStatus.CatchUp;
 import io.reactorraft.Told;
 import io.reactorraft.VirtualCluster;
+import io.reactorraft.proto.HelloReply.Verdict;
 import io.reactorraft.proto.Member;
 import io.reactorraft.proto.Message;
 import io.reactorraft.proto.MessageType;
+import io.reactorraft.spi.Transport.Refusal;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
@@ -47,7 +49,6 @@ class PeersDuringRestoreTest {
         cluster.pass(SECOND.multipliedBy(10));
         write(cluster, leader, 0, 100);
         ByteString newDisk = dataId(cluster, replaced);
-        long awayIndex = cluster.node(away).status().appliedIndex();
         cluster.slowness().restoresIn(away, Duration.ofMinutes(1));
         cluster.network.heal();
         cluster.pass(SECOND.multipliedBy(5));
@@ -57,8 +58,9 @@ class PeersDuringRestoreTest {
         assertThat(cluster.network.verdictOf(
                         away,
                         Member.newBuilder().setId(replaced).setDataId(newDisk).build()))
-                .as("a refusal of the successor says how little the directory knows")
-                .satisfies(refusal -> assertThat(refusal.knownIndex()).isLessThanOrEqualTo(awayIndex));
+                .as("the successor must not end")
+                .extracting(Refusal::verdict)
+                .isEqualTo(Verdict.NOT_YET);
         cluster.network.isolate(away);
         cluster.pass(SECOND.multipliedBy(3));
         long term = cluster.node(away).status().leadership().term();

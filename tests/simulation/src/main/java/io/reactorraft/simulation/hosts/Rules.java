@@ -201,7 +201,7 @@ final class Rules {
         formerIds.put(shard(group, host), ids);
     }
 
-    /** A member may take the word of a peer that has read more of the log, since only a leader gives the log to a newcomer. */
+    /** A stale member may talk to a newcomer that a leader has given the log. Its core does not count that newcomer. */
     void welcomes(Host host, Group group, io.reactorraft.proto.Member peer) {
         Shard shard = host.shard(group);
         Set<String> former = formerIds.getOrDefault(group.id + "/" + peer.getId(), Set.of());
@@ -210,9 +210,7 @@ final class Rules {
         }
         ByteString dataId = PeerVerdict.inGroup(peer, group.id).getDataId();
         boolean isNewcomer = !former.contains(HexFormat.of().formatHex(dataId.toByteArray()));
-        if (isNewcomer
-                && PeerVerdict.shownBy(peer, group.id).getHeldIndex()
-                        <= shard.status().appliedIndex()) {
+        if (isNewcomer && PeerVerdict.shownBy(peer, group.id).getHeldIndex() == 0) {
             shard.violation("welcomes " + peer.getId() + " as its former self");
         }
     }
