@@ -154,9 +154,10 @@ public abstract class PureMachine<S, C, R> implements StateMachine<C, R> {
         }
         Codec<R> codec = resultCodec();
         try {
-            ByteBuffer bytes = codec.encode(result);
-            if (!(codec instanceof ExactCodec)) {
-                codec.decodeResult(bytes.asReadOnlyBuffer());
+            if (codec instanceof ExactCodec<R> exact) {
+                exact.copy(result);
+            } else {
+                codec.decodeResult(codec.encode(result).asReadOnlyBuffer());
             }
         } catch (RuntimeException unfit) {
             throw new EarlyChecks.Mistake("its result cannot be encoded and decoded", unfit);

@@ -79,6 +79,55 @@ class ReplacedDisksTest {
         assertThat(disks.isOf("n1", used)).isFalse();
     }
 
+    /** Its commit index rests on another disk's log, and would commit an entry of this one that no leader has compared. */
+    @Test
+    void aHeartbeatForAnotherDiskIsRefused() {
+        TestNode node = new TestNode("n1", PaperNodes.THREE, config -> config.dataId(ByteString.copyFromUtf8("old")));
+        Message.Builder heartbeat = Message.newBuilder()
+                .setType(MessageType.MSG_HEARTBEAT)
+                .setFrom("n2")
+                .setTerm(1);
+
+        assertThat(node.raw()
+                        .step(heartbeat
+                                .setRecordedDataId(ByteString.copyFromUtf8("new"))
+                                .build()))
+                .isEqualTo(StepOutcome.REFUSED);
+        assertThat(node.raw()
+                        .step(heartbeat
+                                .setRecordedDataId(ByteString.copyFromUtf8("old"))
+                                .build()))
+                .isEqualTo(StepOutcome.TAKEN);
+    }
+
+    @Test
+    void theDisksOfASnapshotOutlastAChangeThatItHasOvertaken() {
+        TestNode node = new TestNode("n1", PaperNodes.THREE, config -> config);
+        ByteString recorded = ByteString.copyFromUtf8("recorded");
+        SnapshotMetadata snapshot = MemoryLog.snapshotAt(9, 1, node.members()).toBuilder()
+                .setGroup(GroupState.newBuilder()
+                        .addMembers(Member.newBuilder().setId("n3").setDataId(recorded)))
+                .build();
+        node.raw()
+                .step(Message.newBuilder()
+                        .setType(MessageType.MSG_SNAPSHOT)
+                        .setFrom("n2")
+                        .setTerm(1)
+                        .setSnapshot(snapshot)
+                        .build());
+        node.raw().applyDisks(5, Disks.UNRECORDED);
+        Message.Builder vote = Message.newBuilder()
+                .setType(MessageType.MSG_VOTE_RESPONSE)
+                .setFrom("n3")
+                .setTerm(1);
+
+        assertThat(node.raw()
+                        .step(vote.setFromDataId(ByteString.copyFromUtf8("former"))
+                                .build()))
+                .isEqualTo(StepOutcome.REFUSED);
+        assertThat(node.raw().step(vote.setFromDataId(recorded).build())).isEqualTo(StepOutcome.TAKEN);
+    }
+
     private void count(String what) {
         reached.merge(what, 1, Integer::sum);
     }

@@ -17,7 +17,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.pcollections.HashTreePMap;
@@ -33,6 +32,7 @@ import tools.jackson.databind.json.JsonMapper;
  */
 final class JsonBenchmark {
     private static final int IN_FLIGHT = 64;
+    private static final int TURNS = 5;
     private static final Duration WARM_UP = Duration.ofSeconds(40);
 
     /** The default on Spring Boot 4. On this class path with both Jacksons, the releases would choose different ones. */
@@ -48,16 +48,14 @@ final class JsonBenchmark {
 
     private JsonBenchmark() {}
 
-    /** The arguments are {@code snapshot ENTRIES}, or one of {@code mutable}, {@code persistent} and {@code copied}, ENTRIES and SECONDS. */
+    /** The arguments are {@code snapshot ENTRIES}, or a list such as {@code mutable,persistent,copied}, ENTRIES and SECONDS. */
     public static void main(String[] args) throws Exception {
         Map<String, Account> first = new HashMap<>();
         IntStream.range(0, Integer.parseInt(args[1])).forEach(n -> first.put(key(n), new Account("owner " + n, n)));
-        switch (args[0]) {
-            case "snapshot" -> snapshots(first);
-            case "mutable" -> writes(() -> new Mutable(first), first.size(), args);
-            case "persistent" -> writes(() -> new Sharing(first), first.size(), args);
-            case "copied" -> writes(() -> new Copying(first), first.size(), args);
-            default -> throw new IllegalArgumentException("unknown benchmark " + args[0]);
+        if (args[0].equals("snapshot")) {
+            snapshots(first);
+        } else {
+            writes(args[0].split(","), first, Duration.ofSeconds(Long.parseLong(args[2])));
         }
     }
 
@@ -110,36 +108,74 @@ final class JsonBenchmark {
         return (double) Arrays.stream(values).sorted().toArray()[values.length / 2];
     }
 
-    /** Three members in this process, with the default settings, real sockets and real logs. */
-    private static void writes(Supplier<StateMachine<Put, Long>> machines, int keys, String[] args) throws IOException {
+    /** The groups take turns, so that all meet the same machine. Each writes for {@code lasts} in all. */
+    private static void writes(String[] kinds, Map<String, Account> first, Duration lasts) throws IOException {
         Path directory = Files.createTempDirectory("json-benchmark");
-        List<RaftNode<Put, Long>> nodes = Stream.of("n1", "n2", "n3")
-                .map(id -> RaftNode.builder(id, machines.get())
-                        .members("n1=127.0.0.1:19721", "n2=127.0.0.1:19722", "n3=127.0.0.1:19723")
-                        .dataDir(directory.resolve(id))
-                        .build())
+        List<Group> groups = IntStream.range(0, kinds.length)
+                .mapToObj(n -> new Group(kinds[n], first, 19_721 + 3 * n, directory))
                 .toList();
         try {
+            groups.forEach(Group::start);
+            groups.forEach(group -> write(group.leader(), first.size(), WARM_UP));
+            for (int turn = 0; turn < TURNS; turn++) {
+                for (Group group : groups) {
+                    Duration before = cpu();
+                    group.count += write(group.leader(), first.size(), lasts.dividedBy(TURNS));
+                    group.cpu = group.cpu.plus(cpu().minus(before));
+                }
+            }
+            groups.forEach(group -> System.out.printf(
+                    "%s, %d entries: %d writes a second, %.1f microseconds of CPU each%n",
+                    group.kind,
+                    first.size(),
+                    group.count / lasts.toSeconds(),
+                    (double) group.cpu.toNanos() / 1e3 / (double) group.count));
+        } finally {
+            Flux.fromIterable(groups)
+                    .flatMapIterable(group -> group.nodes)
+                    .flatMap(RaftNode::stop)
+                    .blockLast();
+            FileSystemUtils.deleteRecursively(directory);
+        }
+    }
+
+    /** Three members in this process, with the default settings, real sockets and real logs. */
+    private static final class Group {
+        private final String kind;
+        private final List<RaftNode<Put, Long>> nodes;
+        private long count;
+        private Duration cpu = Duration.ZERO;
+
+        Group(String kind, Map<String, Account> first, int port, Path directory) {
+            this.kind = kind;
+            this.nodes = Stream.of("n1", "n2", "n3")
+                    .map(id -> RaftNode.builder(id, machine(kind, first))
+                            .members("n1=127.0.0.1:" + port, "n2=127.0.0.1:" + (port + 1), "n3=127.0.0.1:" + (port + 2))
+                            .dataDir(directory.resolve(kind).resolve(id))
+                            .build())
+                    .toList();
+        }
+
+        private static StateMachine<Put, Long> machine(String kind, Map<String, Account> first) {
+            return switch (kind) {
+                case "mutable" -> new Mutable(first);
+                case "persistent" -> new Sharing(first);
+                case "copied" -> new Copying(first);
+                default -> throw new IllegalArgumentException("unknown benchmark " + kind);
+            };
+        }
+
+        void start() {
             Flux.fromIterable(nodes)
                     .flatMap(node -> node.start().then(node.ready()))
                     .blockLast();
-            RaftNode<Put, Long> leader = nodes.stream()
+        }
+
+        RaftNode<Put, Long> leader() {
+            return nodes.stream()
                     .filter(node -> node.status().leadership().leading())
                     .findFirst()
                     .orElseThrow();
-            write(leader, keys, WARM_UP);
-            Duration lasts = Duration.ofSeconds(Long.parseLong(args[2]));
-            Duration before = cpu();
-            long count = write(leader, keys, lasts);
-            System.out.printf(
-                    "%s, %d entries: %d writes a second, %.1f microseconds of CPU each%n",
-                    args[0],
-                    keys,
-                    count / lasts.toSeconds(),
-                    (double) cpu().minus(before).toNanos() / 1e3 / (double) count);
-        } finally {
-            Flux.fromIterable(nodes).flatMap(RaftNode::stop).blockLast();
-            FileSystemUtils.deleteRecursively(directory);
         }
     }
 
