@@ -22,7 +22,7 @@ import reactor.core.publisher.Mono;
  * {@link Discovery} or a log without fsync. Test your implementation with the test kit's
  * {@code DiskStateMachineContract}.
  *
- * <p>The node may call the codec methods, the version methods and {@link #awaitedIndex} while the store is closed.
+ * <p>The node may call the codec methods and the version methods while the store is closed.
  *
  * @param <C> the type of the commands
  * @param <R> the type of the results

@@ -132,13 +132,13 @@ class ReplacedDisksTest {
         reached.merge(what, 1, Integer::sum);
     }
 
-    private record Sent(Message message, Run.Process sender) {}
+    private record Sent(Message message, Run.Node sender) {}
 
     private final class Run {
         private final int seed;
         private final Random random;
         private final List<String> ids;
-        private final List<Process> processes = new ArrayList<>();
+        private final List<Node> processes = new ArrayList<>();
         private final List<Sent> network = new ArrayList<>();
         private final Map<Long, Long> committedTerms = new HashMap<>();
 
@@ -160,7 +160,7 @@ class ReplacedDisksTest {
                             .toBuilder()
                             .setGroup(group)
                             .build();
-            for (Process founder : processes) {
+            for (Node founder : processes) {
                 founder.log.install(first);
                 founder.log.hardState(
                         HardState.newBuilder().setTerm(1).setCommit(1).build());
@@ -168,13 +168,12 @@ class ReplacedDisksTest {
             }
         }
 
-        private Process spawn(String id) {
-            Process process = new Process(Member.newBuilder()
+        private Node spawn(String id) {
+            Node process = new Node(Member.newBuilder()
                     .setId(id)
                     .setDataId(ByteString.copyFromUtf8("disk " + processes.size()))
                     .build());
             processes.add(process);
-            process.start();
             return process;
         }
 
@@ -185,14 +184,14 @@ class ReplacedDisksTest {
         void run() {
             for (int step = 0; step < STEPS; step++) {
                 int choice = random.nextInt(1_000);
-                Process process = any(processes);
+                Node process = any(processes);
                 if (choice < 750 && !network.isEmpty()) {
                     deliver(network.remove(random.nextInt(Math.min(network.size(), 8))));
                 } else if (choice < 960) {
                     processes.forEach(each -> each.turn(each::applySome));
-                    processes.stream().filter(Process::leads).toList().forEach(this::lead);
+                    processes.stream().filter(Node::leads).toList().forEach(this::lead);
                 } else if (choice < 980) {
-                    boolean isNeeded = processes.stream().noneMatch(Process::leads);
+                    boolean isNeeded = processes.stream().noneMatch(Node::leads);
                     process.turn(isNeeded || choice < 964 ? process.core::campaign : process.core::tick);
                 } else if (choice < 994) {
                     process.compact();
@@ -205,7 +204,7 @@ class ReplacedDisksTest {
         }
 
         /** A leader sends heartbeats and takes commands. It removes a voter, and adds that id again with a new disk. */
-        private void lead(Process leader) {
+        private void lead(Node leader) {
             if (network.size() > 12) {
                 return;
             }
@@ -232,10 +231,10 @@ class ReplacedDisksTest {
             Message message = sent.message.toBuilder()
                     .setFromDataId(sent.sender.member.getDataId())
                     .build();
-            List<Process> named = processes.stream()
+            List<Node> named = processes.stream()
                     .filter(each -> each.id.equals(message.getTo()))
                     .toList();
-            for (Process receiver : named) {
+            for (Node receiver : named) {
                 if (random.nextInt(10) > 0) {
                     if (!message.getReject()
                             && receiver.roster.members().containsKey(message.getFrom())
@@ -259,7 +258,7 @@ class ReplacedDisksTest {
         }
 
         /** A core on a disk of its own, whose writes are durable at once. */
-        private final class Process {
+        private final class Node {
             private final Member member;
             private final String id;
             private final MemoryLog log = new MemoryLog();
@@ -269,9 +268,10 @@ class ReplacedDisksTest {
             private Roster roster = Roster.EMPTY;
             private RawNode core;
 
-            Process(Member member) {
+            Node(Member member) {
                 this.member = member;
                 this.id = member.getId();
+                start();
             }
 
             void start() {
@@ -292,7 +292,7 @@ class ReplacedDisksTest {
                 return core.role() == RaftRole.LEADER;
             }
 
-            boolean records(Process other) {
+            boolean records(Node other) {
                 Member recorded = roster.members().get(other.id);
                 return recorded != null && recorded.getDataId().equals(other.member.getDataId());
             }
@@ -340,7 +340,7 @@ class ReplacedDisksTest {
                 }
             }
 
-            private void requireMajority(String what, Predicate<Process> agrees) {
+            private void requireMajority(String what, Predicate<Node> agrees) {
                 if (processes.stream().filter(this::records).filter(agrees).count()
                         <= roster.members().size() / 2) {
                     throw new AssertionError(

@@ -25,6 +25,8 @@ import java.time.ZonedDateTime;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import reactor.core.publisher.Flux;
@@ -179,7 +181,7 @@ class ChangedClassesTest {
         }
     }
 
-    record Order(int count, long cents, String note) {
+    record Order(int count, long cents, @Nullable String note) {
         @JsonProperty
         public long getTotal() {
             return count * cents;
@@ -198,8 +200,7 @@ class ChangedClassesTest {
     @JsonInclude(JsonInclude.Include.NON_NULL)
     static class Lease {
         public long until;
-        public String holder;
-        public int reads;
+        public @Nullable String holder;
 
         @JsonProperty
         public boolean isValid() {
@@ -218,11 +219,11 @@ class ChangedClassesTest {
 
     static class Page {
         @JsonBackReference
-        public Folder folder;
+        public @Nullable Folder folder;
 
         @JsonProperty
         public String getPath() {
-            return folder.name;
+            return Objects.requireNonNull(folder).name;
         }
     }
 
@@ -241,7 +242,7 @@ class ChangedClassesTest {
     record HidingBelow(
             @JsonIgnoreProperties("percent") Narrowed ignoring,
             @JsonIncludeProperties("name") List<Narrowed> including,
-            @JsonIgnoreProperties("percent") Named without) {}
+            @JsonIgnoreProperties("percent") @Nullable Named without) {}
 
     @ParameterizedTest
     @MethodSource(BOTH)
@@ -251,7 +252,7 @@ class ChangedClassesTest {
 
         assertThat(read(codec, "{'ignoring':" + STORED + ",'including':[" + STORED + "]}"))
                 .isEqualTo(new HidingBelow(flag, List.of(flag), null));
-        assertThat(read(codec, "{'without':" + STORED + "}").without().name).isEqualTo("beta");
+        assertThat(read(codec, "{'without':" + STORED + "}").without()).hasFieldOrPropertyWithValue("name", "beta");
     }
 
     @JsonFormat(shape = JsonFormat.Shape.ARRAY)

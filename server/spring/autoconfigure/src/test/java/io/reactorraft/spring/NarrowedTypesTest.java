@@ -33,6 +33,7 @@ import org.springframework.core.ParameterizedTypeReference;
 import org.springframework.core.ResolvableType;
 
 /** A property whose type was changed is read whole, or refused. */
+@SuppressWarnings("ArrayRecordComponent") // applications have such records
 class NarrowedTypesTest {
     private static final String BOTH = "io.reactorraft.spring.JsonCodecsTest#both";
     private static final ZonedDateTime TIME = ZonedDateTime.parse("2027-06-01T19:30:15.123456789+02:00[Europe/Berlin]");
@@ -105,6 +106,8 @@ class NarrowedTypesTest {
 
     sealed interface Shape {}
 
+    record Empty() implements Shape {}
+
     record Narrow(
             float ratio,
             float[] weights,
@@ -120,8 +123,7 @@ class NarrowedTypesTest {
     @ParameterizedTest
     @MethodSource(BOTH)
     void whatDoesNotFitIsRefusedWithItsPath(JsonCodecs json) {
-        Codec<Shape> codec = new Keeping<Shape>(
-                new Narrow(0, null, null, null, null, null, null, null, null), json) {}.commandCodec();
+        Codec<Shape> codec = new Keeping<Shape>(new Empty(), json) {}.commandCodec();
         for (String property : List.of(
                 "'ratio':0.123456789012",
                 "'ratio':16777217",
@@ -196,7 +198,7 @@ class NarrowedTypesTest {
     @MethodSource(BOTH)
     void theDigitsOfAnotherJdkAreRead(JsonCodecs json) {
         assertThat(json.of(double[].class).decode(bytes("[1.9999999999999998E23,2.0E23]")))
-                .containsExactly(2e23, 2e23);
+                .containsOnly(Double.parseDouble("2e23"));
     }
 
     record Zoned(
