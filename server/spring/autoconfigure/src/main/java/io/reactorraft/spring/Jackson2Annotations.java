@@ -58,6 +58,7 @@ final class Jackson2Annotations extends AnnotationIntrospectorPair {
                 target instanceof AnnotatedMember member && config instanceof DeserializationConfig
                         ? readBy(member)
                         : null,
+                target.hasAnnotation(JsonTypeInfo.class),
                 isExact);
     }
 

@@ -2,7 +2,6 @@ package io.reactorraft.spring;
 
 import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonIdentityInfo;
-import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
@@ -13,12 +12,14 @@ import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonDeserializer;
 import com.fasterxml.jackson.databind.JsonMappingException;
+import com.fasterxml.jackson.databind.KeyDeserializer;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.deser.BeanDeserializerBase;
 import com.fasterxml.jackson.databind.deser.BeanDeserializerModifier;
 import com.fasterxml.jackson.databind.deser.std.DelegatingDeserializer;
 import com.fasterxml.jackson.databind.type.CollectionType;
 import com.fasterxml.jackson.databind.type.MapType;
+import com.fasterxml.jackson.databind.type.ReferenceType;
 import com.fasterxml.jackson.databind.util.NameTransformer;
 import com.fasterxml.jackson.databind.util.TokenBuffer;
 import io.reactorraft.spring.internal.json.Dialect;
@@ -27,13 +28,13 @@ import io.reactorraft.spring.internal.json.JsonTypes;
 import io.reactorraft.spring.internal.json.Narrowing;
 import io.reactorraft.spring.internal.json.StoredJson;
 import java.io.IOException;
-import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.OptionalDouble;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.ObjIntConsumer;
 import java.util.function.Supplier;
-import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 
@@ -54,9 +55,8 @@ final class Jackson2Readers extends BeanDeserializerModifier {
     public JsonDeserializer<?> modifyDeserializer(
             DeserializationConfig config, BeanDescription bean, JsonDeserializer<?> given) {
         Class<?> type = bean.getBeanClass();
-        if (Narrowing.concerns(type) && JsonTypes.isOfPlatform(given.getClass())) {
-            // Release 0.7 read every offset as UTC.
-            return type == Instant.class && !dialect.isExact() ? given : new OfLeaves(given, type);
+        if (Narrowing.concerns(type, dialect) && JsonTypes.isOfPlatform(given.getClass())) {
+            return new OfLeaves(given, type);
         }
         JsonDeserializer<?> reader = given;
         UnreportedProperties unreported = null;
@@ -65,7 +65,7 @@ final class Jackson2Readers extends BeanDeserializerModifier {
             unreported = UnreportedProperties.of(
                     built == type ? bean.getType() : built,
                     beans.getKnownPropertyNames(),
-                    omits(config.getDefaultPropertyInclusion(type)),
+                    held -> config.getDefaultInclusion(type, held, config.getDefaultPropertyInclusion()),
                     types,
                     dialect);
             if (!StoredClasses.takesAnyProperty(type)) {
@@ -78,7 +78,7 @@ final class Jackson2Readers extends BeanDeserializerModifier {
                 int places = beans.getPropertyCount()
                         + StoredClasses.computedGetters(built, !dialect.isExact())
                                 .size();
-                reader = new Counting(reader, value -> places);
+                reader = new Counting(reader, (value, stored) -> Narrowing.requireAll(stored, places));
             }
         }
         Consumer<Map<String, Object>> migration = StoredClasses.migration(built);
@@ -91,25 +91,52 @@ final class Jackson2Readers extends BeanDeserializerModifier {
     @Override
     public JsonDeserializer<?> modifyCollectionDeserializer(
             DeserializationConfig config, CollectionType type, BeanDescription bean, JsonDeserializer<?> given) {
-        return type.isTypeOrSubTypeOf(Set.class) ? counting(type, given) : given;
+        return type.isTypeOrSubTypeOf(Set.class) ? counting(type, type.getContentType(), given) : given;
     }
 
     @Override
     public JsonDeserializer<?> modifyMapDeserializer(
             DeserializationConfig config, MapType type, BeanDescription bean, JsonDeserializer<?> given) {
-        return type.getKeyType().hasRawClass(String.class) ? given : counting(type, given);
+        return type.getKeyType().hasRawClass(String.class) ? given : counting(type, type.getKeyType(), given);
+    }
+
+    @Override
+    public JsonDeserializer<?> modifyReferenceDeserializer(
+            DeserializationConfig config, ReferenceType type, BeanDescription bean, JsonDeserializer<?> given) {
+        return type.hasRawClass(OptionalDouble.class) ? new OfLeaves(given, OptionalDouble.class) : given;
+    }
+
+    @Override
+    public KeyDeserializer modifyKeyDeserializer(DeserializationConfig config, JavaType type, KeyDeserializer given) {
+        if (!Narrowing.concerns(type.getRawClass(), dialect) || !JsonTypes.isOfPlatform(given.getClass())) {
+            return given;
+        }
+        return new KeyDeserializer() {
+            @Override
+            public Object deserializeKey(String key, DeserializationContext context) throws IOException {
+                return whole(key, type.getRawClass(), given.deserializeKey(key, context), context);
+            }
+        };
+    }
+
+    private Object whole(String text, Class<?> type, Object value, DeserializationContext context) {
+        if (isRefusing(context)) {
+            Narrowing.requireWhole(text, type, value, dialect, context.getTimeZone());
+        }
+        return value;
     }
 
     /** Jackson adds an element that is stored as an object id only once it has met the object. */
-    private static JsonDeserializer<?> counting(JavaType type, JsonDeserializer<?> given) {
+    private JsonDeserializer<?> counting(JavaType type, JavaType unique, JsonDeserializer<?> given) {
         return AnnotatedElementUtils.hasAnnotation(type.getContentType().getRawClass(), JsonIdentityInfo.class)
                 ? given
-                : new Counting(given, Narrowing::size);
-    }
-
-    private static boolean omits(JsonInclude.Value inclusion) {
-        return inclusion.getValueInclusion() != JsonInclude.Include.ALWAYS
-                && inclusion.getValueInclusion() != JsonInclude.Include.USE_DEFAULTS;
+                : new Counting(given, (container, stored) -> {
+                    int kept = Narrowing.size(container);
+                    if (kept < stored
+                            && !Narrowing.wereMerged(JsonShape.of(unique, types).classes(), dialect)) {
+                        Narrowing.requireAll(stored, kept);
+                    }
+                });
     }
 
     /** Whether the reader must not drop data. */
@@ -130,7 +157,7 @@ final class Jackson2Readers extends BeanDeserializerModifier {
         return hasData;
     }
 
-    private static final class OfLeaves extends DelegatingDeserializer {
+    private final class OfLeaves extends DelegatingDeserializer {
         private final Class<?> type;
 
         OfLeaves(JsonDeserializer<?> reader, Class<?> type) {
@@ -143,11 +170,12 @@ final class Jackson2Readers extends BeanDeserializerModifier {
             return new OfLeaves(reader, type);
         }
 
-        /** A pattern reads only texts of its own form, and may give an {@code Instant} an offset. */
+        /** A pattern reads only texts of its own form. It or a time zone may give a point in time an offset. */
         @Override
         public JsonDeserializer<?> createContextual(DeserializationContext context, BeanProperty property)
                 throws JsonMappingException {
-            return findFormatOverrides(context, property, type).hasPattern()
+            JsonFormat.Value format = findFormatOverrides(context, property, type);
+            return format.hasPattern() || format.hasTimeZone()
                     ? context.handleSecondaryContextualization(_delegatee, property, context.constructType(type))
                     : super.createContextual(context, property);
         }
@@ -155,28 +183,26 @@ final class Jackson2Readers extends BeanDeserializerModifier {
         @Override
         public Object deserialize(JsonParser json, DeserializationContext context) throws IOException {
             JsonToken token = json.currentToken();
-            if (token == null || !(token.isNumeric() || token == JsonToken.VALUE_STRING) || !isRefusing(context)) {
+            if (token == null || !(token.isNumeric() || token == JsonToken.VALUE_STRING)) {
                 return super.deserialize(json, context);
             }
             String text = json.getText();
-            Object value = super.deserialize(json, context);
-            Narrowing.requireWhole(text, type, value);
-            return value;
+            return whole(text, type, super.deserialize(json, context), context);
         }
     }
 
     /** Refuses an array or an object that has more elements than the value has places. */
     private static final class Counting extends DelegatingDeserializer {
-        private final ToIntFunction<Object> places;
+        private final ObjIntConsumer<Object> check;
 
-        Counting(JsonDeserializer<?> reader, ToIntFunction<Object> places) {
+        Counting(JsonDeserializer<?> reader, ObjIntConsumer<Object> check) {
             super(reader);
-            this.places = places;
+            this.check = check;
         }
 
         @Override
         protected JsonDeserializer<?> newDelegatingInstance(JsonDeserializer<?> reader) {
-            return new Counting(reader, places);
+            return new Counting(reader, check);
         }
 
         @Override
@@ -193,12 +219,24 @@ final class Jackson2Readers extends BeanDeserializerModifier {
 
         @Override
         public Object deserialize(JsonParser json, DeserializationContext context) throws IOException {
+            return count(json, context, null);
+        }
+
+        /** For {@code @JsonMerge}, and for a collection that has only a getter. */
+        @Override
+        public Object deserialize(JsonParser json, DeserializationContext context, Object existing) throws IOException {
+            return count(json, context, existing);
+        }
+
+        private Object count(JsonParser json, DeserializationContext context, @Nullable Object existing)
+                throws IOException {
             boolean isCounted =
                     (json.isExpectedStartArrayToken() || json.isExpectedStartObjectToken()) && isRefusing(context);
             var stored = json.getParsingContext();
-            Object container = super.deserialize(json, context);
+            Object container =
+                    existing == null ? super.deserialize(json, context) : super.deserialize(json, context, existing);
             if (isCounted && container != null) {
-                Narrowing.requireAll(stored.getEntryCount(), places.applyAsInt(container));
+                check.accept(container, stored.getEntryCount());
             }
             return container;
         }

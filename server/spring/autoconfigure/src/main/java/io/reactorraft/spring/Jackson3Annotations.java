@@ -59,6 +59,7 @@ final class Jackson3Annotations extends AnnotationIntrospectorPair {
                 target instanceof AnnotatedMember member && config instanceof DeserializationConfig
                         ? readBy(member)
                         : null,
+                target.hasAnnotation(JsonTypeInfo.class),
                 isExact);
     }
 

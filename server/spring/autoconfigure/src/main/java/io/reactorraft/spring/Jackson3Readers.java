@@ -2,20 +2,19 @@ package io.reactorraft.spring;
 
 import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonIdentityInfo;
-import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonSetter;
 import io.reactorraft.spring.internal.json.Dialect;
 import io.reactorraft.spring.internal.json.JsonBinding;
 import io.reactorraft.spring.internal.json.JsonTypes;
 import io.reactorraft.spring.internal.json.Narrowing;
 import io.reactorraft.spring.internal.json.StoredJson;
-import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.OptionalDouble;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.ObjIntConsumer;
 import java.util.function.Supplier;
-import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import tools.jackson.core.JsonParser;
@@ -25,6 +24,7 @@ import tools.jackson.databind.BeanProperty;
 import tools.jackson.databind.DeserializationConfig;
 import tools.jackson.databind.DeserializationContext;
 import tools.jackson.databind.JavaType;
+import tools.jackson.databind.KeyDeserializer;
 import tools.jackson.databind.ValueDeserializer;
 import tools.jackson.databind.deser.ValueDeserializerModifier;
 import tools.jackson.databind.deser.bean.BeanDeserializerBase;
@@ -32,6 +32,7 @@ import tools.jackson.databind.deser.std.DelegatingDeserializer;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.type.CollectionType;
 import tools.jackson.databind.type.MapType;
+import tools.jackson.databind.type.ReferenceType;
 import tools.jackson.databind.util.NameTransformer;
 import tools.jackson.databind.util.TokenBuffer;
 
@@ -52,9 +53,8 @@ final class Jackson3Readers extends ValueDeserializerModifier {
     public ValueDeserializer<?> modifyDeserializer(
             DeserializationConfig config, BeanDescription.Supplier bean, ValueDeserializer<?> given) {
         Class<?> type = bean.getBeanClass();
-        if (Narrowing.concerns(type) && JsonTypes.isOfPlatform(given.getClass())) {
-            // Release 0.7 read every offset as UTC.
-            return type == Instant.class && !dialect.isExact() ? given : new OfLeaves(given, type);
+        if (Narrowing.concerns(type, dialect) && JsonTypes.isOfPlatform(given.getClass())) {
+            return new OfLeaves(given, type);
         }
         ValueDeserializer<?> reader = given;
         UnreportedProperties unreported = null;
@@ -63,7 +63,7 @@ final class Jackson3Readers extends ValueDeserializerModifier {
             unreported = UnreportedProperties.of(
                     built == type ? bean.getType() : built,
                     beans.getKnownPropertyNames(),
-                    omits(config.getDefaultPropertyInclusion(type)),
+                    held -> config.getDefaultInclusion(type, held, config.getDefaultPropertyInclusion()),
                     types,
                     dialect);
             if (!StoredClasses.takesAnyProperty(type)) {
@@ -76,7 +76,7 @@ final class Jackson3Readers extends ValueDeserializerModifier {
                 int places = beans.getPropertyCount()
                         + StoredClasses.computedGetters(built, !dialect.isExact())
                                 .size();
-                reader = new Counting(reader, value -> places);
+                reader = new Counting(reader, (value, stored) -> Narrowing.requireAll(stored, places));
             }
         }
         Consumer<Map<String, Object>> migration = StoredClasses.migration(built);
@@ -92,25 +92,55 @@ final class Jackson3Readers extends ValueDeserializerModifier {
             CollectionType type,
             BeanDescription.Supplier bean,
             ValueDeserializer<?> given) {
-        return type.isTypeOrSubTypeOf(Set.class) ? counting(type, given) : given;
+        return type.isTypeOrSubTypeOf(Set.class) ? counting(type, type.getContentType(), given) : given;
     }
 
     @Override
     public ValueDeserializer<?> modifyMapDeserializer(
             DeserializationConfig config, MapType type, BeanDescription.Supplier bean, ValueDeserializer<?> given) {
-        return type.getKeyType().hasRawClass(String.class) ? given : counting(type, given);
+        return type.getKeyType().hasRawClass(String.class) ? given : counting(type, type.getKeyType(), given);
+    }
+
+    @Override
+    public ValueDeserializer<?> modifyReferenceDeserializer(
+            DeserializationConfig config,
+            ReferenceType type,
+            BeanDescription.Supplier bean,
+            ValueDeserializer<?> given) {
+        return type.hasRawClass(OptionalDouble.class) ? new OfLeaves(given, OptionalDouble.class) : given;
+    }
+
+    @Override
+    public KeyDeserializer modifyKeyDeserializer(DeserializationConfig config, JavaType type, KeyDeserializer given) {
+        if (!Narrowing.concerns(type.getRawClass(), dialect) || !JsonTypes.isOfPlatform(given.getClass())) {
+            return given;
+        }
+        return new KeyDeserializer() {
+            @Override
+            public Object deserializeKey(String key, DeserializationContext context) {
+                return whole(key, type.getRawClass(), given.deserializeKey(key, context), context);
+            }
+        };
+    }
+
+    private Object whole(String text, Class<?> type, Object value, DeserializationContext context) {
+        if (isRefusing(context)) {
+            Narrowing.requireWhole(text, type, value, dialect, context.getTimeZone());
+        }
+        return value;
     }
 
     /** Jackson adds an element that is stored as an object id only once it has met the object. */
-    private static ValueDeserializer<?> counting(JavaType type, ValueDeserializer<?> given) {
+    private ValueDeserializer<?> counting(JavaType type, JavaType unique, ValueDeserializer<?> given) {
         return AnnotatedElementUtils.hasAnnotation(type.getContentType().getRawClass(), JsonIdentityInfo.class)
                 ? given
-                : new Counting(given, Narrowing::size);
-    }
-
-    private static boolean omits(JsonInclude.Value inclusion) {
-        return inclusion.getValueInclusion() != JsonInclude.Include.ALWAYS
-                && inclusion.getValueInclusion() != JsonInclude.Include.USE_DEFAULTS;
+                : new Counting(given, (container, stored) -> {
+                    int kept = Narrowing.size(container);
+                    if (kept < stored
+                            && !Narrowing.wereMerged(JsonShape.of(unique, types).classes(), dialect)) {
+                        Narrowing.requireAll(stored, kept);
+                    }
+                });
     }
 
     /** Whether the reader must not drop data. */
@@ -131,7 +161,7 @@ final class Jackson3Readers extends ValueDeserializerModifier {
         return hasData;
     }
 
-    private static final class OfLeaves extends DelegatingDeserializer {
+    private final class OfLeaves extends DelegatingDeserializer {
         private final Class<?> type;
 
         OfLeaves(ValueDeserializer<?> reader, Class<?> type) {
@@ -144,10 +174,11 @@ final class Jackson3Readers extends ValueDeserializerModifier {
             return new OfLeaves(reader, type);
         }
 
-        /** A pattern reads only texts of its own form, and may give an {@code Instant} an offset. */
+        /** A pattern reads only texts of its own form. It or a time zone may give a point in time an offset. */
         @Override
         public ValueDeserializer<?> createContextual(DeserializationContext context, BeanProperty property) {
-            return findFormatOverrides(context, property, type).hasPattern()
+            JsonFormat.Value format = findFormatOverrides(context, property, type);
+            return format.hasPattern() || format.hasTimeZone()
                     ? context.handleSecondaryContextualization(_delegatee, property, context.constructType(type))
                     : super.createContextual(context, property);
         }
@@ -155,28 +186,26 @@ final class Jackson3Readers extends ValueDeserializerModifier {
         @Override
         public Object deserialize(JsonParser json, DeserializationContext context) {
             JsonToken token = json.currentToken();
-            if (token == null || !(token.isNumeric() || token == JsonToken.VALUE_STRING) || !isRefusing(context)) {
+            if (token == null || !(token.isNumeric() || token == JsonToken.VALUE_STRING)) {
                 return super.deserialize(json, context);
             }
             String text = json.getString();
-            Object value = super.deserialize(json, context);
-            Narrowing.requireWhole(text, type, value);
-            return value;
+            return whole(text, type, super.deserialize(json, context), context);
         }
     }
 
     /** Refuses an array or an object that has more elements than the value has places. */
     private static final class Counting extends DelegatingDeserializer {
-        private final ToIntFunction<Object> places;
+        private final ObjIntConsumer<Object> check;
 
-        Counting(ValueDeserializer<?> reader, ToIntFunction<Object> places) {
+        Counting(ValueDeserializer<?> reader, ObjIntConsumer<Object> check) {
             super(reader);
-            this.places = places;
+            this.check = check;
         }
 
         @Override
         protected ValueDeserializer<?> newDelegatingInstance(ValueDeserializer<?> reader) {
-            return new Counting(reader, places);
+            return new Counting(reader, check);
         }
 
         @Override
@@ -192,12 +221,23 @@ final class Jackson3Readers extends ValueDeserializerModifier {
 
         @Override
         public Object deserialize(JsonParser json, DeserializationContext context) {
+            return count(json, context, null);
+        }
+
+        /** For {@code @JsonMerge}, and for a collection that has only a getter. */
+        @Override
+        public Object deserialize(JsonParser json, DeserializationContext context, Object existing) {
+            return count(json, context, existing);
+        }
+
+        private Object count(JsonParser json, DeserializationContext context, @Nullable Object existing) {
             boolean isCounted =
                     (json.isExpectedStartArrayToken() || json.isExpectedStartObjectToken()) && isRefusing(context);
             var stored = json.streamReadContext();
-            Object container = super.deserialize(json, context);
+            Object container =
+                    existing == null ? super.deserialize(json, context) : super.deserialize(json, context, existing);
             if (isCounted && container != null) {
-                Narrowing.requireAll(stored.getEntryCount(), places.applyAsInt(container));
+                check.accept(container, stored.getEntryCount());
             }
             return container;
         }

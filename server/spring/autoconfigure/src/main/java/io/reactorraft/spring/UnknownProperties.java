@@ -1,14 +1,17 @@
 package io.reactorraft.spring;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.reactorraft.spring.internal.json.Dialect;
 import io.reactorraft.spring.internal.json.JsonFailure;
 import io.reactorraft.spring.internal.json.StoredJson;
 import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
 import java.util.Collection;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.util.ReflectionUtils;
 
 /** Decides about a stored property that its class does not read. Both versions of Jackson share it. */
@@ -68,16 +71,22 @@ final class UnknownProperties {
      * the sake of requests and responses. Neither allows dropping data, except for what release 0.7 wrote and did not read.
      *
      * @param below the class that the annotated property reads; null if it is a class that is annotated, or for writing
+     * @param hasTypeId whether the annotated property names the class of its value
      */
     static JsonIgnoreProperties.@Nullable Value ignorals(
-            JsonIgnoreProperties.@Nullable Value given, @Nullable Class<?> below, boolean isExact) {
+            JsonIgnoreProperties.@Nullable Value given, @Nullable Class<?> below, boolean hasTypeId, boolean isExact) {
         if (given == null) {
             return null;
         }
         JsonIgnoreProperties.Value strict = given.withoutIgnoreUnknown();
-        return below != null && (isExact || !given.getAllowGetters())
-                ? strict.withIgnored(removed(below, given))
-                : strict;
+        if (below == null || (!isExact && given.getAllowGetters())) {
+            return strict;
+        }
+        // A subtype may have the field that its base lacks.
+        boolean hasSubtypes = hasTypeId
+                || Modifier.isAbstract(below.getModifiers())
+                || AnnotatedElementUtils.findMergedAnnotation(below, JsonTypeInfo.class) != null;
+        return strict.withIgnored(hasSubtypes ? Set.of() : removed(below, given));
     }
 
     /** Of the names in a class's {@code @JsonIgnoreProperties}, those that it has removed. The others only hide a field from the web. */

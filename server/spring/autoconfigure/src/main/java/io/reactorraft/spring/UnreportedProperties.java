@@ -22,6 +22,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.StringUtils;
 
@@ -60,12 +63,22 @@ final class UnreportedProperties {
     private final boolean hidesUnknown;
 
     private UnreportedProperties(
-            Type declared, Collection<Object> ofReader, boolean omits, JsonTypes types, Dialect dialect) {
+            Type declared,
+            Collection<Object> ofReader,
+            Function<Class<?>, JsonInclude.Value> inclusion,
+            JsonTypes types,
+            Dialect dialect) {
         this.type = types.classOf(declared);
         this.dialect = dialect;
         collect(declared, "", "", types);
         known.addAll(ofReader);
-        boolean mayOmit = omits || types.annotation(declared, JsonInclude.class) != null;
+        var ofClass = JsonInclude.Value.from((JsonInclude) types.annotation(declared, JsonInclude.class));
+        Predicate<JsonTypes.Part> mayOmit = property -> {
+            Class<?> held = types.classOf(property.type());
+            var own =
+                    JsonInclude.Value.from((JsonInclude) property.annotations().apply(JsonInclude.class));
+            return Stream.of(inclusion.apply(held), ofClass, own).anyMatch(each -> omits(each, held));
+        };
         List<JsonTypes.Part> properties = types.declared(declared);
         StoredClasses.computedGetters(type, !dialect.isExact())
                 .forEach((name, getter) -> findSources(name, new GetterSources(type, getter), properties, mayOmit));
@@ -77,10 +90,14 @@ final class UnreportedProperties {
      * Null if Jackson reports all that the class drops.
      *
      * @param ofReader the properties that the deserializer lists, which for a builder are not those of the class
-     * @param omits whether the mapper leaves out properties without a value
+     * @param inclusion when the mapper writes a property of the class, by the type of that property
      */
     static @Nullable UnreportedProperties of(
-            Type declared, Collection<Object> ofReader, boolean omits, JsonTypes types, Dialect dialect) {
+            Type declared,
+            Collection<Object> ofReader,
+            Function<Class<?>, JsonInclude.Value> inclusion,
+            JsonTypes types,
+            Dialect dialect) {
         Class<?> type = types.classOf(declared);
         if (JsonTypes.isOfPlatform(type)
                 || (StoredClasses.computedGetters(type, !dialect.isExact()).isEmpty()
@@ -88,8 +105,16 @@ final class UnreportedProperties {
                         && !StoredClasses.unwraps(type))) {
             return null;
         }
-        var found = new UnreportedProperties(declared, ofReader, omits, types, dialect);
+        var found = new UnreportedProperties(declared, ofReader, inclusion, types, dialect);
         return found.hidesUnknown || !found.sources.isEmpty() ? found : null;
+    }
+
+    private static boolean omits(JsonInclude.Value inclusion, Class<?> type) {
+        return switch (inclusion.getValueInclusion()) {
+            case ALWAYS, USE_DEFAULTS -> false;
+            case NON_NULL, NON_ABSENT, NON_EMPTY -> !type.isPrimitive();
+            default -> true;
+        };
     }
 
     private void collect(Type declared, String prefix, String suffix, JsonTypes types) {
@@ -114,7 +139,8 @@ final class UnreportedProperties {
     }
 
     /** Records nothing if a source may be missing from the JSON for another reason than a change of the class. */
-    private void findSources(String computed, GetterSources getter, List<JsonTypes.Part> properties, boolean mayOmit) {
+    private void findSources(
+            String computed, GetterSources getter, List<JsonTypes.Part> properties, Predicate<JsonTypes.Part> mayOmit) {
         Set<String> names = new HashSet<>();
         for (String field : getter.fields()) {
             JsonTypes.Part source = properties.stream()
@@ -123,7 +149,7 @@ final class UnreportedProperties {
                     .orElse(null);
             if (source == null
                     || NOT_STORED.stream().anyMatch(each -> source.annotations().apply(each) != null)
-                    || (!getter.isPlain() && (mayOmit || source.annotations().apply(JsonInclude.class) != null))) {
+                    || (!getter.isPlain() && mayOmit.test(source))) {
                 return;
             }
             namesOf(source, true).forEach(name -> names.add(StoredJson.bare(name)));

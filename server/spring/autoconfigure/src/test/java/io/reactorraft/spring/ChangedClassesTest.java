@@ -116,11 +116,24 @@ class ChangedClassesTest {
         }
     }
 
+    @JsonInclude(JsonInclude.Include.NON_NULL)
+    record ConvertingWithoutNulls(String name, double share) {
+        @JsonProperty
+        public long getPercent() {
+            return Math.round(share * 100);
+        }
+    }
+
     @ParameterizedTest
     @MethodSource(BOTH)
     void aPropertyThatJacksonDoesNotReportIsRefused(JsonCodecs json) {
         for (Class<?> type : List.of(
-                Unwrapping.class, Discarding.class, KeptGetter.class, Converting.class, KeptGetterOfDefault.class)) {
+                Unwrapping.class,
+                Discarding.class,
+                KeptGetter.class,
+                Converting.class,
+                KeptGetterOfDefault.class,
+                ConvertingWithoutNulls.class)) {
             for (String mark : List.of("", " \n")) {
                 assertThatIllegalArgumentException()
                         .as(type.getSimpleName())
@@ -253,6 +266,22 @@ class ChangedClassesTest {
         assertThat(read(codec, "{'ignoring':" + STORED + ",'including':[" + STORED + "]}"))
                 .isEqualTo(new HidingBelow(flag, List.of(flag), null));
         assertThat(read(codec, "{'without':" + STORED + "}").without()).hasFieldOrPropertyWithValue("name", "beta");
+    }
+
+    sealed interface Rule {}
+
+    record Gradual(int percent) implements Rule {}
+
+    record HidingInSubtype(
+            @JsonIgnoreProperties("percent") @Nullable Rule rule) {}
+
+    @ParameterizedTest
+    @MethodSource(BOTH)
+    void anAnnotationOnAPropertyDropsNoFieldOfASubtype(JsonCodecs json) {
+        Codec<HidingInSubtype> codec = new Keeping<>(new HidingInSubtype(null), json) {}.commandCodec();
+
+        assertThat(read(codec, "{'rule':{'@type':'Gradual','percent':25}}").rule())
+                .isEqualTo(new Gradual(25));
     }
 
     @JsonFormat(shape = JsonFormat.Shape.ARRAY)

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import com.fasterxml.jackson.annotation.JsonFormat;
+import com.fasterxml.jackson.annotation.JsonMerge;
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
 import io.reactorraft.Codec;
@@ -15,13 +16,17 @@ import java.nio.ByteBuffer;
 import java.time.DayOfWeek;
 import java.time.Instant;
 import java.time.LocalDate;
+import java.time.OffsetDateTime;
 import java.time.YearMonth;
 import java.time.ZonedDateTime;
 import java.util.ArrayList;
 import java.util.Date;
 import java.util.EnumSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalDouble;
+import java.util.OptionalInt;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
@@ -160,6 +165,59 @@ class NarrowedTypesTest {
         assertThat(read.day()).isEqualTo("2027-06-01");
         assertThat(read.tags()).containsExactly("b", "a");
         assertThat(read.names()).hasSize(2);
+    }
+
+    static class Loose {
+        public Map<Float, String> byRatio = Map.of();
+        public Map<Instant, String> byTime = Map.of();
+        public Map<String, Object> anything = Map.of();
+        public Number number = 0;
+        public OptionalDouble maybe = OptionalDouble.empty();
+        public OptionalInt whole = OptionalInt.empty();
+        public Date date = Date.from(Instant.EPOCH);
+
+        @JsonMerge
+        public Set<String> merged = new LinkedHashSet<>();
+    }
+
+    @ParameterizedTest
+    @MethodSource(BOTH)
+    void keysAndLooseTypesAreNotCutEither(JsonCodecs json) {
+        Codec<Loose> codec = json.of(Loose.class);
+        String digits = "0.1234567890123456789012345";
+        for (String property : List.of(
+                "'byRatio':{'0.123456789012':'a'}",
+                "'byTime':{'2027-06-01T19:30:00+02:00':'a'}",
+                "'anything':{'a':[{'b':" + digits + "}]}",
+                "'number':" + digits,
+                "'maybe':" + digits,
+                "'whole':2.5",
+                "'date':'2027-06-01T19:30:00+02:00'",
+                "'merged':['a','a']")) {
+            assertThatIllegalArgumentException()
+                    .as(property)
+                    .isThrownBy(() -> codec.decode(bytes("{" + property + "} \n")))
+                    .withMessageContaining(property.split("'", -1)[1]);
+        }
+        Loose read = codec.decode(
+                bytes(
+                        "{'byRatio':{'0.1':'a'},'byTime':{'2027-06-01T19:30:00Z':'a'},'number':0.1,"
+                                + "'anything':{'a':[1,0.1]},'maybe':0.1,'date':'2027-06-01T19:30:00.000+00:00','merged':['a','b']} \n"));
+        assertThat(read.anything).isEqualTo(Map.of("a", List.of(1, 0.1)));
+        assertThat(read.merged).containsExactly("a", "b");
+    }
+
+    record Visit(OffsetDateTime at) {}
+
+    record Visits(Set<Visit> all, Map<String, Object> notes) {}
+
+    @ParameterizedTest
+    @MethodSource(BOTH)
+    void whatRelease07MergedOrRoundedIsReplayedAsThen(JsonCodecs json) {
+        assertThat(json.of(Visits.class)
+                        .decode(bytes("{'all':[{'at':'2027-06-01T19:30:00+02:00'},{'at':'2027-06-01T17:30:00Z'}],"
+                                + "'notes':{'a':0.1000000000000000000000001}}")))
+                .isEqualTo(new Visits(Set.of(new Visit(OffsetDateTime.parse("2027-06-01T17:30Z"))), Map.of("a", 0.1)));
     }
 
     record WithoutNulls(

@@ -7,11 +7,17 @@ import java.math.BigDecimal;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalTime;
+import java.time.OffsetDateTime;
+import java.time.ZoneOffset;
+import java.time.ZonedDateTime;
 import java.util.Calendar;
 import java.util.Collection;
 import java.util.Date;
+import java.util.List;
 import java.util.Map;
+import java.util.OptionalDouble;
 import java.util.Set;
+import java.util.TimeZone;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.ClassUtils;
@@ -19,30 +25,54 @@ import org.springframework.util.ClassUtils;
 /** Refuses stored data that Jackson would cut to fit a narrower type, as after a change from {@code double} to {@code float}. */
 public final class Narrowing {
     private static final Set<Class<?>> NUMBERS = Set.of(Float.class, Double.class, Byte.class, Boolean.class);
+
+    /** Release 0.7 lost a part of these without any change of a class: an offset, or the class and the last digits of a number. */
+    private static final Set<Class<?>> LOSSY_BEFORE =
+            Set.of(ZonedDateTime.class, OffsetDateTime.class, Instant.class, Number.class, Object.class);
+
     private static final Pattern NUMBER = Pattern.compile("-?\\d+(\\.\\d+)?([eE][-+]?\\d{1,9})?");
+    private static final TimeZone UTC = TimeZone.getTimeZone(ZoneOffset.UTC);
     private static final String DAY = "[-+]?\\d+-\\d\\d-\\d\\dT";
-    private static final String OFFSET = DAY + "[\\d:.]+([-+](?!00:?00$)[\\d:]+|.*])";
+    private static final Pattern OFFSET = Pattern.compile(DAY + "[\\d:.]+([-+](?!00:?00$)[\\d:]+|.*])");
     private static final Pattern BELOW_MILLIS = Pattern.compile(DAY + "[\\d:]+\\.\\d{3}0*[1-9].*|\\d+\\.0*[1-9].*");
 
     /** For each type of time, the texts that say more than it can hold. */
     private static final Map<Class<?>, Pattern> TIMES = Map.of(
             LocalDate.class, Pattern.compile(DAY + ".*[1-9].*"),
             LocalTime.class, Pattern.compile(DAY + ".*"),
-            Instant.class, Pattern.compile(OFFSET),
+            Instant.class, OFFSET,
             Date.class, BELOW_MILLIS,
             Calendar.class, BELOW_MILLIS);
 
     private Narrowing() {}
 
     /** Whether Jackson reads a number or a text as this type even if it does not fit. */
-    public static boolean concerns(Class<?> type) {
-        return NUMBERS.contains(ClassUtils.resolvePrimitiveIfNecessary(type)) || TIMES.containsKey(type);
+    public static boolean concerns(Class<?> type, Dialect dialect) {
+        // Jackson reads the numbers in an Object with the reader of Number.
+        return (NUMBERS.contains(ClassUtils.resolvePrimitiveIfNecessary(type))
+                        || type == Number.class
+                        || TIMES.containsKey(type))
+                && (dialect.isExact() || !LOSSY_BEFORE.contains(type));
     }
 
-    /** Throws a {@link JsonFailure} that quotes no data, unless the value has all that its stored text says. */
-    public static void requireWhole(String text, Class<?> type, @Nullable Object value) {
+    /** Whether release 0.7 may have read different keys or elements with these classes as one, so that a replay must do the same. */
+    public static boolean wereMerged(List<Class<?>> classes, Dialect dialect) {
+        return !dialect.isExact() && classes.stream().anyMatch(LOSSY_BEFORE::contains);
+    }
+
+    /**
+     * Throws a {@link JsonFailure} that quotes no data, unless the value has all that its stored text says.
+     *
+     * @param zone the mapper's, in which it writes a {@code Date}
+     */
+    public static void requireWhole(
+            String text, Class<?> type, @Nullable Object value, Dialect dialect, TimeZone zone) {
+        boolean dropsOffset = (type == Date.class || type == Calendar.class)
+                && dialect.isExact()
+                && zone.hasSameRules(UTC)
+                && OFFSET.matcher(text).matches();
         Pattern wider = TIMES.get(type);
-        if (wider != null ? wider.matcher(text).matches() : !holds(value, text)) {
+        if (dropsOffset || (wider != null ? wider.matcher(text).matches() : !holds(value, text))) {
             throw refusal("a value that does not fit a " + type.getSimpleName());
         }
     }
@@ -65,6 +95,9 @@ public final class Narrowing {
     }
 
     private static boolean holds(@Nullable Object value, String text) {
+        if (value instanceof OptionalDouble optional) {
+            return optional.isEmpty() || holds(optional.getAsDouble(), text);
+        }
         if (text.equals(String.valueOf(value)) || !NUMBER.matcher(text).matches()) {
             return true;
         }
