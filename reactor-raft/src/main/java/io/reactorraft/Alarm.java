@@ -101,11 +101,6 @@ public record Alarm(Kind kind, String message) {
          */
         STATE_DIFFERS,
         /**
-         * This node proposed a command with a property that a member running another release drops when decoding. See
-         * {@link io.reactorraft.codec.EvolvingCodec#isStrict}.
-         */
-        PROPERTY_DROPPED,
-        /**
          * The disk has too little space for a second copy of the files of a {@link DiskStateMachine}, so this member could not catch up
          * from a snapshot.
          */

@@ -1,47 +1,41 @@
 package io.reactorraft.codec;
 
-import io.reactorraft.Alarm;
 import io.reactorraft.Codec;
 import io.reactorraft.RaftException;
 import io.reactorraft.StateMachine;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.function.Function;
 
 /**
- * A {@link Codec} for commands whose classes change between releases of the application. While members run different
- * releases, a node asks a member of the other release to decode each command before proposing it. The codecs from the
- * starter's {@code JsonCodecs} implement this interface.
+ * A {@link Codec} for commands whose classes change between releases of the application. The log records which commands each member can
+ * read, and a node proposes only those that all members can, including members that are down. The starter's JSON codecs and
+ * {@link ProtobufCodec} implement this interface.
  *
- * <p>If the other release cannot decode a command, the command never enters the log. It fails with
- * {@link RaftException.Overloaded}, which names the member and the cause. It fails in the same way if a member responds
- * to pings, but no member of that release decodes the command in time. Members that have halted or do not respond to
- * pings are skipped until they respond again. To protect such members too, use
+ * <p>Any other command waits for two election timeouts, and then fails with {@link RaftException.Overloaded}, which names the member and
+ * the cause. For a change that a description cannot tell, such as a new check in a constructor, use
  * {@link io.reactorraft.evolution.VersionedCommands}.
  *
- * <p>Return this codec directly from {@link StateMachine#commandCodec}. Wrapping it in a plain codec disables the
- * check.
+ * <p>Return this codec directly from {@link StateMachine#commandCodec}. Wrapping it in a plain codec disables the check.
  *
  * <p>Implementations must be thread-safe.
  */
 public interface EvolvingCodec<T> extends Codec<T> {
+    /** A node with a longer description is not built. */
+    int MAX_DESCRIPTION_CHARS = 256 * 1024;
 
     /**
-     * Returns a fingerprint of the schema that this codec can read, such as the properties, subtypes and enum constants
-     * of its classes. It must be the same in every process of a release. Members with equal fingerprints and versions
-     * skip the check. Called when the node starts, on a thread that may block.
+     * Describes what this codec can read, such as the subtypes, properties and enum constants of its classes. The text must not be empty, and
+     * must be the same in every process of a release. Called when the node is built, and must not block.
      */
-    long shape();
+    String describe();
 
     /**
-     * Returns the paths of the command's properties that have a value and that {@link #decode} would drop.
+     * Returns a function that names the parts of an encoded command which another codec would drop, change or fail on. The list is empty if
+     * that codec reads the whole command. The buffer is read-only, and valid only during the call. Never called on an event loop.
      *
-     * @param command the encoded command, which is read-only and valid only during the call
+     * @param description what {@link #describe} has returned in another release, whose codec may be of another kind. It is empty for a
+     *     member that has not described its codec, such as one that runs release 0.7 of this library
      */
-    List<String> unknownProperties(ByteBuffer command);
-
-    /**
-     * Returns whether to reject a command if another member would drop one of its properties. If false, the node
-     * proposes the command and raises {@link Alarm.Kind#PROPERTY_DROPPED}. The proposing member's codec decides.
-     */
-    boolean isStrict();
+    Function<ByteBuffer, List<String>> unreadableParts(String description);
 }

@@ -6,52 +6,46 @@ import com.google.protobuf.Message;
 import com.google.protobuf.MessageLite;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.function.Function;
 
 /**
  * Encodes Protocol Buffers messages, and rejects a message that it could not decode again. Commands may be nested 100
  * levels deep, which is Protobuf's default limit. Other messages, such as a state, may be nested 1,000 levels deep.
  *
- * <p>Messages of the lite runtime have no descriptors, so the codec cannot detect changes to their schema.
+ * <p>A command is held back while a member does not know one of its fields or enum values. Messages of the lite runtime have no descriptors, so the codec cannot detect changes to their schema.
  */
 public final class ProtobufCodec<T extends MessageLite> implements EvolvingCodec<T> {
     /** The deepest nesting that is read. The parser recurses, so the depth must be limited. */
     private static final int MAX_DEPTH = 1_000;
 
     private final T prototype;
-    private final boolean isStrict;
 
-    private ProtobufCodec(T prototype, boolean isStrict) {
+    private ProtobufCodec(T prototype) {
         this.prototype = prototype;
-        this.isStrict = isStrict;
     }
 
     /** Returns a codec for a message type, for example {@code ProtobufCodec.of(Order.getDefaultInstance())}. */
     public static <T extends MessageLite> ProtobufCodec<T> of(T prototype) {
-        return new ProtobufCodec<>(prototype, false);
+        return new ProtobufCodec<>(prototype);
     }
 
-    /**
-     * Returns a codec that rejects a command while a member does not know one of its fields or enum values.
-     * {@link EvolvingCodec} describes which members are not asked.
-     */
+    /** Like {@link #of}, but only for messages with descriptors, so that the compiler ensures that changes of the schema are detected. */
     public static <T extends Message> ProtobufCodec<T> strict(T prototype) {
-        return new ProtobufCodec<>(prototype, true);
+        return new ProtobufCodec<>(prototype);
     }
 
     @Override
-    public boolean isStrict() {
-        return isStrict;
+    public String describe() {
+        return prototype instanceof Message message
+                ? ProtobufSchema.describe(message.getDescriptorForType())
+                : "protobuf lite";
     }
 
     @Override
-    public long shape() {
-        return prototype instanceof Message message ? ProtobufSchema.shape(message) : 0;
-    }
-
-    @Override
-    public List<String> unknownProperties(ByteBuffer command) {
-        return decode(command.duplicate()) instanceof Message message
-                ? ProtobufSchema.unknownParts(message)
+    public Function<ByteBuffer, List<String>> unreadableParts(String description) {
+        ProtobufSchema other = ProtobufSchema.parse(description);
+        return command -> other != null && decode(command) instanceof Message message
+                ? other.unreadableParts(message)
                 : List.of();
     }
 

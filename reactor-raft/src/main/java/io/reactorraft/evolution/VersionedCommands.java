@@ -8,8 +8,8 @@ import io.reactorraft.codec.EvolvingCodec;
 
 /**
  * A {@link StateMachine} that declares which version each command requires. A command enters the log only once its
- * version is in effect, so no member receives a command that it cannot read. Unlike an {@link EvolvingCodec}, this also
- * protects members that are down.
+ * version is in effect, so no member receives a command that it cannot read. Use it for new rules, and for changes that an
+ * {@link EvolvingCodec} cannot describe.
  *
  * <p><b>The version increases only when a new feature is used,</b> so you can roll back a release until then. The
  * leader increases the version once all members are reachable and support it, and only in two cases:

@@ -7,6 +7,7 @@ import io.reactorraft.proto.GroupState;
 import io.reactorraft.proto.Part;
 import io.reactorraft.proto.PartList;
 import io.reactorraft.proto.Payload;
+import io.reactorraft.proto.RecordedCodecs;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Collections;
@@ -44,6 +45,7 @@ public final class RuntimeState {
 
     private final SessionTable sessions = new SessionTable();
     private SharedSettings settings = SharedSettings.AT_FIRST;
+    private RecordedCodecs codecs = RecordedCodecs.getDefaultInstance();
     private long timeMillis;
     private int rulesVersion = FIRST_RULES;
     private long skippedIndex;
@@ -60,6 +62,11 @@ public final class RuntimeState {
     /** The settings in force. */
     public SharedSettings settings() {
         return settings;
+    }
+
+    /** Which commands the members can read. Only proposers consult it, so a replica may lack it, as one of release 0.7 does. */
+    public RecordedCodecs codecs() {
+        return codecs;
     }
 
     /** The version of the rules in force; it never falls. */
@@ -102,6 +109,7 @@ public final class RuntimeState {
             case SETTING -> {
                 GroupSettings change = GroupSettings.parseFrom(entry.getBody());
                 settings = settings.changedBy(change);
+                codecs = change.hasCodecs() ? change.getCodecs() : codecs;
                 takesCommands |= SharedSettings.allowsCommands(change);
             }
             case SKIP -> requirePassedOver(entry.getSkippedIndex(), index, entry.getSkippedIndex() <= skippedIndex);
@@ -227,6 +235,7 @@ public final class RuntimeState {
         parts = Collections.emptySortedMap();
         parts = with(captured.getPartsList());
         settings = SharedSettings.AT_FIRST.changedBy(captured.getSettings());
+        codecs = captured.getCodecs();
         sessions.restore(captured.getSessionsList());
         skippedIndex = captured.getSkippedIndex();
         passedOver.clear();

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import com.google.protobuf.DescriptorProtos.DescriptorProto;
 import com.google.protobuf.DescriptorProtos.FieldDescriptorProto;
 import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
+import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.DescriptorValidationException;
 import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.DynamicMessage;
@@ -14,6 +15,8 @@ import com.google.protobuf.Type;
 import com.google.protobuf.UnknownFieldSet;
 import io.reactorraft.Codec;
 import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
 class ProtobufCodecTest {
@@ -57,47 +60,77 @@ class ProtobufCodecTest {
     @Test
     void unknownFieldsAndEnumValuesAreNamedAtAnyDepth() {
         ProtobufCodec<Type> types = ProtobufCodec.strict(Type.getDefaultInstance());
+        Function<ByteBuffer, List<String>> unreadable = types.unreadableParts(types.describe());
         Field.Builder field = Field.newBuilder().setKind(Field.Kind.TYPE_BOOL);
-        assertThat(types.unknownProperties(
+        assertThat(unreadable.apply(
                         types.encodeCommand(Type.newBuilder().addFields(field).build())))
                 .isEmpty();
 
-        field.setKindValue(99).setUnknownFields(fieldNumbered(77));
-        Type later = Type.newBuilder().addFields(field).addFields(field).build();
-        assertThat(types.unknownProperties(types.encodeCommand(later))).containsExactly("fields.#77", "fields.kind");
-        assertThat(types.isStrict()).isTrue();
-        assertThat(ProtobufCodec.of(later).isStrict()).isFalse();
+        field.setKindValue(99)
+                .setUnknownFields(
+                        UnknownFieldSet.newBuilder().mergeVarintField(77, 1).build());
+        ByteBuffer later = types.encodeCommand(
+                Type.newBuilder().addFields(field).addFields(field).build());
 
-        Type.Builder many = Type.newBuilder();
-        for (int number = 100; number < 200; number++) {
-            many.mergeUnknownFields(fieldNumbered(number));
-        }
-        assertThat(types.unknownProperties(types.encodeCommand(many.build()))).hasSize(ProtobufSchema.MAX_NAMES);
-    }
-
-    private static UnknownFieldSet fieldNumbered(int number) {
-        return UnknownFieldSet.newBuilder().mergeVarintField(number, 1).build();
+        assertThat(unreadable.apply(later.duplicate())).containsExactly("fields.#77", "fields.kind");
+        assertThat(types.unreadableParts("").apply(later.duplicate())).isEmpty();
     }
 
     @Test
-    void theShapeFollowsTheSchemaOfImportedFiles() throws DescriptorValidationException {
-        assertThat(shapeWithImportedField(1))
-                .isEqualTo(shapeWithImportedField(1))
-                .isNotEqualTo(shapeWithImportedField(2));
+    void aFieldIsKnownByItsNumberAndItsType() throws DescriptorValidationException {
+        Descriptor order = order("units", 1, FieldDescriptorProto.Type.TYPE_INT64);
+
+        assertThat(unreadable(order, 1L << 40, order("count", 1, FieldDescriptorProto.Type.TYPE_INT64)))
+                .isEmpty();
+        assertThat(unreadable(order, 7, order("units", 1, FieldDescriptorProto.Type.TYPE_INT32)))
+                .isEmpty();
+        assertThat(unreadable(order, 1L << 40, order("units", 1, FieldDescriptorProto.Type.TYPE_INT32)))
+                .containsExactly("line.units");
+        assertThat(unreadable(order, 7, order("units", 1, FieldDescriptorProto.Type.TYPE_SINT64)))
+                .containsExactly("line.units");
+        assertThat(unreadable(order, 7, order("units", 2, FieldDescriptorProto.Type.TYPE_INT64)))
+                .containsExactly("line.units");
     }
 
-    private static long shapeWithImportedField(int number) throws DescriptorValidationException {
+    /** The log stores it. */
+    @Test
+    void theDescriptionKeepsItsForm() throws DescriptorValidationException {
+        assertThat(codecOf(order("units", 3, FieldDescriptorProto.Type.TYPE_INT64))
+                        .describe())
+                .isEqualTo("protobuf 1\n0.1 1\n1.3 INT64\n");
+    }
+
+    private static List<String> unreadable(Descriptor order, long units, Descriptor other) {
+        Descriptor line = order.findFieldByNumber(1).getMessageType();
+        DynamicMessage command = DynamicMessage.newBuilder(order)
+                .setField(
+                        order.findFieldByNumber(1),
+                        DynamicMessage.newBuilder(line)
+                                .setField(line.getFields().get(0), units)
+                                .build())
+                .build();
+        return codecOf(order)
+                .unreadableParts(codecOf(other).describe())
+                .apply(codecOf(order).encodeCommand(command));
+    }
+
+    private static ProtobufCodec<DynamicMessage> codecOf(Descriptor type) {
+        return ProtobufCodec.of(DynamicMessage.getDefaultInstance(type));
+    }
+
+    /** An order whose line is of an imported file, and has this field. */
+    private static Descriptor order(String name, int number, FieldDescriptorProto.Type type)
+            throws DescriptorValidationException {
         FieldDescriptorProto.Builder units = FieldDescriptorProto.newBuilder()
-                .setName("units")
+                .setName(name)
                 .setNumber(number)
-                .setType(FieldDescriptorProto.Type.TYPE_INT32);
+                .setType(type);
         FieldDescriptorProto.Builder line =
                 FieldDescriptorProto.newBuilder().setName("line").setNumber(1).setTypeName("Line");
         FileDescriptor lines = FileDescriptor.buildFrom(file("Line", units).build(), new FileDescriptor[0]);
-        FileDescriptor orders = FileDescriptor.buildFrom(
-                file("Order", line).addDependency("Line").build(), new FileDescriptor[] {lines});
-        return ProtobufCodec.of(DynamicMessage.getDefaultInstance(orders.findMessageTypeByName("Order")))
-                .shape();
+        return FileDescriptor.buildFrom(
+                        file("Order", line).addDependency("Line").build(), new FileDescriptor[] {lines})
+                .findMessageTypeByName("Order");
     }
 
     private static FileDescriptorProto.Builder file(String name, FieldDescriptorProto.Builder field) {

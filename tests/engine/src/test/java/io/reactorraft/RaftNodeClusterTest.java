@@ -4,7 +4,7 @@ import static io.reactorraft.ClusterSteps.others;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.internal.log.LogQueue;
-import io.reactorraft.internal.proposal.PendingProposals;
+import io.reactorraft.internal.proposal.ProposalPipeline;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -299,7 +299,7 @@ class RaftNodeClusterTest {
     @Test
     void moreProposalsThanOneTurnTakesDoNotWaitForTheNextTick() {
         VirtualCluster cluster = new VirtualCluster(21, 1).started();
-        int many = 2 * PendingProposals.MAX_BATCH + 10;
+        int many = 2 * ProposalPipeline.MAX_BATCH + 10;
         for (int i = 0; i < many; i++) {
             cluster.node("n1").propose("c" + i).subscribe();
         }

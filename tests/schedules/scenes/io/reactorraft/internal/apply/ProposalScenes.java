@@ -1,5 +1,6 @@
 package io.reactorraft.internal.apply;
 
+import io.reactorraft.internal.request.PendingProposal;
 import io.reactorraft.RaftException;
 import io.reactorraft.proto.Payload;
 import java.util.ArrayList;

@@ -1,6 +1,7 @@
 package io.reactorraft.internal.apply;
 
 import io.reactorraft.RaftException;
+import io.reactorraft.internal.request.PendingProposal;
 import io.reactorraft.proto.Entry;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;

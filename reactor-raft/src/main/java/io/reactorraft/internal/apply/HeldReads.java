@@ -1,6 +1,8 @@
 package io.reactorraft.internal.apply;
 
 import io.reactorraft.RaftException;
+import io.reactorraft.internal.request.PendingRead;
+import io.reactorraft.internal.request.ReadBatch;
 import io.reactorraft.internal.state.ReplicatedState;
 import io.reactorraft.internal.threads.SerialQueue;
 import java.util.ArrayDeque;

@@ -2,8 +2,7 @@
  * Applies committed entries in order, and answers the proposals and reads that wait for them. This package also halts
  * at a failed command, skips that command, restores snapshots, and commits the store of a {@code DiskStateMachine}.
  *
- * <p>Begin with {@code Applier}, whose states are named in {@code ApplierStage}. {@code PendingProposal} and
- * {@code PendingRead} are the callers that wait.
+ * <p>Begin with {@code Applier}, whose states are named in {@code ApplierStage}.
  *
  * <p><b>Threads.</b> The loop hands the work to the apply thread.
  *

@@ -9,8 +9,8 @@ import io.reactorraft.internal.context.Searches;
 import io.reactorraft.internal.context.WarningTurns;
 import io.reactorraft.internal.directory.Genesis;
 import io.reactorraft.internal.directory.PeerVerdict;
-import io.reactorraft.internal.proposal.KnownRules;
-import io.reactorraft.internal.proposal.PeerCalls;
+import io.reactorraft.internal.request.PeerCalls;
+import io.reactorraft.internal.rollout.MemberVersions;
 import io.reactorraft.internal.state.Program;
 import io.reactorraft.proto.Beginning;
 import io.reactorraft.proto.Entry;
@@ -100,7 +100,7 @@ public final class FirstMembers {
         this.gate = new WaitingGate(
                 start,
                 own,
-                KnownRules.describe(program).setLeaderPriority(settings.leaderPriority()),
+                MemberVersions.describe(program).setLeaderPriority(settings.leaderPriority()),
                 peer -> {
                     met.accept(PeerVerdict.inGroup(peer, settings.groupId()));
                     noteCaller(peer);

@@ -15,7 +15,7 @@ import io.reactorraft.internal.context.NodeSettings;
 import io.reactorraft.internal.directory.Genesis;
 import io.reactorraft.internal.directory.MemberDirectory;
 import io.reactorraft.internal.loop.Ticker;
-import io.reactorraft.internal.proposal.EntryLimit;
+import io.reactorraft.internal.rollout.EntryLimit;
 import io.reactorraft.proto.Beginning;
 import io.reactorraft.proto.Entry;
 import io.reactorraft.proto.HardState;

@@ -13,7 +13,7 @@ import io.reactorraft.internal.leadership.LeadershipBroadcaster;
 import io.reactorraft.internal.leadership.LeadershipHandover;
 import io.reactorraft.internal.peers.Departure;
 import io.reactorraft.internal.peers.PeerWatch;
-import io.reactorraft.internal.proposal.PendingProposals;
+import io.reactorraft.internal.proposal.ProposalPipeline;
 import io.reactorraft.proto.Member;
 import io.reactorraft.proto.MemberRequest;
 import io.reactorraft.replicated.Roster;
@@ -51,7 +51,7 @@ public final class GroupMembers {
             MemberDirectory directory,
             LeadershipBroadcaster broadcaster,
             PeerWatch peerWatch,
-            PendingProposals<?> proposals,
+            ProposalPipeline<?> proposals,
             LeadershipHandover handover) {
         this.node = node;
         this.settings = node.settings();

@@ -8,7 +8,7 @@ import io.reactorraft.internal.context.NodeSettings;
 import io.reactorraft.internal.directory.MemberDirectory;
 import io.reactorraft.internal.peers.Refusals;
 import io.reactorraft.internal.proposal.Forwarding;
-import io.reactorraft.internal.proposal.PeerCalls;
+import io.reactorraft.internal.request.PeerCalls;
 import io.reactorraft.proto.ForwardReply;
 import io.reactorraft.proto.HelloReply.Verdict;
 import io.reactorraft.proto.MemberRequest;

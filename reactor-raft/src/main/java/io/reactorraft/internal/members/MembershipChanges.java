@@ -12,6 +12,7 @@ import io.reactorraft.internal.directory.MemberDirectory;
 import io.reactorraft.internal.directory.MemberEntries;
 import io.reactorraft.internal.directory.PeerVerdict;
 import io.reactorraft.internal.leadership.LeadershipHandover;
+import io.reactorraft.internal.request.OwnEntries;
 import io.reactorraft.proto.ConfChangeSingle;
 import io.reactorraft.proto.ConfChangeType;
 import io.reactorraft.proto.ConfChangeV2;
@@ -29,7 +30,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -93,11 +93,6 @@ final class MembershipChanges implements MemberChanges {
         boolean isLate(long nowNanos) {
             return nowNanos - deadlineNanos >= 0;
         }
-    }
-
-    /** See {@code PendingProposals.proposeOwn}. */
-    interface OwnEntries {
-        void propose(Payload entry, long limitNanos, BiConsumer<Long, @Nullable RaftException> then);
     }
 
     MembershipChanges(

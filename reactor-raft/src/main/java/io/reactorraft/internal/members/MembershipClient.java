@@ -12,7 +12,8 @@ import io.reactorraft.internal.context.NodeSettings;
 import io.reactorraft.internal.directory.MemberDirectory;
 import io.reactorraft.internal.leadership.LeadershipBroadcaster;
 import io.reactorraft.internal.peers.PeerWatch;
-import io.reactorraft.internal.proposal.PeerCalls;
+import io.reactorraft.internal.proposal.Forwarding;
+import io.reactorraft.internal.request.PeerCalls;
 import io.reactorraft.proto.ForwardReply;
 import io.reactorraft.proto.ForwardRequest;
 import io.reactorraft.proto.MemberList;
@@ -292,7 +293,7 @@ final class MembershipClient implements Membership {
     }
 
     private Mono<List<Member>> ask(Member leader, MemberRequest request, Duration limit) {
-        return PeerCalls.askLeader(
+        return Forwarding.askLeader(
                         node, directory, leader, draft(request, limit), "the change may still be made: ask again")
                 .map(reply -> reply.getMembers().getMembersList().stream()
                         .map(MemberProtos::toApi)

@@ -7,7 +7,7 @@ import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.directory.MemberDirectory;
 import io.reactorraft.internal.loop.Ticker;
 import io.reactorraft.internal.proposal.Forwarding;
-import io.reactorraft.internal.proposal.PeerCalls;
+import io.reactorraft.internal.request.PeerCalls;
 import io.reactorraft.proto.ForwardReply;
 import io.reactorraft.proto.ForwardRequest;
 import io.reactorraft.proto.Member;

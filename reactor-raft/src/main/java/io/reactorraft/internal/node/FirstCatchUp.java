@@ -1,9 +1,9 @@
 package io.reactorraft.internal.node;
 
 import io.reactorraft.RaftException;
-import io.reactorraft.internal.apply.PendingRead;
 import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.leadership.LeadershipBroadcaster;
+import io.reactorraft.internal.request.PendingRead;
 import java.util.concurrent.TimeUnit;
 
 /**

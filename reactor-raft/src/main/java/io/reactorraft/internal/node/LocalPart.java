@@ -6,16 +6,16 @@ import io.reactorraft.Consistency;
 import io.reactorraft.RaftPart;
 import io.reactorraft.Session;
 import io.reactorraft.StateMachine;
+import io.reactorraft.internal.context.GroupClock;
 import io.reactorraft.internal.context.LastWork;
 import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.proposal.CommandStream;
-import io.reactorraft.internal.proposal.CommandTrial;
-import io.reactorraft.internal.proposal.GroupClock;
-import io.reactorraft.internal.proposal.KnownRules;
+import io.reactorraft.internal.proposal.DryRun;
 import io.reactorraft.internal.proposal.LocalSession;
-import io.reactorraft.internal.proposal.PendingProposals;
+import io.reactorraft.internal.proposal.ProposalPipeline;
 import io.reactorraft.internal.proposal.Proposer;
 import io.reactorraft.internal.read.Reader;
+import io.reactorraft.internal.rollout.MemberVersions;
 import io.reactorraft.internal.state.Machine;
 import io.reactorraft.internal.stream.CommitStreams;
 import io.reactorraft.internal.stream.Updates;
@@ -42,10 +42,10 @@ final class LocalPart<S extends StateMachine<C, R>, C, R> implements RaftPart<S,
     private final Machine<C, R> machine;
     private final S state;
     private final GroupClock clock;
-    private final KnownRules rules;
+    private final MemberVersions rules;
     private final Proposer<C, R> proposer;
 
-    private LocalPart(NodeComponents<?, ?> parts, Machine<C, R> machine, S state, PendingProposals<R> proposals) {
+    private LocalPart(NodeComponents<?, ?> parts, Machine<C, R> machine, S state, ProposalPipeline<R> proposals) {
         this.node = parts.node();
         this.reader = parts.reader();
         this.lastWork = parts.lastWork();
@@ -53,8 +53,8 @@ final class LocalPart<S extends StateMachine<C, R>, C, R> implements RaftPart<S,
         this.machine = machine;
         this.state = state;
         this.clock = parts.clock();
-        this.rules = new KnownRules(node, parts.directory(), parts.applier()::view);
-        CommandTrial<C> trial = new CommandTrial<>(
+        this.rules = new MemberVersions(node, parts.directory(), parts.applier()::view);
+        DryRun<C> trial = new DryRun<>(
                 node,
                 machine,
                 parts.applier(),
@@ -75,7 +75,7 @@ final class LocalPart<S extends StateMachine<C, R>, C, R> implements RaftPart<S,
     static <S extends StateMachine<C, R>, C, R> RaftPart<S, C, R> of(NodeComponents<?, ?> parts, Class<S> type) {
         Machine<C, R> machine =
                 (Machine<C, R>) parts.applier().machines().partOf(type).machine();
-        PendingProposals<R> proposals = (PendingProposals<R>) parts.proposals();
+        ProposalPipeline<R> proposals = (ProposalPipeline<R>) parts.proposals();
         return new LocalPart<>(parts, machine, type.cast(machine.state()), proposals);
     }
 

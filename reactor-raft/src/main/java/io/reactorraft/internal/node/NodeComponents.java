@@ -1,6 +1,7 @@
 package io.reactorraft.internal.node;
 
 import io.reactorraft.internal.apply.Applier;
+import io.reactorraft.internal.context.GroupClock;
 import io.reactorraft.internal.context.LastWork;
 import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.directory.Configurations;
@@ -12,10 +13,10 @@ import io.reactorraft.internal.leadership.NodeFitness;
 import io.reactorraft.internal.leadership.TransferRequests;
 import io.reactorraft.internal.members.GroupMembers;
 import io.reactorraft.internal.peers.PeerWatch;
-import io.reactorraft.internal.proposal.GroupClock;
-import io.reactorraft.internal.proposal.PendingProposals;
+import io.reactorraft.internal.proposal.ProposalPipeline;
 import io.reactorraft.internal.read.PendingReads;
 import io.reactorraft.internal.read.Reader;
+import io.reactorraft.internal.rollout.CodecSurvey;
 import io.reactorraft.internal.snapshot.SnapshotTaker;
 import io.reactorraft.internal.state.Machines;
 import io.reactorraft.internal.status.NodeStatus;
@@ -33,7 +34,8 @@ record NodeComponents<C, R>(
         LeaderWork leaderWork,
         Applier<C, R> applier,
         GroupClock clock,
-        PendingProposals<R> proposals,
+        ProposalPipeline<R> proposals,
+        CodecSurvey codecs,
         SnapshotTaker snapshots,
         PendingReads reads,
         Reader reader,
@@ -59,7 +61,7 @@ record NodeComponents<C, R>(
         Reader reader = new Reader(node, applier, reads);
         CommitStreams streams = new CommitStreams(node, applier, reader);
         SnapshotTaker snapshots = new SnapshotTaker(node, applier, streams, directory::knowsItself);
-        PendingProposals<R> proposals = new PendingProposals<>(node, directory, applier, clock, snapshots::logBound);
+        ProposalPipeline<R> proposals = new ProposalPipeline<>(node, directory, applier, clock, snapshots::logBound);
         NodeFitness health = new NodeFitness(node, () -> applier.view().index());
         LeaderWork leaderWork = new LeaderWork(leadership, directory);
         LeadershipHandover handover = new LeadershipHandover(node, directory, health);
@@ -74,6 +76,7 @@ record NodeComponents<C, R>(
                 applier,
                 clock,
                 proposals,
+                new CodecSurvey(node, directory, applier::view),
                 snapshots,
                 reads,
                 reader,

@@ -6,14 +6,7 @@ import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.context.NodeSettings;
 import io.reactorraft.internal.leadership.FirstElection;
 import io.reactorraft.internal.loop.Ticker;
-import io.reactorraft.internal.state.Machines;
-import io.reactorraft.spi.internal.RaftSchedulers;
-import java.time.Duration;
-import java.util.SplittableRandom;
-import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import reactor.core.Disposable;
 import reactor.core.Disposables;
 import reactor.core.publisher.Mono;
@@ -22,8 +15,7 @@ import reactor.core.publisher.Mono;
  * Starts a node, in these steps:
  *
  * <pre>
- *   ask the command codecs for their shapes
- *      ▶ {@link NodeRecovery}: open the log and the store of a {@code DiskStateMachine}, bind the port
+ *        {@link NodeRecovery}: open the log and the store of a {@code DiskStateMachine}, bind the port
  *      ▶ {@code FirstStates}: bring each state machine to a known state, or save the state that it begins with
  *      ▶ {@link FirstMembers}: find the group, if this is one of its first members and has never been in it
  *      ▶ {@code SnapshotTaker.recover}: bring the state to the newest snapshot, or to the store's note
@@ -34,11 +26,6 @@ import reactor.core.publisher.Mono;
  * has started, too.
  */
 final class NodeStart<C, R> implements Disposable {
-    private static final Logger LOG = LoggerFactory.getLogger(NodeStart.class);
-
-    /** So long a start waits for the shapes of the codecs. */
-    private static final Duration SHAPE_WAIT = Duration.ofSeconds(30);
-
     /** Before its loop runs, a node of a host lets so many ticks pass at once. A thousand nodes may wait for their turn to start. */
     private static final int HOSTED_TICKS = 5;
 
@@ -69,46 +56,15 @@ final class NodeStart<C, R> implements Disposable {
         running.add(ticker);
         running.add(waitingGate);
         ticker.begin();
-        return findShapes(parts.applier().machines())
-                .then(Mono.defer(
-                        () -> recovery.open(parts.applier().restoration().store())))
+        return Mono.defer(() -> recovery.open(parts.applier().restoration().store()))
                 .then(Mono.defer(() -> parts.applier().restoration().establishFirstStates(recovery.snapshot())))
                 .then(Mono.defer(() -> recovery.isToFindItsGroup() ? findGroup() : restoreAndBegin()));
-    }
-
-    /** A codec that tells no shape gets one that no other process has. That costs round trips, but keeps the guard on. */
-    private Mono<Void> findShapes(Machines<C, R> machines) {
-        if (!machines.lackShapes()) {
-            return Mono.empty();
-        }
-        return Mono.<Void>create(sink -> {
-                    try {
-                        machines.findShapes();
-                        sink.success();
-                    } catch (RuntimeException | LinkageError | StackOverflowError failure) {
-                        sink.error(new IllegalStateException(failure.toString(), failure));
-                    }
-                })
-                .subscribeOn(RaftSchedulers.offTimers())
-                .subscribeOn(node.threads().timers())
-                .timeout(SHAPE_WAIT, node.threads().timers())
-                .onErrorResume(failure -> {
-                    LOG.warn(
-                            "{} has other members read each command first, because a command codec has told no shape: {}",
-                            node.settings().logPrefix(),
-                            failure instanceof TimeoutException
-                                    ? "it took more than " + SHAPE_WAIT.toSeconds() + " s"
-                                    : failure.getMessage());
-                    machines.assumeShapes(new SplittableRandom(node.threads().seed()).nextLong());
-                    return Mono.empty();
-                });
     }
 
     private Mono<Void> findGroup() {
         FirstElection election = parts.handover().firstElection();
         FirstMembers others =
                 new FirstMembers(node, recovery, parts.applier().machines().program(), peer -> {
-                    parts.proposals().guard().met(peer);
                     parts.peers().met(peer);
                     parts.directory().metAtBootstrap(peer, node.groupId());
                     election.met(peer);

@@ -10,8 +10,9 @@ import io.reactorraft.internal.leadership.LostLeader;
 import io.reactorraft.internal.leadership.Successors;
 import io.reactorraft.internal.leadership.TieBreaker;
 import io.reactorraft.internal.peers.PeerWatch;
-import io.reactorraft.internal.proposal.PendingProposals;
+import io.reactorraft.internal.proposal.ProposalPipeline;
 import io.reactorraft.internal.read.PendingReads;
+import io.reactorraft.internal.rollout.CodecSurvey;
 import io.reactorraft.internal.sleep.GroupSleep;
 import io.reactorraft.proto.Member;
 import io.reactorraft.proto.Message;
@@ -40,7 +41,8 @@ final class PeerGate implements Transport.Receiver {
     private final PeerWatch peers;
     private final Successors successors;
     private final ReceivedSnapshots snapshots;
-    private final PendingProposals<?> proposals;
+    private final ProposalPipeline<?> proposals;
+    private final CodecSurvey codecs;
     private final PeerRequests<?> requests;
     private final PendingReads reads;
     private final FirstElection firstElection;
@@ -58,6 +60,7 @@ final class PeerGate implements Transport.Receiver {
         this.successors = parts.handover().successors();
         this.snapshots = parts.snapshots().catchUps().received();
         this.proposals = parts.proposals();
+        this.codecs = parts.codecs();
         this.reads = parts.reads();
         this.firstElection = parts.handover().firstElection();
         this.filter = filter;
@@ -144,7 +147,7 @@ final class PeerGate implements Transport.Receiver {
     @Override
     public void met(Member shown) {
         Member peer = inGroup(shown);
-        proposals.guard().met(peer);
+        codecs.met(peer.getId());
         peers.met(peer);
         firstElection.met(peer);
         reads.met(peer.getId());
@@ -157,11 +160,7 @@ final class PeerGate implements Transport.Receiver {
             // A second process with the same disk is kept out while the first one is heard.
             peers.heard(peer.getId(), false);
         }
-        Refusal refusal = peers.judge(peer);
-        if (refusal == null || refusal.isNotYet()) {
-            proposals.guard().meets(peer);
-        }
-        return refusal;
+        return peers.judge(peer);
     }
 
     @Override

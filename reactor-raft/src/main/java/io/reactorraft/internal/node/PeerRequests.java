@@ -6,10 +6,10 @@ import io.reactorraft.internal.apply.ApplierHalt;
 import io.reactorraft.internal.bootstrap.NodeRecovery;
 import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.members.TargetMembers;
-import io.reactorraft.internal.proposal.CommandReader;
 import io.reactorraft.internal.proposal.ForwardedProposals;
 import io.reactorraft.internal.proposal.Forwarding;
-import io.reactorraft.internal.proposal.KnownRules;
+import io.reactorraft.internal.rollout.MemberVersions;
+import io.reactorraft.internal.rollout.TrialDecoding;
 import io.reactorraft.proto.ForwardReply;
 import io.reactorraft.proto.ForwardRequest;
 import io.reactorraft.proto.MemberList;
@@ -28,14 +28,14 @@ final class PeerRequests<R> {
     private final NodeComponents<?, R> parts;
     private final ForwardedProposals<R> proposals;
     private final NodeRecovery recovery;
-    private final CommandReader reader;
+    private final TrialDecoding trials;
 
     PeerRequests(NodeComponents<?, R> parts, NodeRecovery recovery) {
         this.node = parts.node();
         this.parts = parts;
         this.proposals = new ForwardedProposals<>(node, parts.proposals());
         this.recovery = recovery;
-        this.reader = new CommandReader(node, parts.applier().machines());
+        this.trials = new TrialDecoding(parts.applier().machines());
     }
 
     Mono<ByteBuffer> answer(ByteBuffer body) {
@@ -57,7 +57,7 @@ final class PeerRequests<R> {
             case TRANSFER_TO ->
                 answerOf(parts.transfer().begin(request.getTransferTo()).thenReturn(done().build()));
             case MEMBERS -> changeMembers(request.getMembers(), limit);
-            case PING -> whoAnswers();
+            case PING -> whoAnswers(request.getAsksForCodecs());
             case TRY_READING -> answerOf(tryReading(request));
             case LEASE ->
                 answerOf(node.lease()
@@ -78,7 +78,8 @@ final class PeerRequests<R> {
                     "it does not know " + request.getFrom() + " as a member",
                     node.config().electionTimeout()));
         }
-        return reader.read(request.getTryReading().getPayloadsList())
+        return parts.proposals()
+                .offTheLoop(() -> trials.decode(request.getTryReading().getPayloadsList()))
                 .map(found -> fromSelf().addAllMisreadings(found).build());
     }
 
@@ -103,14 +104,17 @@ final class PeerRequests<R> {
      * Says who answers at this address, so that a caller notices if it is another member. First members that search for
      * their group also learn how far this node has come.
      */
-    private Mono<ForwardReply> whoAnswers() {
-        return recovery.beginning().map(here -> fromSelf().setBeginning(here).build());
+    private Mono<ForwardReply> whoAnswers(boolean withCodecs) {
+        Map<String, String> codecs =
+                withCodecs ? parts.applier().machines().program().codecs() : Map.of();
+        return recovery.beginning()
+                .map(here -> fromSelf().setBeginning(here).putAllCodecs(codecs).build());
     }
 
     private ForwardReply.Builder fromSelf() {
         ApplierHalt halt = parts.applier().halt();
         return done().setMembers(MemberList.newBuilder().addMembers(recovery.self()))
-                .setProgram(KnownRules.describe(parts.applier().machines().program())
+                .setProgram(MemberVersions.describe(parts.applier().machines().program())
                         .setHaltedIndex(halt == null ? 0 : halt.index()));
     }
 

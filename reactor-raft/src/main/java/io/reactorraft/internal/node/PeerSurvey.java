@@ -51,7 +51,6 @@ final class PeerSurvey implements RunLoop.Turn {
             listen(core);
         }
         led = leads;
-        status.raiseOfCommands(parts.proposals().guard().alarms());
         return false;
     }
 

@@ -7,8 +7,8 @@ import io.reactorraft.internal.log.LogQueue;
 import io.reactorraft.internal.loop.RunLoop;
 import io.reactorraft.internal.loop.Ticker;
 import io.reactorraft.internal.proposal.CheckWriter;
-import io.reactorraft.internal.proposal.SettingsAgreement;
 import io.reactorraft.internal.read.LeaseKeeping;
+import io.reactorraft.internal.rollout.SettingsAgreement;
 import io.reactorraft.internal.sleep.GroupSleep;
 
 /**
@@ -50,7 +50,12 @@ final class TickWork implements RunLoop.Turn {
         this.tieBreaker = tieBreaker;
         this.survey = survey;
         this.agreement = new SettingsAgreement(
-                parts.node(), parts.directory(), parts.applier(), parts.clock(), parts.proposals());
+                parts.node(),
+                parts.directory(),
+                parts.applier(),
+                parts.clock(),
+                parts.codecs(),
+                parts.proposals()::proposeOwn);
         this.checks = new CheckWriter(
                 parts.node(), parts.applier(), parts.proposals().entryLimit(), parts.leadership()::latest);
         this.sleep = sleep;
@@ -94,7 +99,7 @@ final class TickWork implements RunLoop.Turn {
             if (agreement.needsFreshClocks()) {
                 survey.listen(core);
             }
-            agreement.tick();
+            agreement.tick(core.term(), parts.proposals().awaitingVersions());
             checks.tick(core);
             parts.members().lead(core);
         } else if (parts.node().lease().isElected()) {

@@ -7,6 +7,7 @@ import io.reactorraft.core.StepOutcome;
 import io.reactorraft.internal.apply.Applier;
 import io.reactorraft.internal.check.Checks;
 import io.reactorraft.internal.context.NodeContext;
+import io.reactorraft.internal.rollout.EntryLimit;
 import io.reactorraft.internal.state.AppliedView;
 import io.reactorraft.proto.Check;
 import io.reactorraft.proto.Payload;
@@ -87,7 +88,7 @@ public final class CheckWriter {
                 .setKind(Payload.Kind.SETTING)
                 .setCheck(check)
                 .build();
-        if (limit.objection(EntryLimit.bytes(entry)) != null
+        if (limit.objection(List.of(entry)) != null
                 || core.propose(List.of(entry.toByteString())) != StepOutcome.TAKEN) {
             return;
         }

@@ -1,9 +1,8 @@
 package io.reactorraft.internal.proposal;
 
 import io.reactorraft.RaftException;
-import io.reactorraft.internal.apply.PendingProposal;
-import io.reactorraft.internal.apply.ProposalBudget;
 import io.reactorraft.internal.context.NodeContext;
+import io.reactorraft.internal.request.PendingProposal;
 import io.reactorraft.internal.threads.SerialQueue;
 import io.reactorraft.internal.threads.TaskWatchdog;
 import io.reactorraft.spi.Metric;
@@ -120,14 +119,14 @@ final class CommandQueue {
 
     private void refuse(MonoSink<Void> sink, RaftException why) {
         node.record(Metric.PROPOSALS_REFUSED, 1);
-        if (node.signals().backlog() > PendingProposal.ToSubscriber.MAX_QUEUED_REFUSALS) {
+        if (node.signals().backlog() > PendingProposal.MAX_QUEUED_REFUSALS) {
             sink.error(why); // the signal thread is blocked: better here than without a bound
         } else {
             node.signals().post(() -> sink.error(why));
         }
     }
 
-    /** Runs the work in its turn, or else {@code refuse} if the node stops first or the wait is too long. The caller limits what it has waiting. */
+    /** Runs the work in its turn, or else {@code refuse} if the node stops first or the wait is too long. The caller limits its work. */
     void post(Runnable work, Consumer<RaftException> refuse) {
         add(new Task(work, refuse, deadlineNanos(), true));
     }

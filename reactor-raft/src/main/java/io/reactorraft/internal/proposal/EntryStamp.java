@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.UnsafeByteOperations;
 import io.reactorraft.internal.apply.EntryApplication;
+import io.reactorraft.internal.context.GroupClock;
 import io.reactorraft.proto.Payload;
 import java.io.IOException;
 import java.util.Arrays;

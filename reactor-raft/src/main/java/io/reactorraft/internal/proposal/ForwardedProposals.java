@@ -1,10 +1,9 @@
 package io.reactorraft.internal.proposal;
 
 import io.reactorraft.RaftException;
-import io.reactorraft.internal.apply.PendingProposal;
-import io.reactorraft.internal.apply.ProposalBudget;
 import io.reactorraft.internal.context.HostShare;
 import io.reactorraft.internal.context.NodeContext;
+import io.reactorraft.internal.request.PendingProposal;
 import io.reactorraft.proto.ForwardReply;
 import io.reactorraft.proto.Payload;
 import io.reactorraft.spi.Tracing;
@@ -18,10 +17,10 @@ import reactor.core.publisher.MonoSink;
 /** Proposals that other members hand to this one, because it leads. They are never passed on. */
 public final class ForwardedProposals<R> {
     private final NodeContext node;
-    private final PendingProposals<R> proposals;
+    private final ProposalPipeline<R> proposals;
     private final ProposalBudget budget;
 
-    public ForwardedProposals(NodeContext node, PendingProposals<R> proposals) {
+    public ForwardedProposals(NodeContext node, ProposalPipeline<R> proposals) {
         this.node = node;
         this.proposals = proposals;
         HostShare share = node.share();

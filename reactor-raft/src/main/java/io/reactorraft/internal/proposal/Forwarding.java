@@ -5,19 +5,22 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.reactorraft.Member;
 import io.reactorraft.MembershipRefusal;
 import io.reactorraft.RaftException;
-import io.reactorraft.internal.apply.PendingProposal;
 import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.directory.MemberDirectory;
+import io.reactorraft.internal.request.PeerCalls;
+import io.reactorraft.internal.request.PendingProposal;
 import io.reactorraft.internal.state.Machines;
 import io.reactorraft.proto.ForwardReply;
 import io.reactorraft.proto.ForwardRequest;
 import io.reactorraft.proto.Payload;
 import io.reactorraft.proto.PayloadList;
+import io.reactorraft.spi.Transport.NotSentException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Mono;
 
 /**
  * Writes the requests that hand proposals to the leader, and reads and writes the answers. The member that is asked never passes a
@@ -93,6 +96,26 @@ public final class Forwarding<R> {
                                 .results()
                                 .decodeResult(reply.getResult().asReadOnlyByteBuffer())
                         : null);
+    }
+
+    /**
+     * Asks the leader, which is another member. Emits its answer once the request is carried out; else an error says why not.
+     *
+     * @param doubt what may have happened if the connection breaks
+     */
+    public static Mono<ForwardReply> askLeader(
+            NodeContext node, MemberDirectory members, Member leader, ForwardRequest.Builder request, String doubt) {
+        return PeerCalls.ask(node, leader.address(), request)
+                .onErrorMap(error -> error instanceof NotSentException
+                        ? new RaftException.NotLeader("the leader " + leader.id() + " could not be reached", leader)
+                        : new RaftException.OutcomeUnknown(
+                                error instanceof InvalidProtocolBufferException
+                                        ? "the leader's answer could not be read"
+                                        : "the connection to the leader " + leader.id() + " failed; " + doubt,
+                                error))
+                .flatMap(reply -> reply.getOutcome() == ForwardReply.Outcome.APPLIED
+                        ? Mono.just(reply)
+                        : Mono.error(failure(reply, members)));
     }
 
     /** The error that an answer other than APPLIED stands for. */

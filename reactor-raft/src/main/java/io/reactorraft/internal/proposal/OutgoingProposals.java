@@ -2,8 +2,8 @@ package io.reactorraft.internal.proposal;
 
 import io.reactorraft.Member;
 import io.reactorraft.RaftException;
-import io.reactorraft.internal.apply.PendingProposal;
 import io.reactorraft.internal.context.NodeContext;
+import io.reactorraft.internal.request.PendingProposal;
 import io.reactorraft.spi.Metric;
 import io.reactorraft.spi.Transport.NotSentException;
 import java.nio.ByteBuffer;

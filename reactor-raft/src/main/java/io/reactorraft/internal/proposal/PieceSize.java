@@ -1,7 +1,6 @@
 package io.reactorraft.internal.proposal;
 
 import io.reactorraft.RaftConfig;
-import io.reactorraft.internal.apply.ProposalBudget;
 import java.util.function.LongSupplier;
 
 /**

@@ -5,14 +5,15 @@ import io.reactorraft.Applied;
 import io.reactorraft.RaftException;
 import io.reactorraft.evolution.VersionedCommands;
 import io.reactorraft.internal.apply.Applier;
-import io.reactorraft.internal.apply.PendingProposal;
 import io.reactorraft.internal.context.Lifecycle;
 import io.reactorraft.internal.context.NodeContext;
+import io.reactorraft.internal.request.PendingProposal;
+import io.reactorraft.internal.rollout.EntryLimit;
+import io.reactorraft.internal.rollout.MemberVersions;
 import io.reactorraft.internal.state.Machine;
 import io.reactorraft.proto.Payload;
 import io.reactorraft.replicated.RuntimeState;
 import io.reactorraft.replicated.SharedSettings;
-import io.reactorraft.spi.Metric;
 import io.reactorraft.spi.internal.BuiltInMachine;
 import java.util.List;
 import java.util.Set;
@@ -25,15 +26,15 @@ import reactor.core.publisher.MonoSink;
 import reactor.util.context.ContextView;
 
 /**
- * Makes entries of the commands that this process proposes, and reserves room for them. They go on to {@link PendingProposals}. Any
+ * Makes entries of the commands that this process proposes, for the {@link ProposalPipeline}. Any
  * thread.
  */
 public final class Proposer<C, R> {
     private final NodeContext node;
     private final Machine<C, R> machine;
     private final Applier<?, ?> applier;
-    private final PendingProposals<R> proposals;
-    private final CommandTrial<C> trial;
+    private final ProposalPipeline<R> proposals;
+    private final DryRun<C> trial;
     private final long largestEntryBytes;
     private final int latestVersion;
     private final boolean isBuiltIn;
@@ -43,8 +44,8 @@ public final class Proposer<C, R> {
             NodeContext node,
             Machine<C, R> machine,
             Applier<?, ?> applier,
-            PendingProposals<R> proposals,
-            CommandTrial<C> trial) {
+            ProposalPipeline<R> proposals,
+            DryRun<C> trial) {
         this.node = node;
         this.machine = machine;
         this.applier = applier;
@@ -76,7 +77,7 @@ public final class Proposer<C, R> {
         Payload draft = machine.draft(encoded);
         int needed = versionOf(command);
         // A version in force stays in force, so the usual draft names none, and is stamped the quick way.
-        return needed > RuntimeState.FIRST_RULES && needed > KnownRules.inForce(applier.view(), machine.part())
+        return needed > RuntimeState.FIRST_RULES && needed > MemberVersions.inForce(applier.view(), machine.part())
                 ? draft.toBuilder().setRulesVersion(needed).build()
                 : draft;
     }
@@ -173,7 +174,7 @@ public final class Proposer<C, R> {
         }
     }
 
-    CommandTrial<C> trial() {
+    DryRun<C> trial() {
         return trial;
     }
 
@@ -207,22 +208,6 @@ public final class Proposer<C, R> {
 
     /** Proposes these entries, which are appended together or not at all. */
     PendingProposal<R> submit(List<Payload> drafts, ContextView context, PendingProposal.Subscriber<R> subscriber) {
-        long now = node.nanoTime();
-        PendingProposal.ToSubscriber<R> outcome =
-                new PendingProposal.ToSubscriber<>(node, proposals.budget(), drafts, now, context, subscriber);
-        PendingProposal<R> proposal = new PendingProposal<>(
-                drafts, now + node.config().requestTimeout().toNanos(), false, outcome);
-        boolean isSkip = drafts.get(0).getKind() == Payload.Kind.SKIP; // frees an applier that has halted
-        RaftException refused = isSkip ? node.lifecycle().refusal() : applier.refusal();
-        if (refused == null) {
-            refused = outcome.reserve();
-        }
-        if (refused == null) {
-            proposals.submit(proposal);
-        } else {
-            node.record(Metric.PROPOSALS_REFUSED, drafts.size());
-            proposal.refuse(refused);
-        }
-        return proposal;
+        return proposals.propose(drafts, context, subscriber);
     }
 }

@@ -6,8 +6,10 @@ import io.reactorraft.RaftException;
 import io.reactorraft.codec.ExactCodec;
 import io.reactorraft.internal.apply.Applier;
 import io.reactorraft.internal.apply.EntryApplication;
-import io.reactorraft.internal.apply.PendingProposal;
+import io.reactorraft.internal.context.GroupClock;
 import io.reactorraft.internal.context.NodeContext;
+import io.reactorraft.internal.request.Objection;
+import io.reactorraft.internal.request.PendingProposal;
 import io.reactorraft.internal.state.Machine;
 import io.reactorraft.internal.state.PartState;
 import io.reactorraft.internal.state.Wrapper;
@@ -21,8 +23,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,86 +36,79 @@ import org.slf4j.LoggerFactory;
  * are tried in rounds. Once a round has taken a heartbeat interval, it tries only the first command of each class, and refuses the others
  * at once. So ordinary writes do not crowd out the repair, which is usually of another class.
  *
- * <p><b>Threads.</b> Loop only. A round runs on a thread that may block. The budgets of proposals limit those that are held here.
+ * <p><b>Threads.</b> Loop only. A round runs on a thread that may block. Its proposals wait in the {@link ProposalPipeline} meanwhile.
  */
-final class Repairs<R> {
+final class Repairs {
     private static final Logger LOG = LoggerFactory.getLogger(Repairs.class);
 
     private final NodeContext node;
     private final Applier<?, ?> applier;
     private final GroupClock clock;
-    private final Consumer<PendingProposal<R>> again;
-    private final List<PendingProposal<R>> held = new ArrayList<>();
+    private @Nullable List<PendingProposal<?>> joining; // the round that begins after this turn
     private boolean isTrying;
 
-    /** {@code again} gets the proposals back that were held and not refused. */
-    Repairs(NodeContext node, Applier<?, ?> applier, GroupClock clock, Consumer<PendingProposal<R>> again) {
+    Repairs(NodeContext node, Applier<?, ?> applier, GroupClock clock) {
         this.node = node;
         this.applier = applier;
         this.clock = clock;
-        this.again = again;
     }
 
-    /** Whether the proposal must be tried before it is appended, or has been refused. */
-    boolean holds(PendingProposal<R> proposal, long term) {
+    /** Null unless the proposal must be tried before it is appended, or is refused. */
+    @Nullable
+    Objection objection(PendingProposal<?> proposal, long term) {
         Payload first = proposal.drafts().get(0);
         PartState part = applier.machines().find(first.getPart());
         if (part == null || !EntryApplication.isCommand(first)) {
-            return false;
+            return null;
         }
         if (!part.unsaved().awaitsRepair()) {
-            return node.settings().isSelfManaged() && refusesForOtherPart(proposal);
+            return node.settings().isSelfManaged() ? Objection.refuse(refusalForOtherPart()) : null;
         }
-        held.add(proposal);
         if (!isTrying) {
             isTrying = true;
-            node.loop().post(core -> beginRound(term)); // after the other proposals of this turn have joined
+            List<PendingProposal<?>> round = new ArrayList<>();
+            joining = round;
+            node.loop().post(core -> beginRound(round, term));
         }
-        return true;
+        if (joining != null) {
+            joining.add(proposal);
+        }
+        return Objection.waitForWork(
+                () -> overloaded("the leader still tries whether commands repair a state that cannot be saved"));
     }
 
     /** A group without a lasting log saves all its state machines together, so it could keep the writes of none. */
-    private boolean refusesForOtherPart(PendingProposal<R> proposal) {
+    private @Nullable RaftException refusalForOtherPart() {
         if (applier.machines().whyUnsaved() == null) {
-            return false;
+            return null;
         }
-        for (PartState other : applier.machines().all().toList()) {
-            if (other.unsaved().awaitsRepair()) {
-                refuse(
-                        proposal,
-                        overloaded(other.unsaved().reason() + ". No other state is saved until that one is repaired"));
-                return true;
-            }
-        }
-        return false;
+        return applier.machines()
+                .all()
+                .filter(other -> other.unsaved().awaitsRepair())
+                .map(other ->
+                        overloaded(other.unsaved().reason() + ". No other state is saved until that one is repaired"))
+                .findFirst()
+                .orElse(null);
     }
 
-    private void beginRound(long term) {
-        List<PendingProposal<R>> round = List.copyOf(held);
+    /** The turn after the round looks at the waiting proposals again. */
+    private void beginRound(List<PendingProposal<?>> round, long term) {
+        joining = null;
         Runnable work = () -> {
             try {
                 applier.machines().calls().run(() -> tryAll(round, term));
             } finally {
-                node.loop().post(core -> endRound());
+                node.loop().post(core -> isTrying = false);
             }
         };
         // By way of the timers, so that virtual time stays on its one thread.
         node.threads().timers().schedule(() -> RaftSchedulers.offTimers().schedule(work));
     }
 
-    /** Those that came during the round are held again, unless a repair has passed. */
-    private void endRound() {
-        List<PendingProposal<R>> rest =
-                held.stream().filter(each -> !each.isDone()).toList();
-        held.clear();
-        isTrying = false;
-        rest.forEach(again);
-    }
-
-    private void tryAll(List<PendingProposal<R>> round, long term) {
+    private void tryAll(List<PendingProposal<?>> round, long term) {
         long hurryNanos = node.nanoTime() + node.config().heartbeatInterval().toNanos();
         Set<Class<?>> tried = new HashSet<>();
-        for (PendingProposal<R> proposal : round) {
+        for (PendingProposal<?> proposal : round) {
             PartState part = Objects.requireNonNull(
                     applier.machines().find(proposal.drafts().get(0).getPart()));
             if (proposal.isDone() || !part.unsaved().awaitsRepair()) {
@@ -136,8 +131,8 @@ final class Repairs<R> {
         PureMachine<S, C, ?> pure = Objects.requireNonNull(Wrapper.find(machine.state(), PureMachine.class));
         try {
             List<Committed<C>> entries = drafts.stream()
-                    .map(draft -> Objects.requireNonNull(
-                            CommandTrial.likelyEntry(machine, draft, applier.view(), term, clock)))
+                    .map(draft ->
+                            Objects.requireNonNull(DryRun.likelyEntry(machine, draft, applier.view(), term, clock)))
                     .toList();
             if (!mayTry.test(entries.get(0).command().getClass())) {
                 return false;
@@ -163,31 +158,11 @@ final class Repairs<R> {
         return state;
     }
 
-    boolean isIdle() {
-        return !isTrying;
-    }
-
-    /** Once a tick, since a codec may hang. */
-    void tick(long nowNanos) {
-        held.stream()
-                .filter(proposal -> proposal.remainingNanos(nowNanos) <= 0)
-                .forEach(late -> refuse(
-                        late,
-                        overloaded("the leader still tries whether commands repair a state that cannot be saved")));
-        held.removeIf(PendingProposal::isDone);
-    }
-
-    /** The node stops. */
-    void end(RaftException why) {
-        held.forEach(proposal -> refuse(proposal, why));
-        held.clear();
-    }
-
     private RaftException overloaded(String why) {
         return new RaftException.Overloaded(why, node.config().electionTimeout());
     }
 
-    private void refuse(PendingProposal<R> proposal, RaftException why) {
+    private void refuse(PendingProposal<?> proposal, RaftException why) {
         if (proposal.refuse(why)) {
             node.record(Metric.PROPOSALS_REFUSED, 1);
         }

@@ -1,8 +1,7 @@
 /**
- * Turns a command into an entry: encoding, limits, streams, sessions, the time stamp, and forwarding to the leader. The
- * leader's own entries for settings and versions begin here, too.
+ * Turns a command into an entry: encoding, limits, streams, sessions, the time stamp, and forwarding to the leader.
  *
- * <p>Begin with {@code Proposer}, which the API calls, and {@code PendingProposals}, which the loop calls.
+ * <p>Begin with {@code ProposalPipeline}, which shows the way of a proposal up to the log.
  *
  * <p><b>Threads.</b> A command is encoded on the caller's thread, or by the {@code CommandQueue} if that thread is an event
  * loop. It is appended or forwarded on the loop. The transport's thread writes the request that forwards it.
@@ -14,12 +13,6 @@
  * <p><b>A stream is appended in pieces,</b> each as a whole or not at all. The next piece follows when the last piece is
  * applied. Otherwise a later command could be applied although an earlier command was refused. The price is a round trip
  * for each piece, and two on a follower, so pieces are filled, and grow. See {@code CommandStream} and {@code PieceSize}.
- *
- * <p><b>The first command waits for all members.</b> A member without a state machine would skip the command, and later
- * take a snapshot without the command's effect. The group's first entry says whether all first members have a state
- * machine. Otherwise the leader refuses commands until every member says that it has a state machine. Then a
- * {@code SETTING} entry records that fact, and a member without a state machine halts at the next command.
- * See {@code FirstCommands}.
  *
  * <p><b>A state that cannot be saved takes only its repair.</b> The leader decides, because with a store it is the first
  * member that notices. See {@code Repairs}.

@@ -1,7 +1,7 @@
 package io.reactorraft.internal.read;
 
 import io.reactorraft.RaftException;
-import io.reactorraft.internal.apply.PendingRead;
+import io.reactorraft.internal.request.PendingRead;
 import io.reactorraft.internal.threads.SerialQueue;
 import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
 import java.util.function.LongFunction;

@@ -3,8 +3,8 @@ package io.reactorraft.internal.read;
 import io.reactorraft.Consistency;
 import io.reactorraft.RaftException;
 import io.reactorraft.internal.apply.Applier;
-import io.reactorraft.internal.apply.PendingProposal;
 import io.reactorraft.internal.context.NodeContext;
+import io.reactorraft.internal.request.PendingProposal;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 import reactor.core.CoreSubscriber;
@@ -81,7 +81,7 @@ public final class Reader {
     }
 
     private void refuse(QueryRead<?> read, RaftException why) {
-        if (node.signals().backlog() > PendingProposal.ToSubscriber.MAX_QUEUED_REFUSALS) {
+        if (node.signals().backlog() > PendingProposal.MAX_QUEUED_REFUSALS) {
             read.refuse(why); // the signal thread is blocked: better on the caller's thread than without a bound
         } else {
             node.signals().post(() -> read.refuse(why));

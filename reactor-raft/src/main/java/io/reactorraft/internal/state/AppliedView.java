@@ -2,6 +2,7 @@ package io.reactorraft.internal.state;
 
 import io.reactorraft.proto.GroupState;
 import io.reactorraft.proto.Part;
+import io.reactorraft.proto.RecordedCodecs;
 import io.reactorraft.replicated.Effects;
 import io.reactorraft.replicated.Roster;
 import io.reactorraft.replicated.SharedSettings;
@@ -28,6 +29,7 @@ public record AppliedView(
         long logBytes,
         Roster roster,
         SharedSettings settings,
+        RecordedCodecs codecs,
         int rulesVersion,
         SortedMap<String, Integer> parts,
         long timeMillis,

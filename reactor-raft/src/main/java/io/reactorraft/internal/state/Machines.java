@@ -13,8 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +30,6 @@ public final class Machines<C, R> {
     private final Machine<C, R> own;
     private final PartState application;
     private final SortedMap<String, PartState> parts = new TreeMap<>();
-    private final Map<String, Long> shapes = new ConcurrentSkipListMap<>();
     private final Program program;
 
     public Machines(StateMachine<C, R> own, Map<String, StateMachine<?, ?>> parts) {
@@ -52,7 +49,7 @@ public final class Machines<C, R> {
                 this.parts.values().stream()
                         .collect(Collectors.toUnmodifiableMap(PartState::name, PartState::firstVersion)),
                 name -> (name.isEmpty() ? application : part(name, 0)).wantedVersion(),
-                Collections.unmodifiableMap(shapes),
+                describeCodecs(),
                 all().filter(part -> part.machine().versions() != null)
                         .map(PartState::name)
                         .collect(Collectors.toUnmodifiableSet()));
@@ -70,31 +67,23 @@ public final class Machines<C, R> {
         return new Machines<>(own, Map.of());
     }
 
-    /** Whether an {@link EvolvingCodec} has not told its shape yet. */
-    public boolean lackShapes() {
-        return all().anyMatch(part -> part.machine().evolving() != null && !shapes.containsKey(part.name()));
-    }
-
-    /** Asks the codecs for their shapes. That may read files, so it blocks. */
-    public void findShapes() {
-        fillShapes(codec -> {
-            calls.check();
-            return codec.shape();
-        });
-    }
-
-    /** Gives this shape to the codecs that have told none. A shape never changes, since peers remember it. */
-    public void assumeShapes(long shape) {
-        fillShapes(codec -> shape);
-    }
-
-    private void fillShapes(ToLongFunction<EvolvingCodec<?>> shapeOf) {
-        all().map(PartState::machine).forEach(machine -> {
-            EvolvingCodec<?> codec = machine.evolving();
+    private Map<String, String> describeCodecs() {
+        SortedMap<String, String> descriptions = new TreeMap<>();
+        all().forEach(part -> {
+            EvolvingCodec<?> codec = part.machine().evolving();
+            String description = codec == null ? "" : codec.describe();
+            if (description.length() > EvolvingCodec.MAX_DESCRIPTION_CHARS) {
+                throw new IllegalArgumentException(
+                        "the command codec of " + part.description() + " describes itself with "
+                                + description.length() + " characters, and the log records at most "
+                                + EvolvingCodec.MAX_DESCRIPTION_CHARS
+                                + ". Wrap it with Codec.of(...), and implement VersionedCommands");
+            }
             if (codec != null) {
-                shapes.putIfAbsent(machine.part(), shapeOf.applyAsLong(codec));
+                descriptions.put(part.name(), description);
             }
         });
+        return Collections.unmodifiableMap(descriptions);
     }
 
     /** The gate that every call of these state machines passes. */

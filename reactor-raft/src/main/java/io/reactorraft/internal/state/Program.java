@@ -16,8 +16,7 @@ import java.util.function.ToIntFunction;
  * @param parts in the order of their names, each with the latest version that it knows
  * @param firstVersions see {@link StateMachine#firstVersion}; by the name of the part
  * @param wanted see {@link StateMachine#wantedVersion}; by the name of one of the parts, or the empty name for the application
- * @param shapes of the command codecs that are an {@link io.reactorraft.codec.EvolvingCodec}, by the same names. The node's start fills
- *     them in, before any peer is told
+ * @param codecs the descriptions of the command codecs that are an {@link io.reactorraft.codec.EvolvingCodec}, by the same names
  * @param versioned the names of the state machines that are {@link io.reactorraft.evolution.VersionedCommands}
  */
 public record Program(
@@ -25,7 +24,7 @@ public record Program(
         List<Part> parts,
         Map<String, Integer> firstVersions,
         ToIntFunction<String> wanted,
-        Map<String, Long> shapes,
+        Map<String, String> codecs,
         Set<String> versioned) {
     /** The parts, each with the version up to which this member takes its group now. */
     public List<Part> wantedParts() {

@@ -32,7 +32,7 @@ import reactor.core.scheduler.Scheduler;
  * The whole state of a replica at one index: the application's state machine, the parts beside it, the {@link
  * RuntimeState} and the members ({@link Roster}). A snapshot captures all of it, and replaces all of it.
  *
- * <p>Sessions and {@link Effects} may be large, and a snapshot's metadata must not be. So they are the first bytes of its content.
+ * <p>Sessions, {@link Effects} and the recorded codecs may be large, and a snapshot's metadata must not be. So they are the first bytes of its content.
  *
  * <p><b>Threads.</b> Apply thread only. Other threads get a {@link #view}.
  */
@@ -97,6 +97,7 @@ public final class ReplicatedState {
                 bytes,
                 roster,
                 runtime.settings(),
+                runtime.codecs(),
                 runtime.rulesVersion(),
                 runtime.parts(),
                 runtime.timeMillis(),
@@ -237,6 +238,9 @@ public final class ReplicatedState {
         GroupState.Builder large = GroupState.newBuilder().addAllSessions(group.getSessionsList());
         if (machines.haveState() && !effects.isBlankUpTo(index)) {
             large.setEffects(effects.capture());
+        }
+        if (runtime.codecs().getReleasesCount() > 0) {
+            large.setCodecs(runtime.codecs());
         }
         GroupState sessions = large.build();
         group.clearSessions().setSessionBytes(sessions.getSerializedSize());

@@ -8,6 +8,7 @@ import io.reactorraft.core.RaftRole;
 import io.reactorraft.core.RawNode;
 import io.reactorraft.internal.apply.Applier;
 import io.reactorraft.internal.apply.ApplierHalt;
+import io.reactorraft.internal.context.GroupClock;
 import io.reactorraft.internal.context.Lifecycle;
 import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.directory.MemberDirectory;
@@ -15,8 +16,7 @@ import io.reactorraft.internal.leadership.LeadershipBroadcaster;
 import io.reactorraft.internal.leadership.LeadershipHandover;
 import io.reactorraft.internal.leadership.NodeFitness;
 import io.reactorraft.internal.loop.RunLoop;
-import io.reactorraft.internal.proposal.GroupClock;
-import io.reactorraft.internal.proposal.KnownRules;
+import io.reactorraft.internal.rollout.MemberVersions;
 import io.reactorraft.proto.Fitness;
 import io.reactorraft.proto.Standing;
 import io.reactorraft.replicated.Roster;
@@ -49,7 +49,7 @@ public final class NodeStatus implements RunLoop.Turn {
     private final NodeFitness health;
     private final GroupClock clock;
     private final PeerView view;
-    private final KnownRules rules;
+    private final MemberVersions rules;
     private final Gauges gauges;
     private final StatusStream stream;
     private final long tickNanos;
@@ -61,7 +61,6 @@ public final class NodeStatus implements RunLoop.Turn {
     private volatile @Nullable Told told;
     private volatile List<Alarm> peerAlarms = List.of();
     private List<Alarm> followerAlarms = List.of();
-    private List<Alarm> commandAlarms = List.of();
     private List<Peer> peers = List.of();
     private List<RaftStatus.CatchUp> catchUps = List.of();
     private RaftStatus.Rules ownRules = RaftStatus.Rules.UNKNOWN;
@@ -99,7 +98,7 @@ public final class NodeStatus implements RunLoop.Turn {
         this.health = handover.health();
         this.clock = clock;
         this.view = new PeerView(node, members, health, handover.successors());
-        this.rules = new KnownRules(node, members, applier::view);
+        this.rules = new MemberVersions(node, members, applier::view);
         this.gauges = new Gauges(node, applier);
         this.stream = new StatusStream(node, this::latest);
         this.tickNanos = node.config().heartbeatInterval().toNanos();
@@ -203,11 +202,6 @@ public final class NodeStatus implements RunLoop.Turn {
         catchUps = now;
     }
 
-    /** What other members drop of this node's commands. Loop only. */
-    public void raiseOfCommands(List<Alarm> ofCommands) {
-        commandAlarms = ofCommands;
-    }
-
     /** Looks at all members anew. That costs more than the rest, and is done now and then. Loop only. */
     public void refresh(RawNode core) {
         Peer.Standing own = new Peer.Standing(
@@ -259,13 +253,10 @@ public final class NodeStatus implements RunLoop.Turn {
     }
 
     private List<Alarm> alarms() {
-        if (peerAlarms.isEmpty()
-                && followerAlarms.isEmpty()
-                && commandAlarms.isEmpty()
-                && clock.alarms().isEmpty()) {
+        if (peerAlarms.isEmpty() && followerAlarms.isEmpty() && clock.alarms().isEmpty()) {
             return health.alarms();
         }
-        return Stream.of(health.alarms(), peerAlarms, followerAlarms, commandAlarms, clock.alarms())
+        return Stream.of(health.alarms(), peerAlarms, followerAlarms, clock.alarms())
                 .flatMap(List::stream)
                 .toList();
     }
@@ -284,7 +275,7 @@ public final class NodeStatus implements RunLoop.Turn {
                 && before.getVote().equals(core.vote())
                 && before.getLeaderId().equals(core.leaderId());
         if (!same) {
-            standing = KnownRules.describe(applier.view().program())
+            standing = MemberVersions.describe(applier.view().program())
                     .setRole(role)
                     .setTerm(core.term())
                     .setVote(core.vote())

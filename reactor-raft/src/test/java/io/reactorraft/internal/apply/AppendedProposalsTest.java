@@ -3,6 +3,7 @@ package io.reactorraft.internal.apply;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.RaftException;
+import io.reactorraft.internal.request.PendingProposal;
 import io.reactorraft.proto.Entry;
 import io.reactorraft.proto.Payload;
 import java.util.ArrayList;

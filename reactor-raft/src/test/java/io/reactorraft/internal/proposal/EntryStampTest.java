@@ -3,6 +3,7 @@ package io.reactorraft.internal.proposal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.reactorraft.internal.context.GroupClock;
 import io.reactorraft.proto.Payload;
 import java.time.Instant;
 import java.util.Random;

@@ -174,7 +174,7 @@ class SecondReleaseTest {
         for (SeatServer server : servers.balanced()) {
             assertThat(server.alarms())
                     .as("the alarms of %s", server.instance().log())
-                    .doesNotContain("APPLIER_HALTED", "OUTCOME_DIFFERS", "STATE_DIFFERS", "PROPERTY_DROPPED");
+                    .doesNotContain("APPLIER_HALTED", "OUTCOME_DIFFERS", "STATE_DIFFERS");
             assertThat(server.readiness()).isEqualTo(200);
         }
     }

@@ -170,7 +170,7 @@ public final class SimulatedCluster<C, R> {
      *
      * <p>The check includes some of the new {@link #commands}, which the old release must be able to read. It omits
      * those that a node would keep out of the log: with {@link VersionedCommands}, commands that need a later version,
-     * and otherwise commands that an {@link EvolvingCodec} rejects.
+     * and with an {@link EvolvingCodec}, commands that do not fit the old codec's description.
      *
      * @param oldReplica creates an empty state machine of the old release, which may use entirely different classes
      * @param oldCommands generates the old release's commands, as for {@link #commands}

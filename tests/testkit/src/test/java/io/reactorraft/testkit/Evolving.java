@@ -6,9 +6,8 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.function.Function;
 
-/** Makes a codec of texts an evolving one. {@code unknown} names the properties of a text that the codec would drop. */
-record Evolving<C>(Codec<C> codec, boolean isStrict, Function<String, List<String>> unknown)
-        implements EvolvingCodec<C> {
+/** Makes a codec of texts an evolving one. Its description is the one word that it cannot read. */
+record Evolving<C>(Codec<C> codec, String unknown) implements EvolvingCodec<C> {
     @Override
     public ByteBuffer encode(C value) {
         return codec.encode(value);
@@ -20,12 +19,14 @@ record Evolving<C>(Codec<C> codec, boolean isStrict, Function<String, List<Strin
     }
 
     @Override
-    public long shape() {
-        return 1;
+    public String describe() {
+        return unknown;
     }
 
     @Override
-    public List<String> unknownProperties(ByteBuffer command) {
-        return unknown.apply(Codec.utf8().decode(command));
+    public Function<ByteBuffer, List<String>> unreadableParts(String description) {
+        return command -> !description.isEmpty() && Codec.utf8().decode(command).contains(description)
+                ? List.of(description)
+                : List.of();
     }
 }

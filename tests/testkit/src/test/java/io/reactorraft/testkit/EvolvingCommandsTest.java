@@ -21,7 +21,7 @@ import reactor.core.publisher.Flux;
 /** State machines that declare the versions of their commands, or have a strict codec, work in the kit as they do in production. */
 class EvolvingCommandsTest {
     private static final Duration SOON = Duration.ofSeconds(30);
-    private static final Codec<String> STRICT = new Evolving<>(Codec.utf8(), true, command -> List.of());
+    private static final Codec<String> STRICT = new Evolving<>(Codec.utf8(), "none");
 
     /** Answers with the version in force. The command "new" needs version 2, and so does a snapshot after it. */
     private static final class Versioned extends Seats<String> implements VersionedCommands<String>, HashedState {

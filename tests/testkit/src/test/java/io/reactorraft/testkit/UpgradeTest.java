@@ -11,7 +11,6 @@ import io.reactorraft.evolution.HashedState;
 import io.reactorraft.evolution.VersionedCommands;
 import java.nio.ByteBuffer;
 import java.util.Collections;
-import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -32,9 +31,9 @@ class UpgradeTest {
 
     record Refund(String seat) implements Order {}
 
-    private static final Codec<OldBuy> OLD =
-            text(buy -> "buy " + buy.seat() + " " + buy.user(), words -> new OldBuy(words[1], words[2]));
-    private static final Codec<Order> NEW = new Evolving<>(orders("buy"), true, command -> List.of());
+    private static final Codec<OldBuy> OLD = new Evolving<>(
+            text(buy -> "buy " + buy.seat() + " " + buy.user(), words -> new OldBuy(words[1], words[2])), "refund");
+    private static final Codec<Order> NEW = new Evolving<>(orders("buy"), "none");
 
     private static Codec<Order> orders(String verb) {
         return text(
@@ -203,7 +202,7 @@ class UpgradeTest {
     @Test
     void anOldCommandThatIsNotRead() {
         assertFound(
-                () -> new Second(new Evolving<>(orders("purchase"), true, command -> List.of())),
+                () -> new Second(new Evolving<>(orders("purchase"), "none")),
                 "new release cannot read command",
                 "unknown type buy");
     }
@@ -219,22 +218,22 @@ class UpgradeTest {
     }
 
     /** Returns its command. The old release drops what follows a plus sign. */
-    private static StateMachine<String, String> echo(boolean isOld, boolean isStrict) {
+    private static StateMachine<String, String> echo(boolean isOld, boolean isEvolving) {
         Codec<String> codec = isOld ? text(word -> word, words -> words[0].replace("+note", "")) : Codec.utf8();
-        Function<String, List<String>> unknown =
-                command -> isOld && command.contains("+") ? List.of("note") : List.of();
-        return new Seats<>(new Evolving<>(codec, isStrict, unknown), (owners, entry) -> entry.command());
+        return new Seats<>(
+                isEvolving ? new Evolving<>(codec, isOld ? "+note" : "none") : codec,
+                (owners, entry) -> entry.command());
     }
 
-    private static void addProperty(boolean isStrict) {
-        SimulatedCluster.of(() -> echo(false, isStrict))
+    private static void addProperty(boolean isEvolving) {
+        SimulatedCluster.of(() -> echo(false, isEvolving))
                 .commands(random -> random.nextBoolean() ? "buy" : "buy+note")
-                .upgradingFrom(() -> echo(true, isStrict), random -> "buy")
+                .upgradingFrom(() -> echo(true, isEvolving), random -> "buy")
                 .check(1, 1);
     }
 
     @Test
-    void onlyAStrictCodecHoldsBackANewProperty() {
+    void onlyAnEvolvingCodecHoldsBackANewProperty() {
         addProperty(true);
         assertThatThrownBy(() -> addProperty(false)).hasMessageContainingAll("(buy+note) differently", "result buy\n");
     }

@@ -33,7 +33,7 @@ class TroubleshootingPageTest {
 
     /** The server's state machines have no hash, no evolving codec and no store on disk. */
     private static final Set<Alarm.Kind> OF_APPLICATIONS =
-            Set.of(Alarm.Kind.STATE_DIFFERS, Alarm.Kind.PROPERTY_DROPPED, Alarm.Kind.NO_ROOM_FOR_COPY);
+            Set.of(Alarm.Kind.STATE_DIFFERS, Alarm.Kind.NO_ROOM_FOR_COPY);
 
     private static List<String> headings() {
         return Pattern.compile("(?m)^### (.+)")

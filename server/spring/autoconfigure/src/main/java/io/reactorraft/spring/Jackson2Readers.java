@@ -133,7 +133,8 @@ final class Jackson2Readers extends BeanDeserializerModifier {
                 : new Counting(given, (container, stored) -> {
                     int kept = Narrowing.size(container);
                     if (kept < stored
-                            && !Narrowing.wereMerged(JsonShape.of(unique, types).classes(), dialect)) {
+                            && !Narrowing.wereMerged(
+                                    JsonShape.of(unique, types, Enum::name).classes(), dialect)) {
                         Narrowing.requireAll(stored, kept);
                     }
                 });

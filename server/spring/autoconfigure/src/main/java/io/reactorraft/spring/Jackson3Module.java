@@ -4,6 +4,7 @@ import io.reactorraft.spring.internal.json.Containers;
 import io.reactorraft.spring.internal.json.Dialect;
 import io.reactorraft.spring.internal.json.JsonTypes;
 import java.util.Objects;
+import java.util.OptionalDouble;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +26,7 @@ import tools.jackson.databind.ValueSerializer;
 import tools.jackson.databind.deser.DeserializationProblemHandler;
 import tools.jackson.databind.deser.Deserializers;
 import tools.jackson.databind.deser.SettableBeanProperty;
+import tools.jackson.databind.ext.jdk8.OptionalDoubleDeserializer;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.jsontype.TypeDeserializer;
 import tools.jackson.databind.ser.ValueSerializerModifier;
@@ -32,6 +34,7 @@ import tools.jackson.databind.ser.jdk.JDKKeySerializers;
 import tools.jackson.databind.type.ArrayType;
 import tools.jackson.databind.type.CollectionType;
 import tools.jackson.databind.type.MapType;
+import tools.jackson.databind.type.ReferenceType;
 
 /** Connects {@link UnknownProperties}, {@link Containers}, {@link TypedId} and {@link Jackson3Readers} to Jackson 3. */
 final class Jackson3Module extends JacksonModule {
@@ -120,6 +123,17 @@ final class Jackson3Module extends JacksonModule {
             Containers.Conversion conversion =
                     Containers.of(type.getRawClass(), type.getKeyType().getRawClass(), dialect);
             return conversion == null ? null : converting(conversion, config, type.getKeyType(), type.getContentType());
+        }
+
+        /** Jackson offers its own choice of this reader to no modifier. */
+        @Override
+        public @Nullable ValueDeserializer<?> findReferenceDeserializer(
+                ReferenceType type,
+                DeserializationConfig config,
+                BeanDescription.Supplier description,
+                TypeDeserializer ids,
+                ValueDeserializer<?> content) {
+            return type.hasRawClass(OptionalDouble.class) ? new OptionalDoubleDeserializer() : null;
         }
 
         @Override

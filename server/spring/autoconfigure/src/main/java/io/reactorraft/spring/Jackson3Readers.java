@@ -137,7 +137,8 @@ final class Jackson3Readers extends ValueDeserializerModifier {
                 : new Counting(given, (container, stored) -> {
                     int kept = Narrowing.size(container);
                     if (kept < stored
-                            && !Narrowing.wereMerged(JsonShape.of(unique, types).classes(), dialect)) {
+                            && !Narrowing.wereMerged(
+                                    JsonShape.of(unique, types, Enum::name).classes(), dialect)) {
                         Narrowing.requireAll(stored, kept);
                     }
                 });

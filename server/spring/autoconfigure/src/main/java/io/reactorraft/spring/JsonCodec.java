@@ -3,10 +3,14 @@ package io.reactorraft.spring;
 import io.reactorraft.codec.EvolvingCodec;
 import io.reactorraft.codec.ExactCodec;
 import io.reactorraft.spring.internal.json.JsonBinding;
+import io.reactorraft.spring.internal.json.JsonMapping;
 import io.reactorraft.spring.internal.json.JsonMark;
-import io.reactorraft.spring.internal.json.JsonReader;
+import io.reactorraft.spring.internal.json.JsonSchema;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * The codec of one type, for both versions of Jackson.
@@ -23,17 +27,19 @@ final class JsonCodec<T> implements EvolvingCodec<T>, ExactCodec<T> {
     }
 
     private final RoundTrip<T> trip;
-    private final JsonShape.Lazy shape;
+    private final Supplier<JsonShape> shape;
+    private final JsonMapping mapping;
     private final Use use;
 
-    JsonCodec(RoundTrip<T> trip, JsonShape.Lazy shape, Use use) {
+    JsonCodec(RoundTrip<T> trip, Supplier<JsonShape> shape, JsonMapping mapping, Use use) {
         this.trip = trip;
         this.shape = shape;
+        this.mapping = mapping;
         this.use = use;
     }
 
     JsonCodec<T> strict() {
-        return new JsonCodec<>(trip, shape, Use.STRICT);
+        return new JsonCodec<>(trip, shape, mapping, Use.STRICT);
     }
 
     @Override
@@ -73,33 +79,36 @@ final class JsonCodec<T> implements EvolvingCodec<T>, ExactCodec<T> {
 
     @Override
     public long hashShape() {
-        return shape.described().ofValues();
+        return shape.get().ofValues();
     }
 
     @Override
-    public boolean isStrict() {
-        return use == Use.STRICT;
+    public String describe() {
+        return schema().description();
     }
 
-    @Override
-    public long shape() {
-        return shape.fingerprint();
+    private JsonSchema schema() {
+        return new JsonSchema(shape.get().nodes(), mapping, use == Use.STRICT);
     }
 
+    /** What does not fit this release's own schema either is beyond a description, and says nothing about the other release. */
     @Override
-    public List<String> unknownProperties(ByteBuffer command) {
-        JsonMark mark = JsonMark.of(command);
-        JsonReader<T> reader = mark == JsonMark.NONE ? trip.former().get(0) : trip.exact();
-        List<String> dropped = DroppedProperties.of(
-                mark.removeFrom(command),
-                reader.binding(),
-                json -> reader.read(json, JsonBinding.Surplus.IGNORE),
-                shape.described().typeIdProperties(),
-                trip.layouts());
-        return mark != JsonMark.NONE
-                ? dropped
-                : dropped.stream()
-                        .filter(path -> !shape.described().isOfHelper(path.substring(path.lastIndexOf('.') + 1)))
-                        .toList();
+    public Function<ByteBuffer, List<String>> unreadableParts(String description) {
+        JsonSchema other = JsonSchema.parse(description, mapping, use == Use.STRICT);
+        JsonSchema own = schema();
+        return command -> {
+            JsonMark mark = JsonMark.of(command);
+            if (other == null) {
+                return mark == JsonMark.INCOMPATIBLE
+                        ? List.of("a value that release 0.7 of Reactor Raft would change, such as the offset of a time")
+                        : List.of();
+            }
+            Object tree = trip.exact().binding().readTree(mark.removeFrom(command));
+            Set<String> misfits = other.misfits(tree);
+            if (!misfits.isEmpty()) {
+                misfits.removeAll(own.misfits(tree));
+            }
+            return List.copyOf(misfits);
+        };
     }
 }

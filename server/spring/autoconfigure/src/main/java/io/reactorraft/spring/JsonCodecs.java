@@ -19,8 +19,8 @@ import org.springframework.core.ParameterizedTypeReference;
  * <p>To use another format, define a {@code Jackson3Codecs} or {@code Jackson2Codecs} bean with your own mapper.
  *
  * <p>The log keeps old commands, so a class must be able to read what its earlier versions wrote, for example with a
- * {@link JsonMigration}. The codecs are {@link io.reactorraft.codec.EvolvingCodec}s, so during a rollout, members
- * of the other release check that they can decode a command before it is proposed.
+ * {@link JsonMigration}. The codecs are {@link io.reactorraft.codec.EvolvingCodec}s, so during a rollout, a command
+ * is proposed only if all members can read it.
  */
 public interface JsonCodecs {
 

@@ -3,292 +3,315 @@ package io.reactorraft.spring;
 import com.fasterxml.jackson.annotation.JsonAlias;
 import com.fasterxml.jackson.annotation.JsonAnySetter;
 import com.fasterxml.jackson.annotation.JsonCreator;
-import com.fasterxml.jackson.annotation.JsonEnumDefaultValue;
 import com.fasterxml.jackson.annotation.JsonFormat;
-import com.fasterxml.jackson.annotation.JsonIdentityInfo;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
-import com.fasterxml.jackson.annotation.JsonIncludeProperties;
 import com.fasterxml.jackson.annotation.JsonProperty;
-import com.fasterxml.jackson.annotation.JsonRootName;
-import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
-import io.reactorraft.spring.internal.json.JsonMark;
+import io.reactorraft.spring.internal.json.JsonSchema;
 import io.reactorraft.spring.internal.json.JsonTypes;
 import io.reactorraft.spring.internal.json.JsonTypes.Part;
 import io.reactorraft.spring.internal.json.JsonTypes.Reading;
-import io.reactorraft.spring.internal.json.JsonTypes.Subtype;
 import io.reactorraft.spring.internal.json.SealedTypes;
-import java.io.IOException;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Executable;
-import java.lang.reflect.Method;
 import java.lang.reflect.Type;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Arrays;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Supplier;
+import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.LoggerFactory;
-import org.springframework.core.io.Resource;
-import org.springframework.core.io.support.PathMatchingResourcePatternResolver;
+import org.springframework.core.annotation.AnnotationUtils;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.DigestUtils;
 import org.springframework.util.ReflectionUtils;
-import org.springframework.util.function.SingletonSupplier;
 
 /**
- * Describes how a mapper decodes a type. Members compare fingerprints of this description, and a member whose fingerprint differs is asked
- * to test-decode a command before it is proposed. Code affects decoding too, as when a constructor checks its arguments, so the fingerprint
- * covers the class files in the package of each decoded class. A needless difference only costs a round trip, but a missed difference skips
- * the check.
+ * Describes what a mapper reads as a type. Members compare commands with it during a rollout, and compare the hashes of their states only
+ * if it is the same.
  *
- * @param description what the mapper knows about the types, which its modules and mix-ins can change
- * @param code one class of each package that the fingerprint covers
+ * @param nodes as {@link JsonSchema} defines them. They name no class of the application, so classes may be renamed
  * @param classes the classes that values of the type may have
- * @param typeIdProperties the names of the properties that hold type ids
  */
-record JsonShape(String description, List<Class<?>> code, List<Class<?>> classes, Set<String> typeIdProperties) {
+record JsonShape(List<Map<String, Object>> nodes, List<Class<?>> classes) {
     /** Limits the number of described types, because a recursive generic type can expand without end. */
     static final int MAX_TYPES = 1_000;
 
-    private static final List<Class<? extends Annotation>> ANNOTATIONS = List.of(
-            JsonAlias.class,
-            JsonEnumDefaultValue.class,
-            JsonFormat.class,
-            JsonIdentityInfo.class,
-            JsonIgnoreProperties.class,
-            JsonIncludeProperties.class,
-            JsonProperty.class,
-            JsonRootName.class,
-            JsonSetter.class,
-            JsonTypeInfo.class,
-            JsonUnwrapped.class);
-
-    /** The shape of a type and its fingerprint, each computed on first use. */
-    static final class Lazy {
-        private final Supplier<JsonShape> described;
-        private final Supplier<Long> fingerprint;
-
-        Lazy(Type type, JsonTypes types) {
-            this.described = SingletonSupplier.of(() -> of(type, types));
-            this.fingerprint = SingletonSupplier.of(() -> described.get().fingerprint());
+    /** {@code constants} gives the text that stands for an enum constant in JSON. */
+    static JsonShape of(Type root, JsonTypes types, Function<Enum<?>, String> constants) {
+        Walk walk = new Walk(types, constants);
+        walk.refer(root, true);
+        while (!walk.undescribed.isEmpty()) {
+            walk.undescribed.remove().run();
         }
-
-        JsonShape described() {
-            return described.get();
-        }
-
-        long fingerprint() {
-            return fingerprint.get();
-        }
-    }
-
-    static JsonShape of(Type root, JsonTypes types) {
-        Description description = new Description(types);
-        description.add(JsonMark.INCOMPATIBLE); // release 0.7 cannot read that, so it must be asked
-        description.refer(root);
-        for (int next = 0; next < description.met.size(); next++) {
-            description.describeOrHash(description.met.get(next), next < MAX_TYPES);
-        }
-        return new JsonShape(
-                description.text.toString(),
-                List.copyOf(description.packages.values()),
-                description.met.stream().<Class<?>>map(types::classOf).toList(),
-                Set.copyOf(description.typeIdProperties));
+        return new JsonShape(List.copyOf(walk.nodes), List.copyOf(walk.classes));
     }
 
     /** Hashes what {@link ValueHash} depends on: the names and types of the classes, their fields and their constants. */
     long ofValues() {
         String fields = classes.stream()
-                .flatMap(type -> type.isEnum() ? Stream.empty() : StoredClasses.fields(type).stream())
-                .map(field -> field.getName() + " " + field.getGenericType().getTypeName())
-                .collect(Collectors.joining(","));
-        return hash((description + fields).getBytes(StandardCharsets.UTF_8));
+                .map(type -> type.getName()
+                        + (type.isEnum()
+                                        ? Stream.of(type.getEnumConstants()).map(each -> ((Enum<?>) each).name())
+                                        : StoredClasses.fields(type).stream()
+                                                .map(field -> field.getName() + " "
+                                                        + field.getGenericType().getTypeName()))
+                                .toList())
+                .collect(Collectors.joining());
+        return ByteBuffer.wrap(DigestUtils.md5Digest((nodes + fields).getBytes(StandardCharsets.UTF_8)))
+                .getLong();
     }
 
-    /** Whether release 0.7 wrote such a property for a helper getter of one of the classes. */
-    boolean isOfHelper(String property) {
-        return classes.stream().anyMatch(type -> StoredClasses.isOfHelper(type, property));
-    }
-
-    /** Hashes the description and the class files. Blocks while it reads the files. */
-    long fingerprint() {
-        // Add up the hashes, because a sum does not depend on the order of the files.
-        long sum = hash(description.getBytes(StandardCharsets.UTF_8));
-        try {
-            for (Class<?> type : code) {
-                String folder = ClassUtils.classPackageAsResourcePath(type);
-                String files = "classpath*:" + (folder.isEmpty() ? "" : folder + "/") + "*.class";
-                for (Resource file :
-                        new PathMatchingResourcePatternResolver(type.getClassLoader()).getResources(files)) {
-                    sum += hash(file.getContentAsByteArray());
-                }
-            }
-            return sum;
-        } catch (IOException | RuntimeException unreadable) {
-            // The code is unknown, so return a fingerprint that matches no other process.
-            LoggerFactory.getLogger(JsonShape.class)
-                    .warn("Other members read each command first, because class files cannot be read", unreadable);
-            return System.nanoTime();
-        }
-    }
-
-    private static long hash(byte[] bytes) {
-        return ByteBuffer.wrap(DigestUtils.md5Digest(bytes)).getLong();
-    }
-
-    private static final class Description {
+    private static final class Walk {
         private final JsonTypes types;
-        private final StringBuilder text = new StringBuilder();
-        private final List<Type> met = new ArrayList<>();
-        private final Map<Type, Integer> numbers = new HashMap<>();
-        private final Map<String, Class<?>> packages = new HashMap<>();
-        private final Set<String> typeIdProperties = new HashSet<>();
+        private final Function<Enum<?>, String> constants;
+        private final List<Map<String, Object>> nodes = new ArrayList<>();
+        private final Set<Class<?>> classes = new LinkedHashSet<>();
+        private final Map<Key, Integer> numbers = new HashMap<>();
+        private final Queue<Runnable> undescribed = new ArrayDeque<>();
 
-        Description(JsonTypes types) {
+        /** {@code withId} is false for what follows the type id. */
+        private record Key(Type type, boolean withId) {}
+
+        Walk(JsonTypes types, Function<Enum<?>, String> constants) {
             this.types = types;
+            this.constants = constants;
         }
 
-        private void add(Object fact) {
-            text.append(fact).append('\0');
+        private int refer(Type type, boolean withId) {
+            Key key = new Key(types.resolve(type), withId);
+            if (numbers.size() >= MAX_TYPES && !numbers.containsKey(key)) {
+                return JsonSchema.ANY;
+            }
+            return numbers.computeIfAbsent(key, unmet -> add(node -> describe(unmet.type(), withId, node)));
         }
 
-        private void refer(Type type) {
-            add(numbers.computeIfAbsent(types.resolve(type), unmet -> {
-                met.add(unmet);
-                return met.size();
-            }));
+        private int add(Consumer<Map<String, Object>> describe) {
+            Map<String, Object> node = new TreeMap<>();
+            nodes.add(node);
+            undescribed.add(() -> {
+                try {
+                    describe.accept(node);
+                } catch (RuntimeException | LinkageError | StackOverflowError unknowable) {
+                    // The codec may work all the same: a type that Jackson cannot handle need never occur in a value.
+                    node.clear();
+                }
+            });
+            return nodes.size() - 1;
         }
 
-        private void describeOrHash(Type type, boolean isWithinLimit) {
+        private void describe(Type type, boolean withId, Map<String, Object> node) {
             Class<?> raw = types.classOf(type);
-            addCode(raw);
-            try {
-                if (isWithinLimit) {
-                    describe(type, raw);
-                }
-            } catch (RuntimeException | LinkageError | StackOverflowError unknowable) {
-                // The codec may work all the same: a type that Jackson cannot handle need never occur in a command.
-                add("unknowable");
+            classes.add(raw);
+            types.parameters(type).forEach(each -> refer(each, true));
+            if (types.contentOf(type) != null) {
+                describeContainer(type, content -> refer(content, true), node);
+            } else if (withId && !JsonTypes.isOfPlatform(raw) && types.hasTypeId(type)) {
+                describeSubtypes(types.reading(type).self(), node);
+            } else if (raw.isEnum()) {
+                node.put(JsonSchema.CONSTANTS, constantsOf(raw));
+            } else if (JsonTypes.isOfPlatform(raw)) {
+                node.put(
+                        JsonSchema.LEAF,
+                        ClassUtils.resolvePrimitiveIfNecessary(raw).getName());
+            } else {
+                describeClass(type, raw, node);
             }
         }
 
-        private void describe(Type type, Class<?> raw) {
-            types.parameters(type).forEach(this::refer);
-            if (raw.isArray() || JsonTypes.isOfPlatform(raw)) {
-                return;
+        private void describeContainer(Type type, ToIntFunction<Type> contents, Map<String, Object> node) {
+            Class<?> raw = types.classOf(type);
+            Type key = types.keyOf(type);
+            if (key != null) {
+                node.put(JsonSchema.KEYS, refer(key, false));
             }
+            String kind = Set.class.isAssignableFrom(raw)
+                    ? JsonSchema.SET
+                    : raw.isArray() || Collection.class.isAssignableFrom(raw) ? JsonSchema.LIST : JsonSchema.SAME_AS;
+            node.put(
+                    key != null ? JsonSchema.VALUES : kind,
+                    contents.applyAsInt(Objects.requireNonNull(types.contentOf(type))));
+        }
+
+        private List<String> constantsOf(Class<?> type) {
+            Set<String> texts = new TreeSet<>();
+            Stream.of(type.getEnumConstants()).forEach(each -> texts.add(constants.apply((Enum<?>) each)));
+            Stream.of(type.getFields()).forEach(field -> texts.addAll(aliases(field.getAnnotation(JsonAlias.class))));
+            return List.copyOf(texts);
+        }
+
+        private static List<String> aliases(@Nullable Annotation alias) {
+            return alias instanceof JsonAlias given ? List.of(given.value()) : List.of();
+        }
+
+        /** A sealed type without an annotation has its id from {@link SealedTypes}. */
+        private void describeSubtypes(Part part, Map<String, Object> node) {
+            JsonTypeInfo info = (JsonTypeInfo) part.annotations().apply(JsonTypeInfo.class);
+            String use = info == null ? "NAME" : info.use().name(); // older versions of Jackson lack some constants
+            Map<String, Class<?>> byId = new TreeMap<>();
+            if (use.endsWith("NAME")) {
+                for (JsonTypes.Subtype subtype : part.subtypes()) {
+                    String name = subtype.type().getName();
+                    String byDefault = use.equals("NAME")
+                            ? name.substring(name.lastIndexOf('.') + 1)
+                            : subtype.type().getSimpleName();
+                    byId.put(Objects.requireNonNullElse(subtype.id(), byDefault), subtype.type());
+                }
+            } else {
+                part.subtypes().forEach(each -> byId.put(each.type().getName(), each.type()));
+                permitted(part.base()).forEach(each -> byId.put(each.getName(), each));
+            }
+            Map<String, Integer> subtypes = new TreeMap<>();
+            byId.forEach((id, type) ->
+                    subtypes.put(id, refer(type == part.base() ? baseOf(part.type()) : type, false)));
+            referToClassesIn(info);
+            boolean areListed =
+                    use.endsWith("NAME") || (use.equals("CLASS") && part.base().isSealed());
+            if (areListed && (info == null || info.include() != JsonTypeInfo.As.EXTERNAL_PROPERTY)) {
+                node.put(JsonSchema.SUBTYPES, subtypes);
+                node.put(JsonSchema.TYPE_ID, info == null ? SealedTypes.PROPERTY : propertyOf(info));
+            }
+        }
+
+        private Type baseOf(Type type) {
+            return Objects.requireNonNullElse(types.contentOf(type), type);
+        }
+
+        private static String propertyOf(JsonTypeInfo info) {
+            if (info.include() == JsonTypeInfo.As.WRAPPER_OBJECT) {
+                return "";
+            }
+            return info.property().isEmpty() ? info.use().getDefaultPropertyName() : info.property();
+        }
+
+        private static Stream<Class<?>> permitted(Class<?> type) {
+            return type.isSealed() && !type.isEnum()
+                    ? Stream.of(type.getPermittedSubclasses())
+                            .flatMap(each -> Stream.concat(Stream.of(each), permitted(each)))
+                    : Stream.empty();
+        }
+
+        private void describeClass(Type type, Class<?> raw, Map<String, Object> node) {
+            permitted(raw).forEach(each -> refer(each, false));
+            List<Type> inputs = unnamedInputs(raw);
+            inputs.forEach(each -> refer(each, true));
             Reading reading = types.reading(type);
-            if (!JsonTypes.isOfPlatform(reading.reader())) {
-                addCode(reading.reader());
+            types.ownAnnotations()
+                    .forEach(each ->
+                            referToClassesIn(reading.self().annotations().apply(each)));
+            Map<String, Integer> properties = new TreeMap<>();
+            addProperties(type, "", "", properties, new HashSet<>());
+            if (reading.kind() == Reading.Kind.OTHER && inputs.size() == 1) {
+                node.put(JsonSchema.SAME_AS, refer(inputs.get(0), true));
+            } else if (reading.kind() == Reading.Kind.BY_PROPERTIES) {
+                node.put(JsonSchema.PROPERTIES, properties);
+                node.put(JsonSchema.COMPUTED, List.copyOf(new TreeSet<>(StoredClasses.derived(raw))));
+                node.put(JsonSchema.KEEPS_OTHERS, StoredClasses.keepsAnyProperty(raw));
+                node.put(
+                        JsonSchema.REQUIRED,
+                        reading.properties().stream()
+                                .filter(Walk::isRequired)
+                                .map(Part::name)
+                                .sorted()
+                                .toList());
             }
-            addAnnotations(reading.self().annotations());
-            addSubtypes(reading.self());
-            if (raw.isEnum()) {
-                Stream.of(raw.getEnumConstants()).forEach(each -> add(((Enum<?>) each).name()));
+        }
+
+        private static boolean isRequired(Part property) {
+            return !property.name().contains(" ")
+                    && property.annotations().apply(JsonProperty.class) instanceof JsonProperty given
+                    && given.required();
+        }
+
+        /** {@code open} has the classes that are being unwrapped, because a class may unwrap itself. */
+        private void addProperties(Type type, String prefix, String suffix, Map<String, Integer> all, Set<Type> open) {
+            if (!open.add(type)) {
                 return;
             }
-            for (Part property : sorted(reading.properties().stream(), Part::name)) {
-                add(property.name());
-                refer(property.type());
-                addAnnotations(property.annotations());
-                addSubtypes(property);
-            }
-            addUnnamedInputs(raw);
-        }
-
-        /** Describes the types that delegating creators and any-setters read, because those values belong to no property. */
-        private void addUnnamedInputs(Class<?> type) {
-            Stream<Executable> all = Stream.concat(
-                    Stream.of(type.getDeclaredConstructors()), Stream.of(ReflectionUtils.getAllDeclaredMethods(type)));
-            for (Executable input : sorted(all.filter(Description::readsJson), Executable::toString)) {
-                add("input");
-                Stream.of(input.getGenericParameterTypes()).forEach(this::refer);
-            }
-            ReflectionUtils.doWithFields(
-                    type,
-                    field -> refer(field.getGenericType()),
-                    field -> field.isAnnotationPresent(JsonAnySetter.class));
-        }
-
-        private static boolean readsJson(Executable input) {
-            return input.isAnnotationPresent(JsonCreator.class) || input.isAnnotationPresent(JsonAnySetter.class);
-        }
-
-        private void addSubtypes(Part part) {
-            if (part.annotations().apply(JsonTypeInfo.class) instanceof JsonTypeInfo info) {
-                String property = info.property().isEmpty() ? info.use().getDefaultPropertyName() : info.property();
-                if (property != null) {
-                    typeIdProperties.add(property);
-                }
-                for (Subtype subtype : sorted(part.subtypes().stream(), each -> each.type() + " " + each.id())) {
-                    add(String.valueOf(subtype.id()));
-                    refer(subtype.type());
+            var ignorals = JsonIgnoreProperties.Value.from(
+                    (JsonIgnoreProperties) types.annotation(type, JsonIgnoreProperties.class));
+            UnknownProperties.removed(types.classOf(type), ignorals)
+                    .forEach(name -> all.put(prefix + name + suffix, JsonSchema.ANY));
+            for (Part property : types.reading(type).properties().stream()
+                    .sorted(Comparator.comparing(Part::name))
+                    .toList()) {
+                int number = referToValueOf(property);
+                if (property.annotations().apply(JsonUnwrapped.class) instanceof JsonUnwrapped part && part.enabled()) {
+                    addProperties(baseOf(property.type()), prefix + part.prefix(), part.suffix() + suffix, all, open);
+                } else if (!property.name().endsWith(JsonTypes.DERIVED)) {
+                    all.put(prefix + property.name().replace(JsonTypes.UNWRAPPED, "") + suffix, number);
+                    aliases(property.annotations().apply(JsonAlias.class)).forEach(alias -> all.put(alias, number));
                 }
             }
-            if (SealedTypes.needsId(part.base())) {
-                typeIdProperties.add(SealedTypes.PROPERTY);
-            }
-            // Add the permitted subclasses, because Jackson does not list subtypes that it finds by class name.
-            if (part.base().isSealed() && !part.base().isEnum() && !JsonTypes.isOfPlatform(part.base())) {
-                sorted(Stream.of(part.base().getPermittedSubclasses()), Class::getName)
-                        .forEach(this::refer);
-            }
+            open.remove(type);
         }
 
-        private void addAnnotations(Function<Class<? extends Annotation>, @Nullable Annotation> annotations) {
-            Stream.concat(ANNOTATIONS.stream(), types.ownAnnotations().stream())
-                    .map(annotations)
-                    .filter(Objects::nonNull)
-                    .forEach(this::addAnnotation);
+        private int referToValueOf(Part property) {
+            int declared = refer(property.type(), true);
+            boolean isCustom = property.annotations().apply(JsonFormat.class) != null;
+            for (Class<? extends Annotation> own : types.ownAnnotations()) {
+                isCustom |= property.annotations().apply(own) != null;
+                referToClassesIn(property.annotations().apply(own));
+            }
+            int number = property.annotations().apply(JsonTypeInfo.class) == null
+                    ? declared
+                    : referWithId(property.type(), property);
+            return isCustom ? JsonSchema.ANY : number;
         }
 
-        /** Describes an annotation without its default values, so that a Jackson with more attributes gives the same text. */
-        private void addAnnotation(Annotation annotation) {
-            add("@" + annotation.annotationType().getSimpleName());
-            Map<String, Object> given = new TreeMap<>();
-            for (Method attribute : annotation.annotationType().getDeclaredMethods()) {
-                Object value = ReflectionUtils.invokeMethod(attribute, annotation);
-                if (value != null && !Objects.deepEquals(value, attribute.getDefaultValue())) {
-                    given.put(attribute.getName(), value);
-                }
-            }
-            given.forEach((name, value) -> {
-                add(name);
-                if (!(value instanceof Class<?> type)) {
-                    add(Arrays.deepToString(new Object[] {value}));
-                } else if (name.matches("as|keyAs|contentAs|defaultImpl")) {
-                    refer(type);
+        /** The type id of a property applies to the contents of its container. */
+        private int referWithId(Type type, Part property) {
+            return add(node -> {
+                if (types.contentOf(type) == null) {
+                    describeSubtypes(property, node);
                 } else {
-                    addCode(type);
+                    describeContainer(type, content -> referWithId(content, property), node);
                 }
             });
         }
 
-        private void addCode(Class<?> type) {
-            add(type.getName());
-            for (Class<?> each = type;
-                    each != null && !each.isArray() && !JsonTypes.isOfPlatform(each);
-                    each = each.getSuperclass()) {
-                packages.putIfAbsent(each.getPackageName(), each);
+        private void referToClassesIn(@Nullable Annotation annotation) {
+            for (String attribute : List.of("as", "keyAs", "contentAs", "defaultImpl")) {
+                if (AnnotationUtils.getValue(annotation, attribute) instanceof Class<?> type
+                        && !type.isAnnotation()
+                        && type != Void.class) {
+                    refer(type, false);
+                }
             }
         }
 
-        private static <E> List<E> sorted(Stream<E> elements, Function<E, String> key) {
-            return elements.sorted(Comparator.comparing(key)).toList();
+        /** The types that delegating creators and any-setters read, whose values belong to no property. */
+        private static List<Type> unnamedInputs(Class<?> type) {
+            List<Type> inputs = new ArrayList<>();
+            Stream.<Executable>concat(
+                            Stream.of(type.getDeclaredConstructors()),
+                            Stream.of(ReflectionUtils.getAllDeclaredMethods(type)))
+                    .filter(each -> each.isAnnotationPresent(JsonCreator.class)
+                            || each.isAnnotationPresent(JsonAnySetter.class))
+                    .sorted(Comparator.comparing(Executable::toString))
+                    .forEach(each -> inputs.addAll(List.of(each.getGenericParameterTypes())));
+            ReflectionUtils.doWithFields(
+                    type,
+                    field -> inputs.add(field.getGenericType()),
+                    field -> field.isAnnotationPresent(JsonAnySetter.class));
+            return inputs;
         }
     }
 }

@@ -204,6 +204,11 @@ final class StoredClasses {
         return DERIVED.get(type).contains(StoredJson.bare(property)) || isTypeId(type, property);
     }
 
+    /** The {@linkplain StoredJson#bare bare} names of the {@linkplain #isDerived derived} properties. */
+    static Set<String> derived(Class<?> type) {
+        return DERIVED.get(type);
+    }
+
     private static Set<String> findDerived(Class<?> type) {
         Set<String> names = new HashSet<>();
         instanceFields(type).forEach(field -> names.add(field.getName()));

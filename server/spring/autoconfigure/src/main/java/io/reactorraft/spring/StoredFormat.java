@@ -1,6 +1,7 @@
 package io.reactorraft.spring;
 
 import io.reactorraft.spring.internal.json.Dialect;
+import io.reactorraft.spring.internal.json.JsonBinding;
 import io.reactorraft.spring.internal.json.JsonMapping;
 import io.reactorraft.spring.internal.json.JsonReader;
 import io.reactorraft.spring.internal.json.JsonTypes;
@@ -43,8 +44,8 @@ final class StoredFormat {
     private final List<Mappers> former;
     private final ValueLayouts layouts;
 
-    /** All codecs of a type share its description, whose fingerprint reads class files. */
-    private final Map<Type, JsonShape.Lazy> shapes = new ConcurrentHashMap<>();
+    /** All codecs of a type share its description, which is made at its first use. */
+    private final Map<Type, Supplier<JsonShape>> shapes = new ConcurrentHashMap<>();
 
     /**
      * Creates the format.
@@ -89,7 +90,13 @@ final class StoredFormat {
                 former.stream().map(each -> each.<T>reader(type)).toList(),
                 layouts,
                 source.isOwn() && SCALARS.contains(types.classOf(resolved)));
-        return new JsonCodec<>(
-                trip, shapes.computeIfAbsent(resolved, first -> new JsonShape.Lazy(resolved, types)), use);
+        Supplier<JsonShape> shape = shapes.computeIfAbsent(
+                resolved, first -> SingletonSupplier.of(() -> JsonShape.of(resolved, types, this::textOf)));
+        return new JsonCodec<>(trip, shape, exact.main(), use);
+    }
+
+    private String textOf(Enum<?> constant) {
+        JsonBinding<Object> binding = exact.main().bind(constant.getDeclaringClass());
+        return String.valueOf(binding.readTree(binding.write(constant)));
     }
 }

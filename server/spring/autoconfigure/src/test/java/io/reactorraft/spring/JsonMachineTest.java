@@ -12,7 +12,6 @@ import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.reactorraft.Codec;
 import io.reactorraft.Committed;
 import io.reactorraft.RaftException;
-import io.reactorraft.codec.EvolvingCodec;
 import io.reactorraft.machine.Step;
 import java.nio.ByteBuffer;
 import java.time.Instant;
@@ -95,12 +94,8 @@ class JsonMachineTest {
     @ParameterizedTest
     @MethodSource("codecs")
     void aCommandOfANewerReleaseIsNoticed(JsonCodecs json) {
-        var commands = (EvolvingCodec<Request>) new Keeping<Request>(BID, json) {}.commandCodec();
+        var commands = new Keeping<Request>(BID, json) {}.commandCodec();
 
-        assertThat(commands.isStrict()).isTrue();
-        assertThat(commands.unknownProperties(commands.encodeCommand(BID))).isEmpty();
-        assertThat(commands.unknownProperties(UTF_8.encode("{\"@type\":\"Close\",\"why\":\"late\"}")))
-                .containsExactly("why");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> commands.decode(UTF_8.encode("{\"@type\":\"Reopen\"}")))
                 .withMessageContaining("Reopen");

@@ -1,224 +1,332 @@
 package io.reactorraft.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.fasterxml.jackson.annotation.JsonAlias;
+import com.fasterxml.jackson.annotation.JsonAnyGetter;
+import com.fasterxml.jackson.annotation.JsonAnySetter;
 import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonFormat;
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.jsontype.NamedType;
+import com.fasterxml.jackson.annotation.JsonTypeName;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import com.fasterxml.jackson.annotation.JsonValue;
 import io.reactorraft.Codec;
 import io.reactorraft.codec.EvolvingCodec;
-import java.io.IOException;
-import java.net.URL;
-import java.net.URLClassLoader;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.time.Instant;
-import java.util.Enumeration;
+import io.reactorraft.codec.ExactCodec;
+import io.reactorraft.spring.JsonMachineTest.Keeping;
+import io.reactorraft.spring.internal.json.JsonTypes;
+import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.OffsetDateTime;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
-import javax.tools.ToolProvider;
-import org.assertj.core.util.introspection.FieldSupport;
-import org.junit.jupiter.api.Tag;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.springframework.core.ParameterizedTypeReference;
-import tools.jackson.databind.json.JsonMapper;
 
-/** The shape changes with what a codec can read, and is the same in each process of a release. */
+/** A codec tells from the description of another release which parts of a command that release cannot read. */
 class JsonShapeTest {
-    private static final String ALL = "io.reactorraft.spring.DroppedPropertiesTest#all";
+    private static final String BOTH = "io.reactorraft.spring.JsonCodecsTest#both";
 
-    enum Size {
-        SMALL,
-        LARGE
+    /** The commands of the old release. */
+    sealed interface Old {
+        enum Size {
+            SMALL,
+            LARGE
+        }
+
+        record Line(int units, Size size, Optional<Line> next) {}
+
+        record Buy(List<Line> lines, Map<Size, Float> prices, Set<String> tags, LocalDate day) implements Old {}
+
+        record Close() implements Old {}
     }
 
-    enum MoreSizes {
-        SMALL,
-        LARGE,
-        HUGE
+    /** The new release has renamed and widened the classes, and added to them. */
+    sealed interface New {
+        enum Size {
+            SMALL,
+            LARGE,
+            HUGE
+        }
+
+        record Item(
+                long units,
+                Size size,
+                Optional<Item> next,
+                @Nullable String gift) {}
+
+        @JsonTypeName("Buy")
+        record Purchase(
+                List<Item> lines,
+                Map<Size, Double> prices,
+                List<String> tags,
+                @Nullable LocalDateTime day) implements New {}
+
+        record Close(
+                @JsonInclude(JsonInclude.Include.NON_DEFAULT)
+                boolean early) implements New {}
+
+        record Refund() implements New {}
     }
 
-    enum OtherSizes {
-        SMALL,
-        @JsonProperty("big")
-        LARGE
+    private static <T> List<String> unreadable(Codec<T> writer, T command, Codec<?> reader) {
+        return ((EvolvingCodec<T>) writer)
+                .unreadableParts(((EvolvingCodec<?>) reader).describe())
+                .apply(writer.encodeCommand(command).asReadOnlyBuffer());
     }
 
-    @JsonTypeInfo(use = JsonTypeInfo.Id.NAME)
-    @JsonSubTypes(@JsonSubTypes.Type(value = Sell.class, name = "sell"))
-    interface Command {}
+    private static New.Purchase purchase(New.Item item) {
+        return new New.Purchase(
+                List.of(new New.Item(1, New.Size.SMALL, Optional.of(item), null)), Map.of(), List.of(), null);
+    }
 
-    record Sell(Map<String, List<Size>> sizes, Instant at, int units, List<Command> then) implements Command {}
+    @ParameterizedTest
+    @MethodSource(BOTH)
+    void exactlyWhatTheOldReleaseCannotDecodeIsNamed(JsonCodecs json) {
+        Codec<Old> old = new Keeping<Old>(new Old.Close(), json) {}.commandCodec();
+        Codec<New> next = new Keeping<New>(new New.Refund(), json) {}.commandCodec();
+        LocalDateTime midnight = LocalDateTime.parse("2027-06-01T00:00");
+        Map<New, List<String>> expected = Map.of(
+                new New.Refund(),
+                List.of("Refund"),
+                new New.Close(false),
+                List.of(),
+                new New.Close(true),
+                List.of("Close.early"),
+                purchase(new New.Item(7, New.Size.LARGE, Optional.empty(), null)),
+                List.of(),
+                purchase(new New.Item(1L << 40, New.Size.HUGE, Optional.empty(), "red")),
+                List.of("Buy.lines[].next.gift", "Buy.lines[].next.size.HUGE", "Buy.lines[].next.units"),
+                new New.Purchase(List.of(), Map.of(New.Size.SMALL, 0.5), List.of("a", "b"), midnight),
+                List.of(),
+                new New.Purchase(
+                        List.of(), Map.of(New.Size.HUGE, 0.123456789012), List.of("a", "a"), midnight.plusHours(1)),
+                List.of("Buy.day", "Buy.prices[key].HUGE", "Buy.prices[]", "Buy.tags"));
 
-    @JsonTypeInfo(use = JsonTypeInfo.Id.NAME)
-    @JsonSubTypes(@JsonSubTypes.Type(value = Vend.class, name = "vend"))
-    interface OtherId {}
+        expected.forEach((command, parts) -> {
+            assertThat(unreadable(next, command, old)).as("%s", command).containsExactlyElementsOf(parts);
+            assertThat(unreadable(next, command, next)).isEmpty();
+            assertThat(catchThrowable(() -> old.decode(next.encodeCommand(command))) == null)
+                    .isEqualTo(parts.isEmpty());
+        });
+    }
 
-    record Vend(Map<String, List<Size>> sizes, Instant at, int units, List<OtherId> then) implements OtherId {}
+    record Before(String id) {}
 
-    record Refund(int units) implements Command {}
+    record Flagged(String id, boolean gift, List<String> notes) {}
 
-    record Units(int units) {}
+    @ParameterizedTest
+    @MethodSource(BOTH)
+    void onlyAStrictCodecCountsAPropertyWithoutData(JsonCodecs json) {
+        Flagged unused = new Flagged("a", false, List.of());
 
-    record LongUnits(long units) {}
+        assertThat(unreadable(json.strict(Flagged.class), unused, json.of(Before.class)))
+                .containsExactly("gift", "notes");
+        assertThat(unreadable(json.of(Flagged.class), unused, json.of(Before.class)))
+                .isEmpty();
+        assertThat(unreadable(json.of(Flagged.class), new Flagged("a", true, List.of()), json.of(Before.class)))
+                .containsExactly("gift");
+    }
 
-    record Count(int count) {}
+    @JsonIgnoreProperties("notes")
+    record Removing(
+            @JsonAlias("id") String key,
+            @JsonProperty("gift") boolean present) {}
 
-    record Gift(int units, boolean gift) {}
+    @JsonIgnoreProperties(ignoreUnknown = true)
+    record ForTheWeb(String id) {}
 
-    record Aliased(@JsonAlias("count") int units) {}
+    static class Keeper {
+        @JsonAnySetter
+        @JsonAnyGetter
+        public Map<String, Object> all = new LinkedHashMap<>();
+    }
 
-    record Box<T>(Optional<T[]> content) {}
+    static class Unwrapping {
+        @JsonUnwrapped
+        public Before before = new Before("a");
 
-    static final class Delegating {
+        public boolean gift;
+    }
+
+    record Computing(String id) {
+        @JsonProperty(access = JsonProperty.Access.READ_ONLY)
+        public boolean isGift() {
+            return true;
+        }
+    }
+
+    record Requiring(
+            String id, @JsonProperty(required = true) int units) {}
+
+    @ParameterizedTest
+    @MethodSource(BOTH)
+    void theAnnotationsOfTheOtherReleaseCount(JsonCodecs json) {
+        Codec<Flagged> codec = json.strict(Flagged.class);
+        Flagged command = new Flagged("a", true, List.of("n"));
+
+        assertThat(unreadable(codec, command, json.of(Removing.class))).isEmpty();
+        assertThat(unreadable(codec, command, json.of(Keeper.class))).isEmpty();
+        assertThat(unreadable(codec, command, json.of(ForTheWeb.class))).containsExactly("gift", "notes");
+        assertThat(unreadable(codec, command, json.of(Unwrapping.class))).containsExactly("notes");
+        assertThat(unreadable(codec, command, json.of(Computing.class))).containsExactly("notes");
+        assertThat(unreadable(json.of(Computing.class), new Computing("a"), json.of(Before.class)))
+                .containsExactly("gift");
+        assertThat(unreadable(json.of(Before.class), new Before("a"), json.of(Requiring.class)))
+                .containsExactly("units (missing)");
+    }
+
+    @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "type", defaultImpl = Cash.class)
+    @JsonSubTypes(@JsonSubTypes.Type(value = Cash.class, name = "cash"))
+    interface Payment {}
+
+    record Cash(int cents) implements Payment {}
+
+    interface Means {}
+
+    record Coins(int cents) implements Means {}
+
+    record Card(int cents) implements Means {}
+
+    record OldOrder(List<Payment> payments) {}
+
+    record NewOrder(
+            @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "type")
+            @JsonSubTypes({
+                @JsonSubTypes.Type(value = Coins.class, name = "cash"),
+                @JsonSubTypes.Type(value = Card.class, name = "card")
+            })
+            List<Means> payments) {}
+
+    @ParameterizedTest
+    @MethodSource(BOTH)
+    void aSubtypeThatWouldBecomeTheDefaultIsNamed(JsonCodecs json) {
+        assertThat(unreadable(
+                        json.of(NewOrder.class),
+                        new NewOrder(List.of(new Coins(1), new Card(2))),
+                        json.of(OldOrder.class)))
+                .containsExactly("payments[].card");
+        assertThat(unreadable(json.of(OldOrder.class), new OldOrder(List.of(new Cash(1))), json.of(NewOrder.class)))
+                .isEmpty();
+    }
+
+    record Sized(@JsonValue Old.Size size) {
         @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
-        Delegating(Size size) {}
+        Sized {}
     }
 
-    static final class DelegatingMore {
-        @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
-        DelegatingMore(MoreSizes size) {}
+    @JsonFormat(shape = JsonFormat.Shape.ARRAY)
+    record Point(int x, int y) {}
+
+    record Placed(
+            Point at, @JsonFormat(pattern = "dd.MM.yyyy") LocalDate day) {}
+
+    record Named(
+            Point at, @JsonFormat(pattern = "dd.MM.yyyy") LocalDate day, String name) {}
+
+    @ParameterizedTest
+    @MethodSource(BOTH)
+    void aCreatorIsFollowedAndAFormatOfItsOwnRaisesNoFalseObjection(JsonCodecs json) {
+        assertThat(unreadable(json.of(New.Size.class), New.Size.HUGE, json.of(Sized.class)))
+                .containsExactly("HUGE");
+        assertThat(unreadable(json.of(New.Size.class), New.Size.LARGE, json.of(Sized.class)))
+                .isEmpty();
+        assertThat(unreadable(
+                        json.of(Placed.class), new Placed(new Point(1, 2), LocalDate.EPOCH), json.of(Named.class)))
+                .isEmpty();
     }
 
-    @JsonTypeInfo(use = JsonTypeInfo.Id.CLASS)
-    sealed interface ByClass<T> {}
+    @ParameterizedTest
+    @MethodSource(BOTH)
+    void aMemberWithoutADescriptionGetsWhatRelease07ReadsAlike(JsonCodecs json) {
+        var times = (EvolvingCodec<OffsetDateTime>) json.strict(OffsetDateTime.class);
 
-    record Only(Size size) implements ByClass<String> {}
+        assertThat(times.unreadableParts("").apply(times.encodeCommand(OffsetDateTime.parse("2027-06-01T19:30Z"))))
+                .isEmpty();
+        assertThat(times.unreadableParts("").apply(times.encodeCommand(OffsetDateTime.parse("2027-06-01T19:30-07:00"))))
+                .singleElement()
+                .asString()
+                .contains("release 0.7");
+        assertThat(unreadable(times, OffsetDateTime.parse("2027-06-01T19:30-07:00"), times))
+                .isEmpty();
+    }
 
-    @JsonTypeInfo(use = JsonTypeInfo.Id.CLASS)
-    interface Open {}
+    /** The log stores it. */
+    @ParameterizedTest
+    @MethodSource(BOTH)
+    void theDescriptionKeepsItsFormInEachJackson(JsonCodecs json) {
+        assertThat(((EvolvingCodec<?>) json.of(OldOrder.class)).describe().replace('"', '\''))
+                .isEqualTo(
+                        "json 1\n[{'computed':[],'open':false,'properties':{'payments':1},'required':[]},{'list':2},"
+                                + "{'id':'type','subtypes':{'cash':3}},"
+                                + "{'computed':[],'open':false,'properties':{'cents':4},'required':[]},{'leaf':'java.lang.Integer'}]");
+    }
 
     public static class Endless<T> {
-        public Endless<List<T>> getNext() {
-            throw new UnsupportedOperationException();
-        }
+        public @Nullable Endless<List<T>> next;
+    }
+
+    @ParameterizedTest
+    @MethodSource(BOTH)
+    void aTypeWithoutEndIsDescribedUpToALimit(JsonCodecs json) {
+        JsonTypes types = (json instanceof Jackson2Codecs two ? two.source() : ((Jackson3Codecs) json).source())
+                .mapping()
+                .types();
+
+        assertThat(JsonShape.of(Endless.class, types, Enum::name).nodes()).hasSizeBetween(2, JsonShape.MAX_TYPES);
+    }
+
+    @ParameterizedTest
+    @MethodSource(BOTH)
+    void hashesAreComparedOnlyBetweenTheSameClasses(JsonCodecs json) {
+        assertThat(Stream.of(
+                                Before.class,
+                                ForTheWeb.class,
+                                Old.Size.class,
+                                New.Size.class,
+                                Old.Buy.class,
+                                OldOrder.class)
+                        .map(type -> ((ExactCodec<?>) json.of(type)).hashShape()))
+                .doesNotHaveDuplicates()
+                .contains(((ExactCodec<?>) new Jackson2Codecs().of(Old.Buy.class)).hashShape());
     }
 
     @Test
-    void theCodecsOfOneTypeShareTheirShape() {
-        for (JsonCodecs json : List.of(new Jackson2Codecs(), new Jackson3Codecs())) {
-            assertThat(json.strict(Size.class))
-                    .extracting("shape")
-                    .isSameAs(FieldSupport.EXTRACTION.fieldValue("shape", Object.class, json.of(Size.class)));
-        }
-    }
-
-    private static long shape(Codec<?> codec) {
-        return ((EvolvingCodec<?>) codec).shape();
-    }
-
-    /** Compiles and loads one release of a command, whose constructor has this limit. */
-    private static URLClassLoader release(Path folder, int limit) throws IOException {
-        Path source = Files.writeString(
-                Files.createDirectories(folder).resolve("Sell.java"),
-                "package shop; @com.fasterxml.jackson.annotation.JsonTypeInfo(use = com.fasterxml.jackson.annotation.JsonTypeInfo.Id.NAME)"
-                        + " public record Sell(int units, Object note) { public Sell { if (units > " + limit
-                        + ") throw new IllegalArgumentException(); } }");
-        assertThat(ToolProvider.getSystemJavaCompiler()
-                        .run(null, null, null, "-proc:none", "-d", folder.toString(), source.toString()))
-                .isZero();
-        return new URLClassLoader(new URL[] {folder.toUri().toURL()}, JsonShapeTest.class.getClassLoader());
-    }
-
-    @Tag("slow")
-    @Test
-    void theShapeChangesWithTheChecksOfAConstructorButNotWithTheProcess(@TempDir Path folder) throws Exception {
-        try (URLClassLoader one = release(folder.resolve("one"), 4);
-                URLClassLoader same = release(folder.resolve("same"), 4);
-                URLClassLoader next = release(folder.resolve("next"), 8)) {
-            for (JsonCodecs json : DroppedPropertiesTest.all()) {
-                assertThat(shape(json.of(one.loadClass("shop.Sell"))))
-                        .isEqualTo(shape(json.strict(same.loadClass("shop.Sell"))))
-                        .isNotEqualTo(shape(json.of(next.loadClass("shop.Sell"))));
+    void codecsOfAnotherMakeDoNotPretendToBeStrict() {
+        JsonCodecs own = new JsonCodecs() {
+            @Override
+            public <T> Codec<T> of(Class<T> type) {
+                Codec<T> codec = new Jackson2Codecs().of(type);
+                return Codec.of(codec::encode, codec::decode);
             }
-        }
-    }
 
-    @Tag("slow")
-    @Test
-    void encodingSearchesForNoClassFiles(@TempDir Path folder) throws Exception {
-        try (URLClassLoader compiled = release(folder, 4);
-                URLClassLoader watched = new URLClassLoader(compiled.getURLs(), compiled.getParent()) {
-                    @Override
-                    public Enumeration<URL> getResources(String name) {
-                        throw new AssertionError("searched for " + name);
-                    }
-                }) {
-            Class<?> type = watched.loadClass("shop.Sell");
-            Object command = type.getConstructors()[0].newInstance(1, RoundTripTest.Private.of("A1"));
-            assertThatIllegalArgumentException()
-                    .isThrownBy(() -> encode(type, command))
-                    .withMessageContaining("Sell.note");
-        }
-    }
+            @Override
+            public <T> Codec<T> of(ParameterizedTypeReference<T> type) {
+                return new Jackson2Codecs().of(type);
+            }
+        };
 
-    private static <T> void encode(Class<T> type, Object command) {
-        new Jackson3Codecs().of(type).encodeCommand(type.cast(command));
-    }
-
-    @ParameterizedTest
-    @MethodSource(ALL)
-    void theShapeIsTheSameForAllVersionsOfJackson(JsonCodecs json) {
-        assertThat(List.of(json.of(Command.class), json.strict(Command.class)))
-                .extracting(JsonShapeTest::shape)
-                .containsOnly(shape(new Jackson2Codecs().of(Command.class)));
-    }
-
-    @ParameterizedTest
-    @MethodSource(ALL)
-    void eachChangeOfWhatIsReadChangesTheShape(JsonCodecs json) {
-        Stream<Codec<?>> plain = Stream.of(
-                        Command.class,
-                        OtherId.class,
-                        Size.class,
-                        MoreSizes.class,
-                        OtherSizes.class,
-                        Units.class,
-                        LongUnits.class,
-                        Count.class,
-                        Gift.class,
-                        Aliased.class,
-                        Delegating.class,
-                        DelegatingMore.class,
-                        ByClass.class,
-                        Open.class)
-                .map(json::of);
-        Stream<Codec<?>> generic = Stream.of(
-                json.of(new ParameterizedTypeReference<Box<Size>>() {}),
-                json.strict(new ParameterizedTypeReference<Box<MoreSizes>>() {}),
-                json.of(new ParameterizedTypeReference<Map<Size, Units>>() {}),
-                json.of(new ParameterizedTypeReference<Map<MoreSizes, Units>>() {}),
-                json.of(new ParameterizedTypeReference<Map<Size, Gift>>() {}));
-        assertThat(Stream.concat(plain, generic).map(JsonShapeTest::shape)).doesNotHaveDuplicates();
-    }
-
-    @Test
-    void aSubtypeThatIsRegisteredWithTheMapperChangesTheShape() {
-        ObjectMapper two = new ObjectMapper();
-        two.registerSubtypes(new NamedType(Refund.class, "refund"));
-        JsonMapper three = JsonMapper.builder()
-                .registerSubtypes(new tools.jackson.databind.jsontype.NamedType(Refund.class, "refund"))
-                .build();
-        assertThat(shape(new Jackson2Codecs(two).of(Command.class)))
-                .isEqualTo(shape(new Jackson3Codecs(three).of(Command.class)))
-                .isNotEqualTo(shape(new Jackson3Codecs().of(Command.class)));
-    }
-
-    @ParameterizedTest
-    @MethodSource("io.reactorraft.spring.JsonCodecsTest#both")
-    void aTypeThatCannotBeDescribedHasAStableShapeToo(JsonCodecs json) {
-        for (Class<?> type : List.of(Endless.class, Open.class, Object.class)) {
-            assertThat(shape(json.of(type))).as(type.getName()).isEqualTo(shape(json.of(type)));
-        }
+        assertThatExceptionOfType(UnsupportedOperationException.class)
+                .isThrownBy(() -> own.strict(Before.class))
+                .withMessageContaining("has no strict codecs");
+        assertThat(unreadable(
+                        own.strict(new ParameterizedTypeReference<Flagged>() {}),
+                        new Flagged("a", false, List.of()),
+                        own.of(new ParameterizedTypeReference<Before>() {})))
+                .contains("gift");
     }
 }

@@ -6,6 +6,7 @@ import io.reactorraft.StateMachine;
 import io.reactorraft.codec.EvolvingCodec;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.LongConsumer;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -41,7 +42,7 @@ public final class CountingMachine implements StateMachine<byte[], Long> {
 
     @Override
     public Codec<byte[]> commandCodec() {
-        return new ShapedBytes();
+        return new DescribedBytes();
     }
 
     @Override
@@ -77,9 +78,9 @@ public final class CountingMachine implements StateMachine<byte[], Long> {
                 .then();
     }
 
-    /** Has a shape as the starter's codecs do, so that the cost of comparing the members' releases is measured. */
-    private record ShapedBytes(Codec<byte[]> bytes) implements EvolvingCodec<byte[]> {
-        ShapedBytes() {
+    /** Describes itself as the starter's codecs do, so that the cost of comparing the members' releases is measured. */
+    private record DescribedBytes(Codec<byte[]> bytes) implements EvolvingCodec<byte[]> {
+        DescribedBytes() {
             this(Codec.bytes());
         }
 
@@ -94,18 +95,13 @@ public final class CountingMachine implements StateMachine<byte[], Long> {
         }
 
         @Override
-        public long shape() {
-            return 1;
+        public String describe() {
+            return "bytes";
         }
 
         @Override
-        public List<String> unknownProperties(ByteBuffer command) {
-            return List.of();
-        }
-
-        @Override
-        public boolean isStrict() {
-            return true;
+        public Function<ByteBuffer, List<String>> unreadableParts(String description) {
+            return command -> List.of();
         }
     }
 }

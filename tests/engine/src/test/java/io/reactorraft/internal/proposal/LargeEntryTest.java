@@ -6,6 +6,7 @@ import io.reactorraft.RaftConfig;
 import io.reactorraft.RaftException;
 import io.reactorraft.Told;
 import io.reactorraft.VirtualCluster;
+import io.reactorraft.internal.rollout.EntryLimit;
 import io.reactorraft.proto.Payload;
 import io.reactorraft.proto.Standing;
 import io.reactorraft.spi.PeerStatus;

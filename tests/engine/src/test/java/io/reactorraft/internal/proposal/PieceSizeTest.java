@@ -3,7 +3,6 @@ package io.reactorraft.internal.proposal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.RaftConfig;
-import io.reactorraft.internal.apply.ProposalBudget;
 import io.reactorraft.internal.context.SharedBudget;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;

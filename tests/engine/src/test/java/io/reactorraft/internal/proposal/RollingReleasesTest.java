@@ -32,10 +32,9 @@ class RollingReleasesTest {
         new Run(seed, true).run();
     }
 
-    /** The automatic guard does not protect a member that is down. The old member that stays answers for it. */
     @ParameterizedTest
     @MethodSource("seeds")
-    void withTheAutomaticGuardAlone(long seed) {
+    void withDescribedCodecsAlone(long seed) {
         new Run(seed, false).run();
     }
 
@@ -67,6 +66,9 @@ class RollingReleasesTest {
                 roll(rolling.get(dice.nextInt(2)), step == 0 ? 2 : 1 + dice.nextInt(2));
             }
             rolling.forEach(id -> roll(id, 2));
+            group.stop(staysOld); // the only old member is down
+            group.pass(Duration.ofSeconds(3));
+            group.await(group.start(staysOld, release(1), Map.of()).ready());
             assertThat(acknowledged).noneMatch(command -> command.startsWith("refund") || command.contains("note"));
             roll(staysOld, 2);
             group.pass(Duration.ofSeconds(2));

@@ -2,6 +2,7 @@ package io.reactorraft.internal.proposal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.InvalidProtocolBufferException;
 import io.reactorraft.Alarm;
 import io.reactorraft.Applied;
 import io.reactorraft.Codec;
@@ -17,8 +18,8 @@ import io.reactorraft.Told;
 import io.reactorraft.VirtualNode;
 import io.reactorraft.internal.bootstrap.Founding;
 import io.reactorraft.internal.context.NodeSettings;
+import io.reactorraft.proto.ForwardReply;
 import io.reactorraft.proto.ForwardRequest;
-import io.reactorraft.spi.PeerStatus;
 import io.reactorraft.spi.Transport;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
@@ -29,7 +30,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -49,23 +49,12 @@ final class Rollout {
     final MemoryNetwork network = new MemoryNetwork(time);
     final List<Member> members = new ArrayList<>();
 
-    /** Members to which no handshake tells the release of a peer. */
-    final Set<String> deaf = new HashSet<>();
-
-    /** Members that answer a request to read in this way, and all other requests as usual. */
-    final Map<String, Mono<ByteBuffer>> busy = new HashMap<>();
-
-    /** Addresses to which the first dial is under way. */
-    final Set<String> dialled = new HashSet<>();
-
-    /** Members to which each request seems to come from a stranger. */
-    final Set<String> lagging = new HashSet<>();
-
     RaftConfig config = RaftConfig.defaults();
     private final Map<String, List<ForwardRequest>> requests = new HashMap<>();
     private final Map<String, MemoryLog> logs = new HashMap<>();
     private final Map<String, MemorySnapshots> snapshots = new HashMap<>();
     private final Map<String, RaftNode<String, Long>> nodes = new HashMap<>();
+    private final Map<String, Transport.Receiver> receivers = new HashMap<>();
     private final Map<String, Seats> machines = new HashMap<>();
     private final Map<String, Runnable> redials = new TreeMap<>();
     private long seed;
@@ -177,16 +166,6 @@ final class Rollout {
                         .stream().map(io.reactorraft.proto.Member.class::cast).toList();
                 redials.put(id, () -> transport.peers((String) arguments[0], peers));
             }
-            if (method.getName().equals("request") && dialled.contains((String) arguments[1])) {
-                return Mono.error(new Transport.NotSentException("not connected"));
-            }
-            if (method.getName().equals("status") && !dialled.isEmpty()) {
-                return members.stream()
-                        .filter(peer -> dialled.contains(peer.address()))
-                        .map(peer ->
-                                new PeerStatus(peer.id(), false, Instant.EPOCH, null, null, null, null, null, null))
-                        .toList();
-            }
             return method.getName().equals("join")
                     ? transport.join((String) arguments[0], receiver(id, (Transport.Receiver) arguments[1]))
                     : method.invoke(transport, arguments);
@@ -194,28 +173,11 @@ final class Rollout {
     }
 
     private Transport.Receiver receiver(String id, Transport.Receiver node) {
+        receivers.put(id, node);
         return proxy(Transport.Receiver.class, (proxy, method, arguments) -> {
             if (method.getName().equals("request")) {
                 ForwardRequest request = ForwardRequest.parseFrom(((ByteBuffer) arguments[0]).duplicate());
                 requests.computeIfAbsent(id, any -> new ArrayList<>()).add(request);
-                if (request.hasTryReading() && busy.containsKey(id)) {
-                    return busy.get(id);
-                }
-                if (lagging.contains(id)) {
-                    return node.request(request.toBuilder()
-                            .setFrom("n9")
-                            .build()
-                            .toByteString()
-                            .asReadOnlyByteBuffer());
-                }
-                return node.request((ByteBuffer) arguments[0]);
-            }
-            if (Set.of("met", "judge").contains(method.getName()) && deaf.contains(id)) {
-                var peer = ((io.reactorraft.proto.Member) arguments[0]).toBuilder();
-                peer.getStandingsBuilderList()
-                        .forEach(standing ->
-                                standing.clearRole().clearStateMachine().clearShapes());
-                arguments[0] = peer.build();
             }
             return method.invoke(node, arguments);
         });
@@ -232,11 +194,11 @@ final class Rollout {
                 .toList();
     }
 
-    /** How many commands each request had that the member was asked to read. */
-    List<Integer> reads(String id) {
-        return requests(id, ForwardRequest.CallCase.TRY_READING).stream()
-                .map(request -> request.getTryReading().getPayloadsCount())
-                .toList();
+    /** Sends a request as a member does, and returns the answer. */
+    ForwardReply ask(String id, ForwardRequest.Builder request) throws InvalidProtocolBufferException {
+        ByteBuffer body = request.build().toByteString().asReadOnlyByteBuffer();
+        return ForwardReply.parseFrom(
+                await(Objects.requireNonNull(receivers.get(id)).request(body)).value());
     }
 
     void forgetRequests() {

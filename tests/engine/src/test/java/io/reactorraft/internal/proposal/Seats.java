@@ -8,6 +8,8 @@ import io.reactorraft.evolution.VersionedCommands;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -22,22 +24,16 @@ class Seats implements StateMachine<String, Long> {
     final List<String> commands = new ArrayList<>();
     final int release;
     int version = 1;
-    boolean isStrict = true;
-    boolean tellsShape = true;
-    Runnable onShape = () -> {};
-    int decoded;
+    boolean describesItself = true;
+    Runnable onCheck = () -> {};
+    int checked;
 
     Seats(int release) {
         this.release = release;
     }
 
-    Seats lenient() {
-        isStrict = false;
-        return this;
-    }
-
     Seats withPlainCodec() {
-        tellsShape = false;
+        describesItself = false;
         return this;
     }
 
@@ -46,12 +42,12 @@ class Seats implements StateMachine<String, Long> {
         return this;
     }
 
-    /** Declares the versions of its commands. Its codec tells no shape, so nothing else protects its members. */
+    /** Declares the versions of its commands. Its codec does not describe itself, so nothing else protects its members. */
     static class Versioned extends Seats implements VersionedCommands<String> {
         Versioned(int release) {
             super(release);
             version = release;
-            tellsShape = false;
+            describesItself = false;
         }
 
         @Override
@@ -63,6 +59,10 @@ class Seats implements StateMachine<String, Long> {
         }
     }
 
+    String description() {
+        return String.join(" ", VERBS.subList(0, release)) + (release > 1 ? " seat note" : " seat");
+    }
+
     private final class Words implements EvolvingCodec<String> {
         @Override
         public ByteBuffer encode(String command) {
@@ -71,7 +71,6 @@ class Seats implements StateMachine<String, Long> {
 
         @Override
         public String decode(ByteBuffer bytes) {
-            decoded++;
             String command = Codec.utf8().decode(bytes);
             if (!VERBS.subList(0, release).contains(command.split(" ", -1)[0])) {
                 throw new IllegalArgumentException("no such verb in " + command);
@@ -80,30 +79,31 @@ class Seats implements StateMachine<String, Long> {
         }
 
         @Override
-        public long shape() {
-            onShape.run();
-            return release;
+        public String describe() {
+            return description();
         }
 
+        /** The property "zone" stands for a value that release 0.7 of the library would change. */
         @Override
-        public List<String> unknownProperties(ByteBuffer command) {
-            return Stream.of(Codec.utf8().decode(command).split(" "))
-                    .filter(word -> word.contains("="))
-                    .map(word -> word.substring(0, word.indexOf('=')))
-                    .filter(name -> !name.equals("seat") && !(release > 1 && name.startsWith("note")))
-                    .toList();
-        }
-
-        @Override
-        public boolean isStrict() {
-            return isStrict;
+        public Function<ByteBuffer, List<String>> unreadableParts(String description) {
+            Set<String> known = Set.of(description.split(" "));
+            return command -> {
+                checked++;
+                onCheck.run();
+                return Stream.of(Codec.utf8().decode(command).split(" "))
+                        .map(word -> word.split("=", -1)[0])
+                        .filter(name -> name.equals("zone")
+                                ? description.isEmpty()
+                                : !description.isEmpty() && !known.contains(name))
+                        .toList();
+            };
         }
     }
 
     @Override
     public Codec<String> commandCodec() {
         Words words = new Words();
-        return tellsShape ? words : Codec.of(words::encode, words::decode);
+        return describesItself ? words : Codec.of(words::encode, words::decode);
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.reactorraft.RaftConfig;
 import io.reactorraft.RaftNode;
 import io.reactorraft.Told;
 import io.reactorraft.VirtualCluster;
+import io.reactorraft.internal.context.GroupClock;
 import io.reactorraft.proto.Payload;
 import io.reactorraft.proto.Standing;
 import io.reactorraft.replicated.RuntimeState;

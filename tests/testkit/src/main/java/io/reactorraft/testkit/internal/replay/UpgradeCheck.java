@@ -3,12 +3,12 @@ package io.reactorraft.testkit.internal.replay;
 import io.reactorraft.Codec;
 import io.reactorraft.StateMachine;
 import io.reactorraft.codec.EvolvingCodec;
-import io.reactorraft.evolution.VersionedCommands;
-import io.reactorraft.internal.state.Wrapper;
 import io.reactorraft.testkit.internal.replay.GeneratedLog.Command;
 import io.reactorraft.testkit.internal.replay.GeneratedLog.Entry;
 import io.reactorraft.testkit.internal.replay.Replay.State;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.List;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -74,34 +74,20 @@ public final class UpgradeCheck {
         }
     }
 
-    /** Members of both releases propose during a rollout. */
+    /** Members of both releases propose during a rollout. A node holds back what the description of the old codec rules out. */
     private GeneratedLog mixedLog(long seed, int version, StateMachine<?, ?> old, StateMachine<?, ?> next) {
         Function<RandomGenerator, @Nullable Command> ofOld = before.proposals(version);
         Function<RandomGenerator, @Nullable Command> ofNew = after.proposals(version);
-        Codec<?> reader = old.commandCodec();
-        // Declared versions must also protect members that are down, so they get no help from the codec.
-        EvolvingCodec<?> guard = Wrapper.find(next, VersionedCommands.class) == null
-                        && next.commandCodec() instanceof EvolvingCodec<?> writer
-                ? writer
-                : null;
+        Function<ByteBuffer, List<String>> unreadable = next.commandCodec() instanceof EvolvingCodec<?> writer
+                ? writer.unreadableParts(old.commandCodec() instanceof EvolvingCodec<?> reader ? reader.describe() : "")
+                : command -> List.of();
         return GeneratedLog.of(seed, version, random -> {
             if (random.nextInt(4) > 0) {
                 return ofOld.apply(random);
             }
             Command command = ofNew.apply(random);
-            return command == null || guard == null || isLetIn(command, reader, guard.isStrict()) ? command : null;
+            return command == null || unreadable.apply(command.buffer()).isEmpty() ? command : null;
         });
-    }
-
-    /** As a node with an {@link EvolvingCodec} decides it, once it has asked a member of the old release. */
-    private static boolean isLetIn(Command command, Codec<?> old, boolean isStrict) {
-        try {
-            old.decode(command.buffer());
-        } catch (RuntimeException unreadable) {
-            return false;
-        }
-        return !(isStrict && old instanceof EvolvingCodec<?> evolving)
-                || evolving.unknownProperties(command.buffer()).isEmpty();
     }
 
     /** One log on both releases. */

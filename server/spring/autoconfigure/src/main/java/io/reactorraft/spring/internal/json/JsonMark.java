@@ -11,7 +11,7 @@ public enum JsonMark {
     /** Exact. Release 0.7 passes over the white space, and reads the same value. */
     COMPATIBLE("", " \n"),
 
-    /** Exact. Release 0.7 would read another value, so the mark makes it fail, and its trial decoding keeps the command out of the log. */
+    /** Exact. Release 0.7 would read another value, so the mark makes it fail. Such a command waits until no member runs it. */
     INCOMPATIBLE("%exact\n", "");
 
     private final String prefix;

@@ -1,17 +1,10 @@
 package io.reactorraft.spring.internal.json;
 
-import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
-import java.time.DateTimeException;
 import java.time.Month;
-import java.time.OffsetDateTime;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
-import java.util.Objects;
-import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -64,41 +57,6 @@ public final class StoredJson {
                 plain.getVariant().replace('_', '-'),
                 hasScript ? halves[1].substring(Math.min(5, halves[1].length())) : halves[1]);
         return Locale.forLanguageTag(tag.filter(each -> !each.isEmpty()).collect(Collectors.joining("-")));
-    }
-
-    /** Compares two JSON trees, ignoring the order of elements, the format of numbers and the offset of times. */
-    public static boolean isAlike(@Nullable Object one, @Nullable Object other) {
-        return Objects.equals(one, other) || Objects.equals(plain(one), plain(other));
-    }
-
-    public static String below(String path, Object key) {
-        return path.isEmpty() ? String.valueOf(key) : path + "." + key;
-    }
-
-    /** Normalises a JSON value for comparison, ignoring the order of elements, the format of numbers and the offset of times. */
-    private static @Nullable Object plain(@Nullable Object value) {
-        if (value instanceof List<?> list) {
-            Map<Object, Integer> counts = new HashMap<>();
-            list.forEach(each -> counts.merge(String.valueOf(plain(each)), 1, Integer::sum));
-            return counts;
-        }
-        if (value instanceof Map<?, ?> map) {
-            Map<Object, Object> properties = new TreeMap<>();
-            map.forEach((key, each) -> properties.put(String.valueOf(key), String.valueOf(plain(each))));
-            return properties;
-        }
-        if (value instanceof Number number) {
-            return new BigDecimal(number.toString()).stripTrailingZeros();
-        }
-        return value instanceof String text && text.indexOf(':') > 0 ? moment(text) : value;
-    }
-
-    private static Object moment(String text) {
-        try {
-            return OffsetDateTime.parse(text).toInstant();
-        } catch (DateTimeException other) {
-            return text;
-        }
     }
 
     /** Returns the enum constant that Jackson 3 wrote as its {@code toString()}, or null if there is none. */

@@ -1,4 +1,4 @@
-package io.reactorraft.internal.proposal;
+package io.reactorraft.internal.rollout;
 
 import io.reactorraft.RaftException;
 import io.reactorraft.internal.context.NodeServices;
@@ -8,6 +8,7 @@ import io.reactorraft.proto.Standing;
 import io.reactorraft.spi.PeerStatus;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -56,16 +57,21 @@ public final class EntryLimit {
         });
     }
 
-    /** Why an entry of this size cannot be appended; null if it can. */
-    RaftException.@Nullable Rejected objection(long entryBytes) {
-        return entryBytes <= bytes
-                ? null
-                : RaftException.Rejected.notAppended("an entry of " + entryBytes + " bytes is too large: the log of '"
-                        + holder + "' holds entries of at most " + bytes + " bytes");
+    /** Why one of these drafts cannot be appended; null if all can. */
+    public RaftException.@Nullable Rejected objection(List<Payload> drafts) {
+        for (Payload draft : drafts) {
+            long entryBytes = bytes(draft);
+            if (entryBytes > bytes) {
+                return RaftException.Rejected.notAppended(
+                        "an entry of " + entryBytes + " bytes is too large: the log of '" + holder
+                                + "' holds entries of at most " + bytes + " bytes");
+            }
+        }
+        return null;
     }
 
     /** The size of the entry that a draft becomes, or a little more. */
-    static long bytes(Payload draft) {
+    public static long bytes(Payload draft) {
         return (long) draft.getSerializedSize() + OVERHEAD_BYTES;
     }
 }

@@ -1,4 +1,4 @@
-package io.reactorraft.internal.apply;
+package io.reactorraft.internal.proposal;
 
 import io.reactorraft.RaftConfig;
 import io.reactorraft.RaftException;

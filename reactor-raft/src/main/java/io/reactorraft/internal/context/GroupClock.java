@@ -1,4 +1,4 @@
-package io.reactorraft.internal.proposal;
+package io.reactorraft.internal.context;
 
 import io.reactorraft.Alarm;
 import io.reactorraft.Peer;
@@ -33,10 +33,10 @@ public final class GroupClock {
     static final Duration FIRST_PROBES = Duration.ofSeconds(10);
 
     /** After this time an answer of a peer counts as a new one, though it equals the last one before this clock was set. */
-    static final Duration NEXT_PROBES = Duration.ofMinutes(1);
+    public static final Duration NEXT_PROBES = Duration.ofMinutes(1);
 
     /** The log's time is set back once it has been ahead for this long. A clock may be wrong for a while after a boot. */
-    static final Duration SET_BACK_AFTER = Duration.ofSeconds(30);
+    public static final Duration SET_BACK_AFTER = Duration.ofSeconds(30);
 
     /** A clock that moves by more than this between two updates was set. */
     private static final long JUMP_MILLIS = 1_000;
@@ -151,7 +151,7 @@ public final class GroupClock {
     }
 
     /** The time for an entry that this node appends as the leader: its own clock's, unless most voters contradict that. */
-    long stamp() {
+    public long stamp() {
         long here = clock.millis();
         long now = monotonicMillis();
         if (ledSince == null) {
@@ -185,7 +185,7 @@ public final class GroupClock {
      * The time to which the log's is set back. Later entries are stamped from there on. Where the clocks of most voters are no
      * longer known, it is the time of any other entry, and sets nothing back.
      */
-    long corrected() {
+    public long corrected() {
         if (!areMostKnown) {
             return stamp();
         }
@@ -232,7 +232,7 @@ public final class GroupClock {
     }
 
     /** Whether the log's time has been ahead for long enough to be set back. */
-    boolean isLogToBeSetBack() {
+    public boolean isLogToBeSetBack() {
         long now = monotonicMillis();
         return aheadSince != null
                 && now - aheadSince >= SET_BACK_AFTER.toMillis()

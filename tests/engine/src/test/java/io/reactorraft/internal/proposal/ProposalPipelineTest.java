@@ -11,10 +11,11 @@ import io.reactorraft.VirtualCluster;
 import io.reactorraft.core.CoreConfig;
 import io.reactorraft.core.RawNode;
 import io.reactorraft.internal.apply.Applier;
-import io.reactorraft.internal.apply.PendingProposal;
+import io.reactorraft.internal.context.GroupClock;
 import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.directory.Genesis;
 import io.reactorraft.internal.directory.MemberDirectory;
+import io.reactorraft.internal.request.PendingProposal;
 import io.reactorraft.internal.state.Machines;
 import io.reactorraft.proto.ConfState;
 import io.reactorraft.proto.HardState;
@@ -35,7 +36,7 @@ import reactor.test.StepVerifier;
 import reactor.test.scheduler.VirtualTimeScheduler;
 
 /** Proposals on a node that follows another one. */
-class PendingProposalsTest {
+class ProposalPipelineTest {
 
     private final VirtualTimeScheduler time = VirtualTimeScheduler.create();
     private final MemoryLog log = new MemoryLog(time, "n1");
@@ -48,7 +49,7 @@ class PendingProposalsTest {
             ConfState.newBuilder().addVoters("n1").addVoters("n2").build(),
             0);
     private final Applier<String, Long> applier = new Applier<>(node, Machines.of(new VirtualCluster.Journal("n1")));
-    private final PendingProposals<Long> proposals = new PendingProposals<>(
+    private final ProposalPipeline<Long> proposals = new ProposalPipeline<>(
             node,
             members,
             applier,

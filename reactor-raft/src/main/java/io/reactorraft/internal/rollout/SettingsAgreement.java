@@ -1,13 +1,17 @@
-package io.reactorraft.internal.proposal;
+package io.reactorraft.internal.rollout;
 
 import io.reactorraft.internal.apply.Applier;
+import io.reactorraft.internal.context.GroupClock;
 import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.directory.MemberDirectory;
 import io.reactorraft.internal.directory.Origins;
+import io.reactorraft.internal.request.OwnEntries;
 import io.reactorraft.internal.state.AppliedView;
+import io.reactorraft.proto.GroupSettings;
 import io.reactorraft.proto.Part;
 import io.reactorraft.proto.PartList;
 import io.reactorraft.proto.Payload;
+import io.reactorraft.proto.RecordedCodecs;
 import io.reactorraft.replicated.SharedSettings;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -16,7 +20,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Has a leader propose settings and rules to the group: its own settings if the group's differ, the latest rules that
- * all members know, the parts that all know, and the right time if the log's time is ahead. Loop only.
+ * all members know, the parts that all know, the members' codecs, and the right time if the log's time is ahead. Loop only.
  */
 public final class SettingsAgreement {
     private static final Logger LOG = LoggerFactory.getLogger(SettingsAgreement.class);
@@ -24,9 +28,10 @@ public final class SettingsAgreement {
     private final NodeContext node;
     private final Applier<?, ?> applier;
     private final GroupClock clock;
-    private final PendingProposals<?> proposals;
+    private final CodecSurvey codecs;
+    private final OwnEntries proposals;
     private final SharedSettings own;
-    private final KnownRules rules;
+    private final MemberVersions rules;
     private final FirstCommands commands;
     private boolean underWay;
 
@@ -35,13 +40,15 @@ public final class SettingsAgreement {
             MemberDirectory directory,
             Applier<?, ?> applier,
             GroupClock clock,
-            PendingProposals<?> proposals) {
+            CodecSurvey codecs,
+            OwnEntries proposals) {
         this.node = node;
         this.applier = applier;
         this.clock = clock;
+        this.codecs = codecs;
         this.proposals = proposals;
         this.own = SharedSettings.of(node.config());
-        this.rules = new KnownRules(node, directory, applier::view);
+        this.rules = new MemberVersions(node, directory, applier::view);
         this.commands = new FirstCommands(node, directory, applier::view);
     }
 
@@ -50,14 +57,19 @@ public final class SettingsAgreement {
         return rules.awaitsFirstVersion();
     }
 
-    /** Once a tick, while this node leads. */
-    public void tick() {
+    /**
+     * Once a tick, while this node leads.
+     *
+     * @param waiting drafts of the commands that wait for a version
+     */
+    public void tick(long term, List<Payload> waiting) {
+        RecordedCodecs changed = codecs.tick(term);
         AppliedView shared = applier.view();
         // The founder of a self-managed group is alone at first, and must not take its own versions for those of all.
         boolean awaitsOthers = node.settings().isSelfManaged()
                 && Origins.awaitsOtherPrograms(
                         shared.roster(), node.threads().wallClock().millis());
-        int version = awaitsOthers ? shared.rulesVersion() : rules.toAll("", proposals.awaitingVersions());
+        int version = awaitsOthers ? shared.rulesVersion() : rules.toAll("", waiting);
         boolean agreed =
                 shared.settings().agreedWith(own).equals(shared.settings()) && version == shared.rulesVersion();
         if (underWay) {
@@ -82,12 +94,21 @@ public final class SettingsAgreement {
         } else if (clock.isLogToBeSetBack()) {
             propose(Payload.newBuilder().setKind(Payload.Kind.TIME).build());
         } else if (!awaitsOthers) {
-            beginParts();
+            beginParts(waiting);
+        }
+        if (!underWay && changed != null) {
+            propose(Payload.newBuilder()
+                    .setKind(Payload.Kind.SETTING)
+                    .setBody(GroupSettings.newBuilder()
+                            .setCodecs(changed)
+                            .build()
+                            .toByteString())
+                    .build());
         }
     }
 
-    private void beginParts() {
-        List<Part> news = rules.partsToAll(proposals.awaitingVersions());
+    private void beginParts(List<Payload> waiting) {
+        List<Part> news = rules.partsToAll(waiting);
         if (!news.isEmpty()) {
             LOG.info(
                     "{} has the group go on with {}",
@@ -104,7 +125,7 @@ public final class SettingsAgreement {
 
     private void propose(Payload entry) {
         underWay = true;
-        proposals.proposeOwn(entry, node.config().requestTimeout().toNanos(), (index, failure) -> {
+        proposals.propose(entry, node.config().requestTimeout().toNanos(), (index, failure) -> {
             underWay = false; // after a failure it is tried again at a later tick, if this node still leads
             if (failure == null && entry.getKind() == Payload.Kind.TIME) { // a full disk may have refused it many times
                 LOG.warn(

@@ -4,8 +4,10 @@ import io.reactorraft.Committed;
 import io.reactorraft.Consistency;
 import io.reactorraft.RaftException;
 import io.reactorraft.internal.apply.Applier;
+import io.reactorraft.internal.context.GroupClock;
 import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.read.Reader;
+import io.reactorraft.internal.rollout.MemberVersions;
 import io.reactorraft.internal.state.AppliedView;
 import io.reactorraft.internal.state.Machine;
 import io.reactorraft.internal.state.Wrapper;
@@ -28,8 +30,8 @@ import reactor.core.publisher.Mono;
  * <p><b>Threads.</b> Any. The first trial runs on the thread that has encoded the command, so that a command which passes it is not
  * overtaken.
  */
-public final class CommandTrial<C> {
-    private static final Logger LOG = LoggerFactory.getLogger(CommandTrial.class);
+public final class DryRun<C> {
+    private static final Logger LOG = LoggerFactory.getLogger(DryRun.class);
 
     private final NodeContext node;
     private final Machine<C, ?> machine;
@@ -40,7 +42,7 @@ public final class CommandTrial<C> {
     private final LongSupplier term;
 
     @SuppressWarnings("unchecked") // the state machine takes its own commands
-    public CommandTrial(
+    public DryRun(
             NodeContext node,
             Machine<C, ?> machine,
             Applier<?, ?> applier,
@@ -92,7 +94,7 @@ public final class CommandTrial<C> {
     static <C> @Nullable Committed<C> likelyEntry(
             Machine<C, ?> machine, Payload draft, AppliedView view, long term, GroupClock clock) {
         int needed = Math.max(RuntimeState.FIRST_RULES, draft.getRulesVersion());
-        int version = Math.max(needed, KnownRules.inForce(view, machine.part()));
+        int version = Math.max(needed, MemberVersions.inForce(view, machine.part()));
         try {
             C decoded = machine.commands().decode(draft.getBody().asReadOnlyByteBuffer());
             return new Committed<>(term, view.index() + 1, clock.estimate(), version, decoded);

@@ -8,12 +8,15 @@ import io.reactorraft.core.RawNode;
 import io.reactorraft.core.StepOutcome;
 import io.reactorraft.internal.apply.AppendedProposals;
 import io.reactorraft.internal.apply.Applier;
-import io.reactorraft.internal.apply.PendingProposal;
-import io.reactorraft.internal.apply.ProposalBudget;
+import io.reactorraft.internal.context.GroupClock;
 import io.reactorraft.internal.context.HostShare;
 import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.directory.MemberDirectory;
 import io.reactorraft.internal.loop.RunLoop;
+import io.reactorraft.internal.request.Objection;
+import io.reactorraft.internal.request.PendingProposal;
+import io.reactorraft.internal.rollout.EntryLimit;
+import io.reactorraft.internal.rollout.MemberSupport;
 import io.reactorraft.proto.Payload;
 import io.reactorraft.spi.Metric;
 import java.util.ArrayDeque;
@@ -24,57 +27,54 @@ import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Mono;
 import reactor.util.concurrent.Queues;
+import reactor.util.context.ContextView;
 
 /**
- * Proposals that wait to be appended. The loop's next turn takes them ({@link #take}).
+ * The way of a proposal up to the log. It passes four gates, and may wait in three queues.
  *
  * <pre>
- *   submit ─▶ incoming ─┬─ this node leads ─▶ one batch into the core; then they are {@link AppendedProposals}
- *                       ├─ another leads ───▶ {@link OutgoingProposals}, one hop
- *                       └─ nobody does ─────▶ parked, for two election timeouts at most
+ *   caller ─▶ queue 1: {@link CommandQueue}     only for a caller on an event loop; the {@link Proposer} then encodes the command
+ *          ─▶ gate 1:  {@link DryRun}           does the command fail in the state machine?
+ *          ─▶ gate 2:  {@link ProposalBudget}   has this node room for it?
+ *          ─▶ queue 2: incoming                 until the loop's next turn
+ *   loop   ─▶ gate 3:  {@link MemberSupport}    can every member store, read and apply it?
+ *          ─▶ gate 4:  {@link LeaderAdmission}  can this leader append it now? A follower hands it to the leader instead
+ *          ─▶ the core, in one batch; then it is one of the {@link AppendedProposals}
  * </pre>
  *
- * <p>A leader also parks proposals while it transfers its leadership, since a planned handover must not fail a request. While members
- * run different releases, a proposal passes the {@link CommandGuard} before it is appended or handed on.
+ * <p>A gate on the loop answers with an {@link Objection}, which refuses the proposal or parks it in queue 3. A proposal is parked too while
+ * no leader is known. Parked proposals try the gates again, ahead of those that have come since.
  *
  * <p><b>Threads.</b> Any thread submits, and asks whether all is {@link #drained}. The loop does the rest.
  */
-public final class PendingProposals<R> implements RunLoop.Turn {
-
+public final class ProposalPipeline<R> implements RunLoop.Turn {
     /** Proposals appended in one turn; the rest wait for the next. */
     public static final int MAX_BATCH = 4_096;
-
-    /** Bytes appended in one turn, above which no further proposal joins. */
-    static final long MAX_BATCH_BYTES = 4L << 20;
 
     private final NodeContext node;
     private final MemberDirectory members;
     private final Applier<?, R> applier;
     private final GroupClock clock;
-    private final ProposalBudget budget;
     private final CommandQueue commands;
-    private final Forwarding<R> forwarding;
-    private final EntryLimit entryLimit;
-    private final @Nullable LogPace pace; // of a temporary log
-
-    private final ProposalAdmission admission;
-    private boolean wasPending;
-    private String followedId = "";
-    private final EarlyCommands earlyCommands;
-    private final CommandGuard<R> guard;
-    private final Repairs<R> repairs;
-    private final AppendedProposals<R> appended;
+    private final ProposalBudget budget;
     private final Queue<PendingProposal<R>> incoming =
             Queues.<PendingProposal<R>>unboundedMultiproducer().get();
+    private final MemberSupport support;
+    private final LeaderAdmission admission;
     private final ArrayDeque<PendingProposal<R>> parked = new ArrayDeque<>();
+    private final Forwarding<R> forwarding;
     private final OutgoingProposals<R> outgoing;
-
+    private final AppendedProposals<R> appended;
+    private int due; // so many of the parked proposals are to be tried again
+    private boolean wasPending;
+    private String followedId = "";
     private volatile @Nullable RaftException refusal;
     private volatile boolean hasEnded;
 
     /** {@code logBound}: see {@link LogPace}. */
-    public PendingProposals(
+    public ProposalPipeline(
             NodeContext node, MemberDirectory members, Applier<?, R> applier, GroupClock clock, LongSupplier logBound) {
         this.node = node;
         this.members = members;
@@ -83,18 +83,11 @@ public final class PendingProposals<R> implements RunLoop.Turn {
         HostShare share = node.share();
         this.budget = new ProposalBudget(node.config(), share == null ? null : share.proposals());
         this.commands = new CommandQueue(node, budget);
+        this.support = new MemberSupport(node, members, applier, commands::post);
+        this.admission = new LeaderAdmission(node, members, applier, clock, budget, logBound);
         this.forwarding = new Forwarding<>(node, members, applier.machines());
-        this.outgoing = new OutgoingProposals<>(node, forwarding, this::park);
-        this.entryLimit = new EntryLimit(node.settings(), node.services());
-        KnownRules rules = new KnownRules(node, members, applier::view);
-        this.admission = new ProposalAdmission(node, members, applier, budget, entryLimit);
-        this.earlyCommands = new EarlyCommands(node, applier::view, rules);
-        this.guard = new CommandGuard<>(node, members, applier, incoming);
-        this.repairs = new Repairs<>(node, applier, clock, this::submit);
+        this.outgoing = new OutgoingProposals<>(node, forwarding, this::awaitLeader);
         this.appended = applier.appended();
-        this.pace = node.services().log().isTemporary()
-                ? new LogPace(logBound, node::nanoTime, node.config().electionTimeout())
-                : null;
     }
 
     /** The room for proposals of this process. */
@@ -112,16 +105,37 @@ public final class PendingProposals<R> implements RunLoop.Turn {
 
     /** What the members' logs can hold. Loop only. */
     public EntryLimit entryLimit() {
-        return entryLimit;
+        return support.entryLimit();
     }
 
-    public CommandGuard<R> guard() {
-        return guard;
+    /** Does work that calls the application's codecs, in its turn among the commands. */
+    public <T> Mono<T> offTheLoop(Supplier<T> work) {
+        return commands.turn().then(Mono.fromSupplier(work));
     }
 
     /** Drafts that name the versions which commands wait for. Loop only. */
-    List<Payload> awaitingVersions() {
-        return earlyCommands.awaitingVersions(parked);
+    public List<Payload> awaitingVersions() {
+        return support.awaitingVersions(parked);
+    }
+
+    /** Proposes entries for a subscriber of this node. They are appended together or not at all. */
+    PendingProposal<R> propose(List<Payload> drafts, ContextView context, PendingProposal.Subscriber<R> subscriber) {
+        long now = node.nanoTime();
+        LocalOutcome<R> outcome = new LocalOutcome<>(node, budget, drafts, now, context, subscriber);
+        PendingProposal<R> proposal = new PendingProposal<>(
+                drafts, now + node.config().requestTimeout().toNanos(), false, outcome);
+        boolean isSkip = drafts.get(0).getKind() == Payload.Kind.SKIP; // frees an applier that has halted
+        RaftException refused = isSkip ? node.lifecycle().refusal() : applier.refusal();
+        if (refused == null) {
+            refused = outcome.reserve();
+        }
+        if (refused == null) {
+            submit(proposal);
+        } else {
+            node.record(Metric.PROPOSALS_REFUSED, drafts.size());
+            proposal.refuse(refused);
+        }
+        return proposal;
     }
 
     /** Takes a proposal, which the loop's next turn appends, forwards or parks. */
@@ -144,7 +158,7 @@ public final class PendingProposals<R> implements RunLoop.Turn {
         submit(new PendingProposal<>(drafts, node.nanoTime() + limitNanos, true, outcome));
     }
 
-    /** Proposes an entry of the runtime's own. On the loop, {@code then} is given its index, or why it was not applied. */
+    /** See {@link io.reactorraft.internal.request.OwnEntries}. */
     public void proposeOwn(Payload entry, long limitNanos, BiConsumer<Long, @Nullable RaftException> then) {
         proposeHere(List.of(entry), limitNanos, new PendingProposal.Outcome<>() {
             @Override
@@ -164,56 +178,56 @@ public final class PendingProposals<R> implements RunLoop.Turn {
         admission.detectHalt();
         outgoing.follow(core.leaderId(), incoming::add);
         RaftException ended = refusal;
-        if (ended != null && !(core.role() == RaftRole.LEADER && servesOthersWhileStopping())) {
+        boolean leads = core.role() == RaftRole.LEADER;
+        if (ended != null && !(leads && servesOthersWhileStopping())) {
             refuseWaiting(ended);
-        } else if (core.role() == RaftRole.LEADER) {
-            if (!core.isTransferring() && node.lease().holds(core.term())) {
-                unpark();
-            }
-            if (guard.hasNext()) {
-                long room = room(core);
-                if (room <= 0) {
-                    refuseLate();
-                    return false; // an applied batch, a snapshot or a tick brings the next turn
-                }
-                append(core, room);
-            }
-        } else {
-            if (!core.leaderId().equals(followedId)) {
-                followedId = core.leaderId();
-                unpark();
-            }
-            PendingProposal<R> proposal;
-            while ((proposal = guard.next()) != null) {
+            return false;
+        }
+        boolean mayPass = leads
+                ? !core.isTransferring() && node.lease().holds(core.term())
+                : !core.leaderId().equals(followedId);
+        if (support.refresh() || mayPass) {
+            unpark();
+        }
+        if (!leads) {
+            followedId = core.leaderId();
+            for (PendingProposal<R> proposal = next(); proposal != null; proposal = next()) {
                 passOn(proposal, core.leaderId());
             }
+        } else if (peek() != null) {
+            long room = admission.room(core);
+            if (room <= 0) {
+                refuseLate();
+                return false; // an applied batch, a snapshot or a tick brings the next turn
+            }
+            append(core, room);
         }
-        return guard.hasNext();
+        return peek() != null;
+    }
+
+    private @Nullable PendingProposal<R> peek() {
+        return due > 0 ? parked.peek() : incoming.peek();
+    }
+
+    private @Nullable PendingProposal<R> next() {
+        if (due == 0) {
+            return incoming.poll();
+        }
+        due--;
+        return parked.poll();
     }
 
     private void refuseWaiting(RaftException ended) {
         unpark();
-        repairs.end(ended);
-        guard.releaseAll();
-        PendingProposal<R> proposal;
-        while ((proposal = guard.next()) != null) {
+        for (PendingProposal<R> proposal = next(); proposal != null; proposal = next()) {
             refuse(proposal, ended);
         }
     }
 
-    /** Bytes that this turn may append. Nothing waits that is going to be refused. */
-    private long room(RawNode core) {
-        if (pace == null || admission.isHalted()) {
-            return MAX_BATCH_BYTES;
-        }
-        long room = pace.room(core.term(), applier.view());
-        return room <= 0 && node.services().log().isFull() ? 1 : room;
-    }
-
     private void refuseLate() {
         PendingProposal<R> first;
-        while ((first = incoming.peek()) != null && (first.isDone() || first.remainingNanos(node.nanoTime()) <= 0)) {
-            incoming.poll();
+        while ((first = peek()) != null && (first.isDone() || first.remainingNanos(node.nanoTime()) <= 0)) {
+            next();
             refuse(
                     first,
                     budget.overloaded("the leader waits until earlier entries are applied, or are in a snapshot"));
@@ -227,19 +241,14 @@ public final class PendingProposals<R> implements RunLoop.Turn {
         boolean isFull = node.services().log().isFull();
         long bytes = 0;
         PendingProposal<R> proposal;
-        while (entries.size() < MAX_BATCH && bytes < room && (proposal = guard.next()) != null) {
-            RaftException objection = admission.objection(proposal, refusal, isFull);
-            if (objection != null) {
-                refuse(proposal, objection);
-            } else if (earlyCommands.isEarly(proposal.drafts(), node.settings().id())) {
-                awaitRules(proposal);
-            } else if (admission.delaysSkip(proposal)) {
-                parkOr(proposal, () -> budget.overloaded("the leader still reads its latest snapshot"));
-            } else if (core.isTransferring()) {
-                parkOr(proposal, () -> budget.overloaded("the leader still hands its leadership over"));
-            } else if (!admission.isHalted() && !node.lease().holds(core.term())) {
-                parkOr(proposal, () -> budget.overloaded(node.lease().whyNotHeld()));
-            } else if (!repairs.holds(proposal, core.term()) && !guard.holds(proposal) && proposal.markAppended()) {
+        while (entries.size() < MAX_BATCH && bytes < room && (proposal = next()) != null) {
+            if (!proposal.isDone()
+                    && passes(proposal, proposal.forwarded() ? null : Objection.refuse(refusal))
+                    && passes(
+                            proposal,
+                            support.objection(proposal, node.settings().id()))
+                    && passes(proposal, admission.objection(proposal, core, isFull))
+                    && proposal.markAppended()) {
                 batch.add(proposal);
                 for (Payload draft : proposal.drafts()) {
                     entries.add(stamp.on(admission.completed(draft)));
@@ -264,12 +273,7 @@ public final class PendingProposals<R> implements RunLoop.Turn {
             });
             return;
         }
-        if (pace != null) {
-            pace.appended(
-                    core.term(),
-                    core.lastIndex(),
-                    entries.stream().mapToLong(ByteString::size).sum());
-        }
+        admission.appended(core, entries);
         long index = core.lastIndex() - entries.size();
         for (PendingProposal<R> each : batch) {
             for (int i = 0; i < each.drafts().size(); i++) {
@@ -278,27 +282,15 @@ public final class PendingProposals<R> implements RunLoop.Turn {
         }
     }
 
-    /** It is tried again at the next tick, unless the group has been without its part or its version for too long. */
-    private void awaitRules(PendingProposal<R> proposal) {
-        parkOr(proposal, () -> earlyCommands.refusal(proposal.drafts()));
-    }
-
     private void passOn(PendingProposal<R> proposal, String leaderId) {
         Member leader = members.find(leaderId);
         String id = node.settings().id();
         if (proposal.forwarded()) {
             refuse(proposal, new RaftException.NotLeader(id + " does not lead", leader));
         } else if (leader == null || leaderId.equals(id)) {
-            park(proposal);
-        } else if (!proposal.isDone()) {
-            RaftException early = admission.tooEarly(proposal.drafts().get(0), leaderId);
-            if (early != null) {
-                refuse(proposal, early);
-            } else if (earlyCommands.isEarly(proposal.drafts(), leaderId)) {
-                awaitRules(proposal);
-            } else if (!guard.holds(proposal)) {
-                outgoing.send(proposal, leader);
-            }
+            awaitLeader(proposal);
+        } else if (!proposal.isDone() && passes(proposal, support.objection(proposal, leaderId))) {
+            outgoing.send(proposal, leader);
         }
     }
 
@@ -308,31 +300,43 @@ public final class PendingProposals<R> implements RunLoop.Turn {
     }
 
     /** It is tried again at the next tick or with the next leader, unless there has been no leader for too long. */
-    private void park(PendingProposal<R> proposal) {
+    private void awaitLeader(PendingProposal<R> proposal) {
         proposal.markNotAppended();
         String stopped = proposal.leaderStopped();
         String why = stopped.isEmpty()
                 ? "no leader is known, or none that could be reached"
                 : "the leader takes no proposals: " + stopped;
-        parkOr(proposal, () -> new RaftException.NotLeader(why, null));
+        parkOrRefuse(proposal, Objection.waitForGroup(() -> new RaftException.NotLeader(why, null)));
     }
 
-    private void parkOr(PendingProposal<R> proposal, Supplier<RaftException> tooLate) {
+    private boolean passes(PendingProposal<R> proposal, @Nullable Objection objection) {
+        if (objection != null) {
+            parkOrRefuse(proposal, objection);
+        }
+        return objection == null;
+    }
+
+    private void parkOrRefuse(PendingProposal<R> proposal, Objection objection) {
         if (proposal.isDone()) {
             return; // withdrawn, or told in the meantime
         }
         long now = node.nanoTime();
-        long patience = 2 * node.config().electionTimeout().toNanos();
-        if (proposal.leaderlessForNanos(now) > patience || proposal.remainingNanos(now) <= 0) {
-            refuse(proposal, tooLate.get());
-        } else {
+        boolean waits = switch (objection.patience()) {
+            case NONE -> false;
+            case ELECTION ->
+                proposal.leaderlessForNanos(now)
+                        <= 2 * node.config().electionTimeout().toNanos();
+            case TIME_LIMIT -> true;
+        };
+        if (waits && proposal.remainingNanos(now) > 0) {
             parked.add(proposal);
+        } else {
+            refuse(proposal, objection.error().get());
         }
     }
 
     private void unpark() {
-        incoming.addAll(parked);
-        parked.clear();
+        due = parked.size();
     }
 
     /** Whether some are parked, or wait for a former leader. */
@@ -342,17 +346,15 @@ public final class PendingProposals<R> implements RunLoop.Turn {
 
     /** Whether no proposal has a time limit to be watched, as of the latest tick. */
     public boolean isIdle() {
-        return !wasPending && parked.isEmpty() && drained() && guard.isIdle() && repairs.isIdle();
+        return !wasPending && parked.isEmpty() && drained() && incoming.isEmpty();
     }
 
     /** Once a tick: parked proposals are tried again, late ones told. */
     public void tick() {
-        admission.tick();
+        support.tick();
         long now = node.nanoTime();
         appended.tick(now);
         outgoing.tick(now);
-        guard.tick(now);
-        repairs.tick(now);
         unpark();
         long pending = budget.count();
         wasPending = pending > 0;
@@ -372,14 +374,14 @@ public final class PendingProposals<R> implements RunLoop.Turn {
             }
         });
         parked.removeIf(PendingProposal::isDone);
+        due = 0;
     }
 
     /** The same while the node searches for its group: nobody leads. */
     public void tickWithoutGroup() {
         unpark();
-        PendingProposal<R> submitted;
-        while ((submitted = incoming.poll()) != null) {
-            park(submitted);
+        for (PendingProposal<R> proposal = next(); proposal != null; proposal = next()) {
+            awaitLeader(proposal);
         }
     }
 

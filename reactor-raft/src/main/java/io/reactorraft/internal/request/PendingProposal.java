@@ -1,17 +1,13 @@
-package io.reactorraft.internal.apply;
+package io.reactorraft.internal.request;
 
 import io.reactorraft.Applied;
 import io.reactorraft.RaftException;
-import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.proto.Payload;
-import io.reactorraft.spi.Metric;
-import io.reactorraft.spi.Tracing;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.MonoSink;
-import reactor.util.context.ContextView;
 
 /**
  * A proposal from its arrival to its one outcome. Usually it is one entry. A piece of a stream is several, which are appended
@@ -27,13 +23,16 @@ import reactor.util.context.ContextView;
  */
 public final class PendingProposal<R> {
 
+    /** Signals that may wait before refusals are told on the caller's own thread. */
+    public static final int MAX_QUEUED_REFUSALS = 100_000;
+
     private enum Phase {
         WAITING,
         APPENDED,
         DONE
     }
 
-    /** Gets the outcome, on the thread that decided it, and must not block. {@link ToSubscriber} is the usual one. */
+    /** Gets the outcome, on the thread that decided it, and must not block. */
     public interface Outcome<R> {
         /** Once for each entry, in order. The result of an entry of the runtime's own is null. */
         void applied(long term, long index, @Nullable R result);
@@ -75,6 +74,16 @@ public final class PendingProposal<R> {
         }
     }
 
+    /**
+     * Whether the members can read the commands.
+     *
+     * @param round counts the changes of the members' codecs, each of which outdates a check
+     * @param failure why some member cannot; empty if all can, and null while the check runs
+     */
+    public record Readability(long round, @Nullable String failure) {
+        static final Readability UNCHECKED = new Readability(-1, null);
+    }
+
     private final AtomicReference<Phase> phase = new AtomicReference<>(Phase.WAITING);
     private final List<Payload> drafts;
     private final Outcome<R> outcome;
@@ -86,6 +95,7 @@ public final class PendingProposal<R> {
     private long leaderlessSinceNanos;
     private boolean leaderless;
     private int left;
+    private Readability readability = Readability.UNCHECKED;
 
     /**
      * A proposal that waits to be appended.
@@ -182,7 +192,7 @@ public final class PendingProposal<R> {
     }
 
     /** Whether its entry still matters once its time is over: it opens a session, which nobody would close. */
-    boolean mattersLate() {
+    public boolean mattersLate() {
         return drafts.get(0).getKind() == Payload.Kind.SESSION_OPEN;
     }
 
@@ -211,6 +221,15 @@ public final class PendingProposal<R> {
         }
     }
 
+    /** Loop only. */
+    public Readability readability() {
+        return readability;
+    }
+
+    public void readability(Readability found) {
+        readability = found;
+    }
+
     /** A living leader was known, so earlier times without a leader no longer count. Loop only. */
     public void hadLeader() {
         leaderless = false;
@@ -223,115 +242,6 @@ public final class PendingProposal<R> {
             leaderlessSinceNanos = nowNanos;
         }
         return nowNanos - leaderlessSinceNanos;
-    }
-
-    /**
-     * Tells a subscriber of this node, on the signal thread, and releases the proposal's room after that: a slow subscriber must not
-     * pile up results.
-     */
-    public static final class ToSubscriber<R> implements Outcome<R> {
-
-        /** Signals that may wait before refusals are told on the caller's own thread. */
-        public static final int MAX_QUEUED_REFUSALS = 100_000;
-
-        private final NodeContext node;
-        private final ProposalBudget budget;
-        private final int entries;
-        private final long bytes;
-        private final long sinceNanos;
-        private final Tracing.Span span;
-        private final Subscriber<R> subscriber;
-        private int applied;
-        private boolean reserved;
-
-        public ToSubscriber(
-                NodeContext node,
-                ProposalBudget budget,
-                List<Payload> drafts,
-                long nowNanos,
-                ContextView context,
-                Subscriber<R> subscriber) {
-            this.node = node;
-            this.budget = budget;
-            this.entries = drafts.size();
-            this.bytes = bytes(drafts);
-            this.sinceNanos = nowNanos;
-            this.span = node.services().tracing().proposal(node.groupId(), context);
-            this.subscriber = subscriber;
-        }
-
-        /** Makes room for the proposal, or answers why there is none. */
-        public @Nullable RaftException reserve() {
-            RaftException full = budget.reserve(entries, bytes);
-            reserved = full == null;
-            return full;
-        }
-
-        @Override
-        public void applied(long term, long index, @Nullable R result) {
-            node.record(Metric.PROPOSALS_APPLIED, 1);
-            node.recordSince(Metric.PROPOSAL_DURATION, sinceNanos);
-            boolean last = ++applied == entries;
-            tell(
-                    () -> {
-                        if (last) {
-                            span.applied(term, index);
-                        }
-                        subscriber.applied(term, index, result);
-                    },
-                    last);
-        }
-
-        @Override
-        public void failed(RaftException failure) {
-            if (failure instanceof RaftException.OutcomeUnknown) {
-                node.record(Metric.PROPOSALS_UNKNOWN, 1);
-            }
-            if (!reserved && node.signals().backlog() > MAX_QUEUED_REFUSALS) {
-                fail(failure); // the signal thread is blocked: better here than without a bound
-            } else {
-                tell(() -> fail(failure), true);
-            }
-        }
-
-        private void fail(RaftException failure) {
-            span.failed(failure);
-            subscriber.failed(failure);
-        }
-
-        @Override
-        public void withdrawn() {
-            span.cancelled();
-            release();
-        }
-
-        @Override
-        public void appliedLate(long index) {
-            subscriber.appliedLate(index);
-        }
-
-        @Override
-        public Map<String, String> carrier() {
-            return span.carrier();
-        }
-
-        private void tell(Runnable signal, boolean last) {
-            node.signals().post(() -> {
-                try {
-                    signal.run();
-                } finally {
-                    if (last) {
-                        release();
-                    }
-                }
-            });
-        }
-
-        private void release() {
-            if (reserved) {
-                budget.release(entries, bytes);
-            }
-        }
     }
 
     /** The result is null if the state machine answered that. */

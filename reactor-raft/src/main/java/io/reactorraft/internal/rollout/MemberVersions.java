@@ -1,4 +1,4 @@
-package io.reactorraft.internal.proposal;
+package io.reactorraft.internal.rollout;
 
 import io.reactorraft.RaftStatus;
 import io.reactorraft.internal.context.NodeContext;
@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * Finds the version of the rules that all members know, by what each member says of itself. A member that cannot be
  * reached, or does not say, may know only the version in force. Loop only, unless a method says otherwise.
  */
-public final class KnownRules {
+public final class MemberVersions {
 
     /** Release 0.7 uses undo, the tie-break and the checks of a rollout only beside members that tell this number. */
     private static final int RUNTIME_VERSION = 4;
@@ -37,7 +37,7 @@ public final class KnownRules {
     private final Supplier<AppliedView> applied;
     private @Nullable Long waitsSinceNanos;
 
-    public KnownRules(NodeContext node, MemberDirectory members, Supplier<AppliedView> applied) {
+    public MemberVersions(NodeContext node, MemberDirectory members, Supplier<AppliedView> applied) {
         this.node = node;
         this.members = members;
         this.applied = applied;
@@ -49,12 +49,11 @@ public final class KnownRules {
                 .setRulesVersion(program.knownRules())
                 .setRuntimeVersion(RUNTIME_VERSION)
                 .setStateMachine(program.kind())
-                .addAllParts(program.parts())
-                .putAllShapes(program.shapes());
+                .addAllParts(program.parts());
     }
 
     /** The version in force of a part, or with the empty name of the application; 0: the group lacks the part. Any thread. */
-    static int inForce(AppliedView view, String part) {
+    public static int inForce(AppliedView view, String part) {
         return part.isEmpty() ? view.rulesVersion() : view.parts().getOrDefault(part, 0);
     }
 

@@ -1,4 +1,4 @@
-package io.reactorraft.internal.apply;
+package io.reactorraft.internal.request;
 
 import io.reactorraft.RaftException;
 import io.reactorraft.internal.threads.NodeCrew;
@@ -37,7 +37,7 @@ public final class ReadBatch {
     }
 
     /** Apply thread. Once {@code refusal} gives an error, the remaining reads fail with it, and their queries do not run. */
-    void answer(long applied, Supplier<@Nullable RaftException> refusal) {
+    public void answer(long applied, Supplier<@Nullable RaftException> refusal) {
         for (int i = 0; i < reads.size(); i++) {
             RaftException refused = refusal.get();
             if (refused == null) {

@@ -1,4 +1,4 @@
-package io.reactorraft.internal.apply;
+package io.reactorraft.internal.request;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package io.reactorraft.internal.proposal;
+package io.reactorraft.internal.rollout;
 
 import io.reactorraft.RaftException;
 import io.reactorraft.internal.context.NodeContext;

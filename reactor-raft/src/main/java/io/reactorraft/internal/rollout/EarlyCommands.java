@@ -1,9 +1,9 @@
-package io.reactorraft.internal.proposal;
+package io.reactorraft.internal.rollout;
 
 import io.reactorraft.RaftException;
 import io.reactorraft.internal.apply.EntryApplication;
-import io.reactorraft.internal.apply.PendingProposal;
 import io.reactorraft.internal.context.NodeContext;
+import io.reactorraft.internal.request.PendingProposal;
 import io.reactorraft.internal.state.AppliedView;
 import io.reactorraft.internal.state.Machine;
 import io.reactorraft.proto.Payload;
@@ -21,9 +21,9 @@ import java.util.function.Supplier;
 final class EarlyCommands {
     private final NodeContext node;
     private final Supplier<AppliedView> applied;
-    private final KnownRules rules;
+    private final MemberVersions rules;
 
-    EarlyCommands(NodeContext node, Supplier<AppliedView> applied, KnownRules rules) {
+    EarlyCommands(NodeContext node, Supplier<AppliedView> applied, MemberVersions rules) {
         this.node = node;
         this.applied = applied;
         this.rules = rules;
@@ -40,7 +40,7 @@ final class EarlyCommands {
     }
 
     private boolean lacks(String part) {
-        return !part.isEmpty() && KnownRules.inForce(applied.get(), part) == 0;
+        return !part.isEmpty() && MemberVersions.inForce(applied.get(), part) == 0;
     }
 
     /** The highest version that one of the commands needs, if that is not in force; else 0. */
@@ -53,7 +53,7 @@ final class EarlyCommands {
         }
         return needed > 0
                         && needed
-                                > KnownRules.inForce(
+                                > MemberVersions.inForce(
                                         applied.get(), drafts.get(0).getPart())
                 ? needed
                 : 0;
@@ -89,7 +89,7 @@ final class EarlyCommands {
                         + ". Try again once they run the present program, or remove those that are gone";
         return new RaftException.Overloaded(
                 "the command needs version " + version + " of " + Machine.describe(part)
-                        + ", and the group follows version " + KnownRules.inForce(applied.get(), part) + ". " + why,
+                        + ", and the group follows version " + MemberVersions.inForce(applied.get(), part) + ". " + why,
                 node.config().electionTimeout());
     }
 

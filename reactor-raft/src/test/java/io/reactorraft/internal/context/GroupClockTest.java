@@ -1,4 +1,4 @@
-package io.reactorraft.internal.proposal;
+package io.reactorraft.internal.context;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
