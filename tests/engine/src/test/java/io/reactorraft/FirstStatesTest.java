@@ -309,9 +309,9 @@ class FirstStatesTest {
 
     @Test
     void aDirectoryWithCommandsAndWithoutAFirstStateStartsWithWhatTheStateMachineHolds() {
-        cluster.snapshots("n3").savesFirstStateAfter(Mono.error(new IllegalStateException("as in release 0.5")));
+        cluster.snapshots("n3").keepsFirstStates(false); // as in release 0.5
         List<String> written = startAndWrite();
-        cluster.snapshots("n3").savesFirstStateAfter(Mono.empty());
+        cluster.snapshots("n3").keepsFirstStates(true);
         restart("n3");
         assertThat(file("n3")).hasSize(2 * written.size());
 
@@ -324,25 +324,31 @@ class FirstStatesTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aStateMachineWhoseSnapshotFailsOrHangsStartsAndHasAnAlarmUntilItHasASnapshot(boolean hangs) {
-        List<OnDisk> made = new ArrayList<>();
-        flaw = made::add;
-        flaw = flaw.andThen(machine -> machine.afterSnapshot = hangs ? Flux.never() : Flux.error(new IOException()));
-        cluster.list("n1");
+    void aStateMachineWhoseSnapshotFailsOrHangsIsRefusedBeforeItTakesAnything(boolean hangs) {
+        flaw = machine -> machine.afterSnapshot = hangs ? Flux.never() : Flux.error(new IOException());
         Told<Void> started = start("n1");
         cluster.pass(VirtualCluster.CONFIG.slowApply().plus(SECOND));
-        assertThat(started.done() && !started.failed()).isTrue();
 
-        made.get(0).afterSnapshot = Flux.empty();
-        write(cluster, "n1", 0, 1);
-        cluster.pass(SECOND);
-        assertThat(cluster.node("n1").status().alarms()).singleElement().satisfies(alarm -> {
-            assertThat(alarm.kind()).isEqualTo(Alarm.Kind.SNAPSHOTS_FAIL);
-            assertThat(alarm.message()).contains("first state of the state machine", "Call snapshot()");
-        });
-        Told.of(cluster.node("n1").snapshot()).after(cluster).value();
-        cluster.pass(SECOND);
-        assertThat(cluster.node("n1").status().alarms()).isEmpty();
+        assertThat(refusal(started).kind()).isEqualTo(StartRefusedException.Kind.STATE_MACHINE);
+        assertThat(refusal(started))
+                .hasMessageContainingAll("first state of the state machine", "snapshot() must also work");
+        assertThat(cluster.log("n1").lastIndex()).isZero();
+    }
+
+    @Test
+    void aSkipWorksWithAStoreThatKeepsNoFirstStates() {
+        ALL.forEach(id -> cluster.snapshots(id).keepsFirstStates(false));
+        flaw = machine -> machine.ignoresEmptySnapshots = true;
+        ALL.forEach(id -> file(id).add("schema"));
+        startAndWrite();
+        List<String> before = List.copyOf(file("n1"));
+        Told.of(cluster.node(cluster.leader()).propose("half")).after(cluster);
+        cluster.pass(SECOND.multipliedBy(2));
+
+        ClusterSteps.skipWhereHalted(cluster);
+        cluster.pass(SECOND.multipliedBy(5));
+
+        ALL.forEach(id -> assertThat(file(id)).as(id).isEqualTo(before));
     }
 
     @Test

@@ -25,25 +25,13 @@ public final class MemorySnapshots implements SnapshotStore {
     private Mono<Space> space = Mono.empty();
     private Mono<Long> storeSize = Mono.empty();
     private boolean loadsStuck;
-    private boolean savesFirstState;
-    private boolean awaitsFirstState;
+    private boolean keepsFirstStates = true;
     private int tried;
     private int savesCancelled;
     private int loadsCancelled;
 
     public MemorySnapshots(MemoryLog log) {
         this.log = log;
-    }
-
-    /** A node saves the state before its first command, which is no snapshot that counts. */
-    public MemorySnapshots ofNode() {
-        savesFirstState = true;
-        return this;
-    }
-
-    /** A node with a store saves no such state, so its first snapshot counts. */
-    public void ofNodeWithStore() {
-        savesFirstState = false;
     }
 
     /** What an opening waits for, or fails with. */
@@ -106,10 +94,14 @@ public final class MemorySnapshots implements SnapshotStore {
         saved.forEach(store::damage);
     }
 
+    /** A store need not support them. */
+    public void keepsFirstStates(boolean keeps) {
+        keepsFirstStates = keeps;
+    }
+
     @Override
     public Mono<Void> open(Path directory, LogStore.Owner owner, LogStore openLog) {
         store = new InMemorySnapshotStore(log.disk());
-        awaitsFirstState = savesFirstState;
         return opening.then(store.open(directory, owner, openLog));
     }
 
@@ -121,13 +113,6 @@ public final class MemorySnapshots implements SnapshotStore {
     @Override
     public Mono<SnapshotMetadata> save(SnapshotMetadata metadata, Flux<ByteBuffer> content) {
         return Mono.defer(() -> {
-            boolean isOwn = metadata.getSizeBytes() == 0;
-            if (awaitsFirstState
-                    && isOwn
-                    && log.snapshotMark(metadata.getGroupId()).getIndex() == 0) {
-                awaitsFirstState = false;
-                return store.save(metadata, content);
-            }
             tried++;
             return saving.doOnCancel(() -> savesCancelled++)
                     .then(store.save(metadata, content))
@@ -137,7 +122,8 @@ public final class MemorySnapshots implements SnapshotStore {
 
     @Override
     public Mono<Void> saveFirstState(String groupId, String part, Flux<ByteBuffer> content) {
-        return Mono.defer(() -> savingFirstState.then(store.saveFirstState(groupId, part, content)));
+        return Mono.defer(() ->
+                keepsFirstStates ? savingFirstState.then(store.saveFirstState(groupId, part, content)) : Mono.empty());
     }
 
     @Override

@@ -73,7 +73,7 @@ public final class VirtualCluster {
 
     public void giveDisk(String id, MemoryLog log) {
         logs.put(id, log);
-        snapshots.put(id, new MemorySnapshots(log).ofNode());
+        snapshots.put(id, new MemorySnapshots(log));
     }
 
     public VirtualCluster config(RaftConfig changed) {

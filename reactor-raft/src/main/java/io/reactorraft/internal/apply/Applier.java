@@ -1,7 +1,6 @@
 package io.reactorraft.internal.apply;
 
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.reactorraft.Alarm;
 import io.reactorraft.RaftException;
 import io.reactorraft.core.ApplyBatch;
 import io.reactorraft.internal.context.NodeContext;
@@ -13,7 +12,6 @@ import io.reactorraft.proto.Entry;
 import io.reactorraft.proto.SnapshotMetadata;
 import io.reactorraft.spi.Metric;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -56,7 +54,7 @@ public final class Applier<C, R> {
     private final ApplierStages stages;
     private final StoreCommits commits;
     private final Restoration restoration;
-    private final Rewind rewind;
+    private final Rebuild rebuild;
     private final Skipping skipping;
     private final HaltedState haltedState;
     private @Nullable ApplyListener listener; // set before the first entry comes
@@ -70,11 +68,11 @@ public final class Applier<C, R> {
         this.queue = new SerialQueue(node.threads().apply(), node.lifecycle()::fail);
         this.application = new EntryApplication<>(node, state, appended, queue, () -> view.index());
         this.commits = new StoreCommits(node, state, queue, this::applyNext, this::fail);
-        this.rewind = new Rewind(node, state, commits);
         this.stages = new ApplierStages(queue, this::fail);
-        this.skipping = new Skipping(node, state, stages, rewind, new SkipSteps());
-        this.haltedState = new HaltedState(node, state, stages, queue, rewind, new SkipSteps());
         this.restoration = new Restoration(node, state, commits, queue, this::restored, this::notRestored);
+        this.rebuild = new Rebuild(node, machines, commits, stages, restoration, this::listener);
+        this.skipping = new Skipping(node, state, stages, rebuild, new SkipSteps());
+        this.haltedState = new HaltedState(node, state, stages, queue, rebuild, this::view, () -> cutOff != null);
         this.reads = new HeldReads(queue, state, stages, restoration, skipping, () -> cutOff);
     }
 
@@ -89,7 +87,7 @@ public final class Applier<C, R> {
     public void apply(ApplyBatch work) {
         queue.post(() -> {
             if (!hasEnded()) {
-                jobs.add(new ApplierJob(work, false));
+                jobs.add(new ApplierJob(work));
                 applyNext();
             }
         });
@@ -101,8 +99,8 @@ public final class Applier<C, R> {
     }
 
     /** Whether it could undo the entry at which it halted; null if it has not halted, or has yet to find out. Any thread. */
-    public ApplierHalt.@Nullable WayBack wayBack() {
-        return skipping.wayBack();
+    public ApplierHalt.@Nullable UndoCheck undoCheck() {
+        return skipping.undoCheck();
     }
 
     public EntryApplication<R> application() {
@@ -117,12 +115,6 @@ public final class Applier<C, R> {
         return haltedState;
     }
 
-    /** What keeps entries from being skipped, or a restart from beginning with a known state. Any thread. */
-    public List<Alarm> alarms() {
-        List<Alarm> ofRewind = rewind.alarms();
-        return ofRewind.isEmpty() ? restoration.firstStates().alarms() : ofRewind;
-    }
-
     /** Why this node takes no commands and answers no reads; null if it does. Any thread. */
     public @Nullable RaftException refusal() {
         RaftException refused = node.lifecycle().refusal();
@@ -135,7 +127,7 @@ public final class Applier<C, R> {
         return view;
     }
 
-    /** Shows the state to other threads, unless it has yet to come back to where it was before a rewind. */
+    /** Shows the state to other threads, unless it has yet to come back to where it was before a rebuild. */
     private void renewView() {
         if (!isRewound()) {
             view = state.view();
@@ -194,6 +186,11 @@ public final class Applier<C, R> {
         }
         if (job.readsOn(state.index())) {
             readRange(job);
+        } else if (job.staysHalted) {
+            haltAgain();
+            renewView();
+            haltedState.rebuilt();
+            return;
         } else {
             jobs.poll();
             report(job, job.changes);
@@ -213,16 +210,34 @@ public final class Applier<C, R> {
     }
 
     private void readRange(ApplierJob job) {
-        stages.await(ApplierStage.READING, job.readAfter(state.index(), node), entries -> {
-            if (entries.isEmpty()) {
-                fail(new IllegalStateException(
-                        "the log holds no entry " + (state.index() + 1) + ", which is committed"));
-                return;
-            }
+        Mono<List<Entry>> read = job.readAfter(state.index(), node)
+                .filter(entries -> !entries.isEmpty())
+                .switchIfEmpty(Mono.error(() -> new IllegalStateException(
+                        "the log holds no entry " + (state.index() + 1) + ", which is committed")));
+        stages.await(ApplierStage.READING, read.materialize(), signal -> {
             stages.moveTo(ApplierStage.APPLYING);
-            job.goOnWith(entries);
-            applyNext();
+            if (signal.isOnError()) {
+                giveUp(job.staysHalted, "it could not read its log", Objects.requireNonNull(signal.getThrowable()));
+            } else {
+                job.goOnWith(Objects.requireNonNull(signal.get()));
+                applyNext();
+            }
         });
+    }
+
+    /** An error while a halted member rebuilds its state does not end the node, which still votes and stores entries. */
+    private void giveUp(boolean staysHalted, String what, Throwable error) {
+        if (staysHalted) {
+            haltAgain();
+            haltedState.failed(what + ": " + error);
+        } else {
+            fail(error);
+        }
+    }
+
+    private void haltAgain() {
+        jobs.removeIf(job -> job.staysHalted);
+        stages.moveTo(ApplierStage.HALTED);
     }
 
     private void fail(Throwable error) {
@@ -236,21 +251,16 @@ public final class Applier<C, R> {
             return true;
         }
         long begin = node.nanoTime();
-        boolean beginsBatch = true;
         while (job.hasNext() && cutOff == null) {
-            boolean isFirstCommand = rewind.saveBeforeFirstCommand(job.peek());
-            if ((beginsBatch || isFirstCommand)
-                    && skipping.looksAhead(job.peek().getIndex(), job.work.last())) {
-                renewView();
-                return false;
-            }
-            beginsBatch = false;
             Entry entry = job.next();
             try {
                 applyOne(entry, job.changes);
             } catch (Throwable failure) { // this replica must not go past the entry, whatever the reason
-                if (failure instanceof LinkageError || cutOff != null) { // no entry is to blame
-                    fail(failure);
+                if (job.staysHalted || failure instanceof LinkageError || cutOff != null) { // no entry is to blame
+                    giveUp(
+                            job.staysHalted,
+                            "it could not apply the entry at index " + entry.getIndex() + " again",
+                            failure);
                 } else {
                     halt(job, entry, failure);
                 }
@@ -278,7 +288,7 @@ public final class Applier<C, R> {
     }
 
     private void applyOne(Entry entry, List<Entry> changes) throws InvalidProtocolBufferException {
-        if (rewind.isWithout(entry.getIndex())) {
+        if (rebuild.isWithout(entry.getIndex())) {
             application.passOver(entry);
         } else if (application.apply(entry, changes)) {
             renewView();
@@ -288,7 +298,7 @@ public final class Applier<C, R> {
 
     /** Whether there is a state to capture. Any thread; only the apply thread gets an answer that lasts. */
     public boolean mayCapture() {
-        return stages.now().hasWholeState() && view.index() > 0;
+        return stages.now().hasWholeState() && halt() == null && view.index() > 0;
     }
 
     /** For snapshots and backups. */
@@ -339,13 +349,15 @@ public final class Applier<C, R> {
 
     private void restored(SnapshotMetadata snapshot) {
         if (stages.now() == ApplierStage.REBUILDING) {
-            haltedState.applyRest();
-        } else if (stages.now() == ApplierStage.REWINDING) {
-            long last = skipping.haltedIndex();
-            reads.holdUntil(last); // none sees the older state
-            jobs.addFirst(ApplierJob.again(snapshot.getIndex() + 1, last));
-            resume();
-        } else if (!hasEnded() && !rewind.isBegunWith(snapshot)) { // else a leader's snapshot is about to come
+            Rebuild.Run run = rebuild.run();
+            jobs.addFirst(ApplierJob.again(run));
+            if (!run.staysHalted()) {
+                reads.holdUntil(run.last()); // none sees the older state
+                skipping.free();
+            }
+            stages.moveTo(ApplierStage.APPLYING);
+            applyNext();
+        } else if (!hasEnded() && !rebuild.isBegunWith(snapshot)) { // else a leader's snapshot is about to come
             renewView();
             skipping.free(); // the snapshot stands in for the entry that could not be applied
             if (snapshot.getIndex() >= overtakenBy) {
@@ -358,60 +370,30 @@ public final class Applier<C, R> {
     }
 
     private void notRestored(Throwable error) {
-        if (stages.now() == ApplierStage.REBUILDING) {
-            haltedState.failed("it could not restore its snapshot: " + error);
-        } else {
-            fail(error);
-        }
+        giveUp(
+                stages.now() == ApplierStage.REBUILDING && rebuild.run().staysHalted(),
+                "it could not restore its snapshot",
+                error);
     }
 
-    private void resume() {
-        stages.moveTo(ApplierStage.APPLYING);
-        skipping.free();
-        applyNext();
-    }
-
-    private final class SkipSteps implements HaltedState.Steps {
+    private final class SkipSteps implements Skipping.Steps {
         @Override
         public ApplyListener listener() {
             return Applier.this.listener();
         }
 
         @Override
-        public void load(SnapshotMetadata snapshot) {
-            restoration.begin(snapshot);
-        }
-
-        @Override
         public void goOnAfter(Entry poison) {
             application.passOver(poison);
             renewView();
-            resume();
+            stages.moveTo(ApplierStage.APPLYING);
+            skipping.free();
+            applyNext();
         }
 
         @Override
         public AppliedView view() {
             return view;
-        }
-
-        @Override
-        public void goOn() {
-            resume();
-        }
-
-        @Override
-        public void applyAgain(Entry entry) throws InvalidProtocolBufferException {
-            applyOne(entry, new ArrayList<>());
-        }
-
-        @Override
-        public boolean isCutOff() {
-            return cutOff != null;
-        }
-
-        @Override
-        public void rebuilt() {
-            renewView();
         }
     }
 

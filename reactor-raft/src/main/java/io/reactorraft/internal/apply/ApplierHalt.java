@@ -32,7 +32,7 @@ public record ApplierHalt(String name, long index, String part, Throwable cause,
      *
      * @param obstacle why not; empty: it could
      */
-    public record WayBack(ApplierHalt from, String obstacle) {}
+    public record UndoCheck(ApplierHalt from, String obstacle) {}
 
     static ApplierHalt at(String name, Entry entry, Throwable cause, Write write) {
         String part = EntryApplication.payloadOf(entry).getPart();

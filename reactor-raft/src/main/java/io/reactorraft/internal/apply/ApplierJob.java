@@ -14,29 +14,34 @@ final class ApplierJob {
     /** Whether they were applied before, and the core has heard of it. */
     final boolean isRepeated;
 
+    /** Whether the applier halts again after them. */
+    final boolean staysHalted;
+
     /** Those that change the configuration. */
     final List<Entry> changes = new ArrayList<>();
 
     private List<Entry> entries;
     private int next;
 
-    ApplierJob(ApplyBatch work, boolean isRepeated) {
+    ApplierJob(ApplyBatch work) {
+        this(work, false, false);
+    }
+
+    private ApplierJob(ApplyBatch work, boolean isRepeated, boolean staysHalted) {
+        this.staysHalted = staysHalted;
         this.work = work;
         this.isRepeated = isRepeated;
         this.entries = work.entries();
     }
 
-    /** The entries from {@code first} to {@code last}, which are to be read from the log and applied again. */
-    static ApplierJob again(long first, long last) {
-        return new ApplierJob(new ApplyBatch(first, last, List.of()), true);
+    /** The entries that a rebuild reads from the log, and applies again. There may be none. */
+    static ApplierJob again(Rebuild.Run run) {
+        return new ApplierJob(
+                new ApplyBatch(run.start().getIndex() + 1, run.last(), List.of()), true, run.staysHalted());
     }
 
     boolean hasNext() {
         return next < entries.size();
-    }
-
-    Entry peek() {
-        return entries.get(next);
     }
 
     Entry next() {

@@ -4,11 +4,9 @@ package io.reactorraft.internal.apply;
  * The current activity of the {@link Applier}.
  *
  * <pre>
- *                      REBUILDING
- *                          ⇅
  *   READING ⇄ APPLYING ⇄ HALTED ⇄ SEARCHING        any ─▶ RESTORING ─▶ APPLYING
  *                ▲         ⇅                       any ─▶ ENDED
- *                └──── REWINDING
+ *                └──── REBUILDING
  * </pre>
  */
 enum ApplierStage {
@@ -18,12 +16,10 @@ enum ApplierStage {
     READING,
     /** It could not apply an entry, which may have had half its effect. */
     HALTED,
-    /** It has halted, and rebuilds the state from before that entry. See {@link HaltedState}. */
-    REBUILDING,
     /** It has halted, and reads the log in search of a skip. */
     SEARCHING,
-    /** It has halted, and goes back to a snapshot from before the entry that is undone. */
-    REWINDING,
+    /** It has halted, and loads a state from before the entry. See {@link Rebuild}. */
+    REBUILDING,
     /** A leader's snapshot replaces the log and the state. */
     RESTORING,
     ENDED;
@@ -33,11 +29,9 @@ enum ApplierStage {
         return switch (this) {
             case APPLYING -> interrupts || next == READING || next == HALTED;
             case READING, RESTORING -> interrupts || next == APPLYING;
-            case HALTED ->
-                interrupts || next == SEARCHING || next == REBUILDING || next == REWINDING || next == APPLYING;
-            case REBUILDING -> interrupts || next == REBUILDING || next == HALTED;
+            case HALTED -> interrupts || next == SEARCHING || next == REBUILDING || next == APPLYING;
             case SEARCHING -> interrupts || next == HALTED;
-            case REWINDING -> interrupts || next == APPLYING || next == HALTED;
+            case REBUILDING -> interrupts || next == APPLYING || next == HALTED;
             case ENDED -> next == ENDED;
         };
     }

@@ -21,7 +21,7 @@ public interface ApplyListener {
     void halted(List<Entry> changes, Roster roster, long index);
 
     /** The state is about to go back to the latest snapshot. Completes once no snapshot of the present state can become the latest one. */
-    Mono<Void> beforeRewind();
+    Mono<Void> beforeRebuild();
 
     /** The state loses an entry that was applied here. If that is not certain, it may have been applied before a restart. */
     void undid(long index, boolean isCertain);

@@ -5,14 +5,12 @@ import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.state.AppliedView;
 import io.reactorraft.internal.state.ReplicatedState;
 import io.reactorraft.internal.threads.SerialQueue;
-import io.reactorraft.proto.Entry;
-import io.reactorraft.proto.SnapshotMetadata;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,8 +20,8 @@ import reactor.core.publisher.Mono;
  * Rebuilds the state of a halted member of a self-managing group, as it was before the entry that failed.
  *
  * <p>Such a member's log is deleted when the member ends, so its acknowledged writes survive only in the state. The
- * failed entry may have had half its effect on that state. So this class loads the latest snapshot, and applies the log
- * again up to the entry before. It does so at the halt, because a stop has little time. The applier stays halted, and
+ * failed entry may have had half its effect on that state. So it needs a {@link Rebuild} up to the entry
+ * before. That happens at the halt, because a stop has little time. The applier stays halted, and
  * only a skip frees it.
  *
  * <p><b>Threads.</b> Apply thread, but for {@link #alarms}, {@link #isRebuilt}, {@link #delaysEnd} and {@link #inspect}.
@@ -42,8 +40,9 @@ public final class HaltedState {
     private final ReplicatedState state;
     private final ApplierStages stages;
     private final SerialQueue applyThread;
-    private final Rewind rewind;
-    private final Steps applier;
+    private final Rebuild rebuild;
+    private final Supplier<AppliedView> shown;
+    private final BooleanSupplier isCutOff;
 
     /** Only a standalone node can have both a discovery and a {@code DiskStateMachine}, and nobody inherits its state. */
     private final boolean isNeeded;
@@ -58,32 +57,23 @@ public final class HaltedState {
 
     private volatile @Nullable Runnable waitingEnd;
 
-    /** The operations of the applier that are needed to rebuild the state. */
-    interface Steps extends Skipping.Steps {
-        /** Whether the state machines may be called no more. */
-        boolean isCutOff();
-
-        /** Applies an entry that was applied before. */
-        void applyAgain(Entry entry) throws Exception;
-
-        /** Shows the rebuilt state to other threads. */
-        void rebuilt();
-    }
-
     HaltedState(
             NodeContext node,
             ReplicatedState state,
             ApplierStages stages,
             SerialQueue applyThread,
-            Rewind rewind,
-            Steps applier) {
+            Rebuild rebuild,
+            Supplier<AppliedView> shown,
+            BooleanSupplier isCutOff) {
         this.node = node;
         this.state = state;
         this.stages = stages;
         this.applyThread = applyThread;
-        this.rewind = rewind;
-        this.applier = applier;
-        this.isNeeded = node.settings().isSelfManaged() && state.machines().store() == null;
+        this.rebuild = rebuild;
+        this.shown = shown;
+        this.isCutOff = isCutOff;
+        this.isNeeded =
+                !node.settings().policy().keepsItsLog() && state.machines().store() == null;
     }
 
     /** Forgets the outcome of the last halt. It comes first at a halt, because the later steps may run out of memory. */
@@ -101,61 +91,14 @@ public final class HaltedState {
         }
         if (isRewound()) {
             failed("it had applied that entry and later ones before");
-            return;
+        } else {
+            rebuild.upTo(at.index(), this::failed);
         }
-        await(applier.listener().beforeRewind().then(Mono.defer(() -> rewind.findStart(at.index()))), start -> {
-            SnapshotMetadata snapshot = start.snapshot();
-            if (snapshot == null) {
-                failed(start.obstacle());
-            } else {
-                rewind.beginWith(snapshot);
-                applier.load(snapshot);
-            }
-        });
     }
 
-    /** Continues after the snapshot was loaded, or after some of the entries were applied. */
-    void applyRest() {
-        long last = haltedIndex - 1;
-        if (state.index() < last) {
-            await(CommittedEntries.read(node, state.index() + 1, last), this::applyAgain);
-            return;
-        }
-        LOG.info("{} has rebuilt its state up to index {}, and stays halted", prefix(), last);
+    void rebuilt() {
+        LOG.info("{} has rebuilt its state up to index {}, and stays halted", prefix(), haltedIndex - 1);
         isWhole = true;
-        stages.moveTo(ApplierStage.HALTED);
-        applier.rebuilt();
-    }
-
-    private void applyAgain(List<Entry> entries) {
-        if (entries.isEmpty()) {
-            failed("its log lacks the entry at index " + (state.index() + 1));
-            return;
-        }
-        for (Entry entry : entries) {
-            if (applier.isCutOff()) {
-                return;
-            }
-            try {
-                applier.applyAgain(entry);
-            } catch (Throwable thrown) {
-                failed("it could not apply the entry at index " + entry.getIndex() + " again: " + thrown);
-                return;
-            }
-        }
-        applyThread.progressed();
-        applyRest();
-    }
-
-    /** An error does not end the node, because a halted member still votes and stores entries. */
-    private <T> void await(Mono<T> answer, Consumer<T> then) {
-        stages.await(ApplierStage.REBUILDING, answer.single().materialize(), signal -> {
-            if (signal.isOnError()) {
-                failed("it could not read its log: " + signal.getThrowable());
-            } else if (!applier.isCutOff()) {
-                then.accept(Objects.requireNonNull(signal.get()));
-            }
-        });
     }
 
     /** Gives up. The reason completes a sentence that ends with "because". */
@@ -164,14 +107,11 @@ public final class HaltedState {
                 + " entry, because " + why + ". So it can neither save its state nor pass it on to the next group."
                 + " Unless another instance has the state, acknowledged writes are lost when this member ends";
         LOG.error("{} {}", prefix(), failure);
-        if (stages.now() == ApplierStage.REBUILDING) {
-            stages.moveTo(ApplierStage.HALTED);
-        }
     }
 
     /** Whether the state is older than one that the applier has shown before. */
     private boolean isRewound() {
-        return state.index() < applier.view().index();
+        return state.index() < shown.get().index();
     }
 
     private String prefix() {
@@ -193,7 +133,7 @@ public final class HaltedState {
 
     /** Runs the query on the apply thread, and signals there. The result is empty unless the state is rebuilt. */
     public <T> Mono<T> inspect(Function<AppliedView, T> query) {
-        return Mono.fromSupplier(() -> isRebuilt() && !applier.isCutOff() ? query.apply(state.view()) : null)
+        return Mono.fromSupplier(() -> isRebuilt() && !isCutOff.getAsBoolean() ? query.apply(state.view()) : null)
                 .subscribeOn(applyThread);
     }
 
@@ -221,7 +161,7 @@ public final class HaltedState {
         if (end == null) {
             return;
         }
-        if (isUnderWay() && !applier.isCutOff()) {
+        if (isUnderWay() && !isCutOff.getAsBoolean()) {
             node.threads()
                     .timers()
                     .schedule(() -> applyThread.post(this::endIfDue), POLL_MILLIS, TimeUnit.MILLISECONDS);
@@ -239,9 +179,6 @@ public final class HaltedState {
 
     private boolean isUnderWay() {
         ApplierStage stage = stages.now();
-        return isNeeded
-                && (stage == ApplierStage.REBUILDING
-                        || stage == ApplierStage.REWINDING
-                        || (stage.hasWholeState() && isRewound()));
+        return isNeeded && (stage == ApplierStage.REBUILDING || (stage.hasWholeState() && isRewound()));
     }
 }

@@ -1,16 +1,13 @@
 package io.reactorraft.internal.apply;
 
 import io.reactorraft.internal.context.NodeContext;
-import io.reactorraft.internal.state.KeptState;
-import io.reactorraft.internal.state.Machines;
-import io.reactorraft.internal.state.PartState;
 import io.reactorraft.internal.state.ReplicatedState;
 import io.reactorraft.internal.threads.SerialQueue;
 import io.reactorraft.proto.SnapshotMetadata;
 import io.reactorraft.spi.Metric;
 import java.nio.ByteBuffer;
-import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -155,32 +152,21 @@ public final class Restoration {
     /** Replaces the state by this content. Completes on the apply thread. */
     public static Mono<Void> load(
             ReplicatedState state, SnapshotMetadata snapshot, Flux<ByteBuffer> content, SerialQueue applyThread) {
-        return deliver(
-                        state.machines(),
-                        content,
-                        applyThread,
-                        (delivered, thread) -> state.restore(snapshot, delivered, thread))
-                .doOnSuccess(
-                        done -> state.machines().all().flatMap(PartState::kept).forEach(KeptState::keepIfDue));
-    }
-
-    /** Runs {@code restore} on the apply thread, and gives it the content there. Completes on the apply thread. */
-    static Mono<Void> deliver(
-            Machines<?, ?> machines,
-            Flux<ByteBuffer> content,
-            SerialQueue applyThread,
-            BiFunction<Flux<ByteBuffer>, Scheduler, Mono<Void>> restore) {
         Consumer<ByteBuffer> beforeEach = buffer -> {
-            machines.calls().check();
+            state.machines().calls().check();
             applyThread.progressed();
         };
+        return deliver(
+                applyThread,
+                thread -> state.restore(
+                        snapshot, content.publishOn(thread, BUFFERS_AHEAD).doOnNext(beforeEach), thread));
+    }
+
+    /** Runs {@code restore} on the apply thread, with a scheduler that goes on even if it blocks there. Completes on the apply thread. */
+    static Mono<Void> deliver(SerialQueue applyThread, Function<Scheduler, Mono<Void>> restore) {
         return Mono.using(
                         () -> new SnapshotDelivery(applyThread),
-                        delivery -> restore.apply(
-                                        content.publishOn(delivery, BUFFERS_AHEAD)
-                                                .doOnNext(beforeEach),
-                                        delivery)
-                                .subscribeOn(delivery),
+                        delivery -> restore.apply(delivery).subscribeOn(delivery),
                         SnapshotDelivery::dispose)
                 .publishOn(applyThread);
     }

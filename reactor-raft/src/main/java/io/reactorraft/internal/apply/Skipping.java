@@ -9,17 +9,15 @@ import io.reactorraft.internal.state.AppliedView;
 import io.reactorraft.internal.state.ReplicatedState;
 import io.reactorraft.proto.Entry;
 import io.reactorraft.proto.SnapshotMetadata;
-import io.reactorraft.spi.LogStore;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import reactor.core.publisher.Mono;
 
 /**
  * Halts the {@link Applier} in front of an entry, and frees it once the log has every replica pass over that entry ({@link RaftNode#skip}).
  *
- * <p><b>Threads.</b> Apply thread, but for {@link #halt}, {@link #wayBack} and {@link #undoneBy}.
+ * <p><b>Threads.</b> Apply thread, but for {@link #halt}, {@link #undoCheck} and {@link #undoneBy}.
  */
 final class Skipping {
     private static final Logger LOG = LoggerFactory.getLogger(Skipping.class);
@@ -27,15 +25,14 @@ final class Skipping {
     private final NodeContext node;
     private final ReplicatedState state;
     private final ApplierStages stages;
-    private final Rewind rewind;
+    private final Rebuild rebuild;
     private final Steps applier;
     private volatile @Nullable ApplierHalt halt;
     private SkipSearch search = new SkipSearch(Entry.getDefaultInstance(), 0); // of the latest halt
-    private volatile ApplierHalt.@Nullable WayBack wayBack;
+    private volatile ApplierHalt.@Nullable UndoCheck undoCheck;
     private SnapshotMetadata examinedMark = SnapshotMetadata.getDefaultInstance();
     private long lastIndexAtStart;
     private long termAtStart;
-    private long lookedAheadTo;
 
     /** The operations of the applier that are needed to skip an entry. */
     interface Steps {
@@ -43,20 +40,15 @@ final class Skipping {
 
         AppliedView view();
 
-        /** Loads the snapshot from which entries are applied again. */
-        void load(SnapshotMetadata snapshot);
-
         /** Passes over the entry, and goes on from the state as it is. */
         void goOnAfter(Entry poison);
-
-        void goOn();
     }
 
-    Skipping(NodeContext node, ReplicatedState state, ApplierStages stages, Rewind rewind, Steps applier) {
+    Skipping(NodeContext node, ReplicatedState state, ApplierStages stages, Rebuild rebuild, Steps applier) {
         this.node = node;
         this.state = state;
         this.stages = stages;
-        this.rewind = rewind;
+        this.rebuild = rebuild;
         this.applier = applier;
     }
 
@@ -84,59 +76,22 @@ final class Skipping {
         LOG.error("{}", at.message(), differingIndex > 0 ? null : failure); // the stack of a check says nothing
         search = new SkipSearch(entry, differingIndex);
         node.loop().wake(); // the loop's turn tells the proposals and reads that wait there
-        examineWayBack(at);
+        examineUndoCheck(at);
         return at;
     }
 
     /** Null while the applier has not halted, or has yet to find out. Any thread. */
-    ApplierHalt.@Nullable WayBack wayBack() {
-        ApplierHalt.WayBack known = wayBack;
+    ApplierHalt.@Nullable UndoCheck undoCheck() {
+        ApplierHalt.UndoCheck known = undoCheck;
         return known != null && known.from().equals(halt) ? known : null;
     }
 
-    private void examineWayBack(ApplierHalt at) {
-        examinedMark = rewind.mark();
-        rewind.findStart(at.index())
+    private void examineUndoCheck(ApplierHalt at) {
+        examinedMark = rebuild.mark();
+        rebuild.findStart(at.index())
                 .filter(start -> at.equals(halt))
-                .subscribe(start -> wayBack = new ApplierHalt.WayBack(at, start.obstacle()), node.lifecycle()::fail);
-    }
-
-    /**
-     * A member without a state to go back to must not try an entry that is undone already. So it first searches the committed entries after
-     * {@code next}, and then goes on. Returns whether it does so now.
-     *
-     * @param handedOut an entry that is known to be committed, although the commit index on the disk may lag
-     */
-    boolean looksAhead(long next, long handedOut) {
-        if (rewind.failure() == null) {
-            return false;
-        }
-        LogStore log = node.services().log();
-        long from = Math.max(next, lookedAheadTo) + 1;
-        long last = Math.min(
-                Math.max(log.hardState(node.groupId()).getCommit(), handedOut),
-                log.view(node.groupId()).lastIndex());
-        if (from > last) {
-            return false;
-        }
-        stages.await(ApplierStage.READING, CommittedEntries.read(node, from, last), entries -> {
-            lookedAheadTo =
-                    entries.isEmpty() ? last : entries.get(entries.size() - 1).getIndex();
-            entries.forEach(this::leaveOutWhatIsUndoneBy);
-            applier.goOn();
-        });
-        return true;
-    }
-
-    /** An entry that this member may have acknowledged before its restart is tried again, so that the alarm for it is not missed. */
-    private void leaveOutWhatIsUndoneBy(Entry entry) {
-        long undone = EntryApplication.undone(entry);
-        if (undone > state.index() && (!isNews(entry) || hadHalted(entry))) {
-            if (undone <= lastIndexAtStart && !hadHalted(entry) && !rewind.isWithout(undone)) {
-                applier.listener().undid(undone, false); // the process before may have ended before it came to the UNDO
-            }
-            rewind.leaveOut(undone);
-        }
+                .subscribe(
+                        start -> undoCheck = new ApplierHalt.UndoCheck(at, start.obstacle()), node.lifecycle()::fail);
     }
 
     /** Whether the process before this one had the entry that the {@code UNDO} names, and not the {@code UNDO}. */
@@ -177,15 +132,15 @@ final class Skipping {
         if (at.cause() instanceof OtherOutcomeException && search.searchedTo() >= catchUpIndex) {
             node.lifecycle().cannotBecomeReady(at.refusal()); // no skip frees it, and it needs no leader's snapshot
         }
-        if (!rewind.mark().equals(examinedMark)) { // a snapshot was under way
-            examineWayBack(at);
+        if (!rebuild.mark().equals(examinedMark)) { // a snapshot was under way
+            examineUndoCheck(at);
         }
         long appliedHere = search.appliedHere(state.runtime());
         if (appliedHere > 0) {
             if (!hadHalted(search.poison())) {
                 applier.listener().undid(appliedHere, true);
             }
-            rewind(appliedHere);
+            undo(appliedHere);
         } else if (durable > search.searchedTo()) {
             stages.await(
                     ApplierStage.SEARCHING,
@@ -212,7 +167,7 @@ final class Skipping {
             if (isNews(found) && !hadHalted(found)) { // the failure may be new, as an I/O error is
                 applier.listener().undid(skipped, false);
             }
-            rewind(skipped);
+            undo(skipped);
         } else { // a SKIP, which releases up to 0.7 could write, continues with the state as it is
             applier.goOnAfter(search.poison());
         }
@@ -226,7 +181,7 @@ final class Skipping {
             halt = accepted;
             LOG.error("{}", accepted.message());
             node.loop().wake();
-            examineWayBack(accepted);
+            examineUndoCheck(accepted);
         }
     }
 
@@ -238,31 +193,16 @@ final class Skipping {
         }
     }
 
-    /** Loads a state from before the entry at {@code index}. The applier then applies the log again, without that entry. */
-    private void rewind(long index) {
-        Mono<Rewind.Start> found = applier.listener().beforeRewind().then(Mono.defer(() -> rewind.findStart(index)));
-        stages.await(ApplierStage.REWINDING, found, start -> {
-            SnapshotMetadata snapshot = start.snapshot();
-            if (snapshot != null) {
-                rewind.leaveOut(index);
-                rewind.beginWith(snapshot);
-                applier.load(snapshot);
-                return;
-            }
+    private void undo(long index) {
+        rebuild.without(index, search.poison().getIndex(), obstacle -> {
             LOG.error(
                     "{} cannot undo the entry at index {}, because {}. Restart this member, and replace it if it halts again",
                     node.settings().logPrefix(),
                     index,
-                    start.obstacle());
+                    obstacle);
             search.giveUp();
-            stages.moveTo(ApplierStage.HALTED);
             reportConfiguration();
         });
-    }
-
-    /** The last entry to apply again after a rewind. */
-    long haltedIndex() {
-        return search.poison().getIndex();
     }
 
     /** See {@link Applier#undoneBy}. Any thread. */
@@ -270,7 +210,7 @@ final class Skipping {
         AppliedView view = applier.view();
         long mayBeApplied = Math.max(view.index(), halt == null ? Math.max(handedOut, lastIndexAtStart) : 0);
         return snapshot.getGroup().getPassedOverList().stream()
-                .filter(index -> index <= mayBeApplied && index > view.skippedIndex() && !rewind.isWithout(index))
+                .filter(index -> index <= mayBeApplied && index > view.skippedIndex() && !rebuild.isWithout(index))
                 .toList();
     }
 }

@@ -11,8 +11,8 @@
  * <p><b>The state machine halts alone.</b> If {@code apply} throws anything but {@code Rejected}, the node cannot know
  * whether the entry or the process is to blame. Going on could make replicas differ. Stopping the node could stop all
  * members at the same entry, again after each restart. So only the state machine stops, and {@code RaftNode.skip}
- * continues on all replicas. The entry may have had half its effect. So each replica loads its last snapshot, or the
- * state that it saved before the first command, and applies the log again without the entry. A member that had applied
+ * continues on all replicas. The entry may have had half its effect. So each replica loads its last snapshot, or its
+ * first state, and applies the log again without the entry ({@code Rebuild}). A member that had applied
  * the entry does the same. If that member's last snapshot contains the entry, the member halts, and must be replaced.
  * With a discovery the log does not outlast the member, so {@code HaltedState} rebuilds the state from before the entry
  * at once. That state can be saved, and the member stays halted.

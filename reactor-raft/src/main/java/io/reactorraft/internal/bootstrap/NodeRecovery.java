@@ -147,7 +147,7 @@ public final class NodeRecovery {
      * empty one waits for them. If the log refuses it, the first real write says why.
      */
     private Mono<Void> awaitEarlierWrites() {
-        return settings.isSelfManaged()
+        return !settings.policy().keepsItsLog()
                 ? Mono.empty()
                 : services.log()
                         .append(settings.groupId(), HardState.getDefaultInstance(), List.of())

@@ -42,7 +42,7 @@ public final class HeldLog {
     private long afterCopies = Long.MAX_VALUE;
     private long allowance;
     private boolean blocks;
-    private @Nullable Disposable excuse;
+    private @Nullable Disposable budgetExemption;
 
     /** What one member lacks. */
     private static final class Lack {
@@ -97,7 +97,7 @@ public final class HeldLog {
     synchronized void keepAfter(long index, long allowedBytes) {
         afterCopies = index;
         allowance = allowedBytes;
-        renewExcuse();
+        renewBudgetExemption();
     }
 
     /**
@@ -120,7 +120,7 @@ public final class HeldLog {
         }
         upTo = log.isFull() ? wanted : upTo;
         blocks = upTo < wanted;
-        renewExcuse();
+        renewBudgetExemption();
         return upTo;
     }
 
@@ -184,14 +184,14 @@ public final class HeldLog {
         return blocks;
     }
 
-    private void renewExcuse() {
-        Disposable had = excuse;
+    private void renewBudgetExemption() {
+        Disposable had = budgetExemption;
         boolean needed = afterCopies < Long.MAX_VALUE || (blocks && !members.isEmpty());
         if (needed && had == null) {
-            excuse = log.keepForMember(node.groupId());
+            budgetExemption = log.keepForMember(node.groupId());
         } else if (!needed && had != null) {
             had.dispose();
-            excuse = null;
+            budgetExemption = null;
         }
     }
 

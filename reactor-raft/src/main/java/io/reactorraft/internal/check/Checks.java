@@ -153,10 +153,8 @@ public final class Checks {
     }
 
     private String wayOut(String leader) {
-        String ofOtherCode = node.settings().isSelfManaged()
-                ? "Restart this instance with the leader's code while the leader runs, so that it gets the group's state"
-                : "Start this member with the code that " + leader + " ran then, and replace it if it differs again";
-        return ofOtherCode + ". If it already runs that code, then a snapshot has not brought back the whole state, or"
+        return node.settings().policy().cureForOtherCode(leader)
+                + ". If it already runs that code, then a snapshot has not brought back the whole state, or"
                 + " apply() is not deterministic. Fix that first, or a new member will differ in the same way";
     }
 

@@ -71,9 +71,8 @@ public record NodeSettings(
         return self.id();
     }
 
-    /** Whether the group has a {@code Discovery}, and its leader chooses the members and the voters. */
-    public boolean isSelfManaged() {
-        return maxVoters > 0;
+    public MembershipPolicy policy() {
+        return maxVoters > 0 ? MembershipPolicy.SELF_MANAGED : MembershipPolicy.FIXED;
     }
 
     /** Whether this is one of the first members. */

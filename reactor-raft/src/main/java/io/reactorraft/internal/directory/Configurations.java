@@ -8,11 +8,9 @@ import io.reactorraft.internal.context.NodeSettings;
 import io.reactorraft.proto.ConfChangeV2;
 import io.reactorraft.proto.ConfState;
 import io.reactorraft.proto.Entry;
-import io.reactorraft.proto.Member;
 import io.reactorraft.proto.MembershipChange;
 import io.reactorraft.replicated.Roster;
 import io.reactorraft.spi.Transport;
-import java.util.Collection;
 import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -82,7 +80,7 @@ public final class Configurations {
     private void putInForce(Roster next) {
         Roster before = members.roster();
         members.membersChanged(next);
-        if (settings.isSelfManaged()) {
+        if (settings.policy().leavesAtStop()) {
             members.forgetStrangers();
         }
         if (!next.confState().equals(before.confState())) {
@@ -106,15 +104,9 @@ public final class Configurations {
     public void dial() {
         Roster now = members.roster();
         if (members.isOfThisGeneration(now)) {
-            transport.peers(settings.groupId(), settings.dialled(needed(now)));
+            transport.peers(
+                    settings.groupId(), settings.dialled(settings.policy().toDial(now, selfIsLearner())));
         }
-    }
-
-    /** A learner of a self-managing group needs the voters alone. Else 50 members would hold 2,450 connections. */
-    private Collection<Member> needed(Roster roster) {
-        return settings.isSelfManaged() && selfIsLearner()
-                ? roster.all().stream().filter(member -> !member.getLearner()).toList()
-                : roster.all();
     }
 
     private boolean isAlone(ConfState confState) {

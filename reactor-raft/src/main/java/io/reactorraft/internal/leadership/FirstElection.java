@@ -65,7 +65,8 @@ public final class FirstElection implements RunLoop.Turn {
         this.node = node;
         this.members = members;
         this.health = health;
-        this.isOver = node.settings().isSelfManaged(); // such a group begins with one voter, and never restarts
+        this.isOver =
+                node.settings().policy().isFoundedByOne(); // such a group begins with one voter, and never restarts
     }
 
     /** This node has written the group's first entry in this run, so all voters were alive a moment ago. */

@@ -297,7 +297,10 @@ public final class LeadershipHandover {
         if (objection != null) {
             return objection;
         }
-        nominee = members.roster().voters().contains(id) || !node.settings().isSelfManaged() ? null : id;
+        nominee = members.roster().voters().contains(id)
+                        || !node.settings().policy().choosesVoters()
+                ? null
+                : id;
         nomineeTerm = core.term();
         nominatedIndex = core.lastIndex();
         nominatedNanos = node.nanoTime();
@@ -331,7 +334,7 @@ public final class LeadershipHandover {
             return new RaftException.Rejected(
                     "there is no member '" + id + "'; members: " + String.join(", ", new TreeSet<>(known.keySet())));
         }
-        if (successor.learner() && !node.settings().isSelfManaged()) {
+        if (successor.learner() && !node.settings().policy().choosesVoters()) {
             return new RaftException.Rejected("'" + id + "' is a learner and cannot lead: promote it first");
         }
         // A transfer stops writes, for an election timeout if it fails, and for longer if it succeeds too early.

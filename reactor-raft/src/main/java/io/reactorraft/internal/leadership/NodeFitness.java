@@ -86,7 +86,7 @@ public final class NodeFitness {
     }
 
     /** Whether the next {@link #tick} may find something wrong with a node that has been fit. Any thread. */
-    public boolean hasNews(Applier<?, ?> applier) {
+    public boolean needsTick(Applier<?, ?> applier) {
         return node.services().log().isFull()
                 || node.signals().backlog() > 0
                 || applier.application().isBusy();

@@ -6,13 +6,11 @@ import io.reactorraft.core.Status.PeerProgress;
 import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.directory.MemberDirectory;
 import io.reactorraft.proto.Member;
-import io.reactorraft.proto.MemberList;
 import io.reactorraft.replicated.Roster;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -198,21 +196,10 @@ final class PreferredLeader {
                 && successors.obstacle(core, id, progress) == null;
     }
 
-    /** A member that is to lose its vote would hand over again. A self-managing group gives a learner a vote first. */
     private boolean mayKeepLeadership(String id) {
         Roster roster = members.roster();
         Member member = roster.members().get(id);
-        if (member == null || roster.isJoint()) {
-            return false;
-        }
-        if (node.settings().isSelfManaged()) {
-            return member.getStage() == Member.Stage.STAYS;
-        }
-        MemberList target = roster.target();
-        return !member.getLearner()
-                && (!roster.isUnderWay()
-                        || Objects.requireNonNull(target).getMembersList().stream()
-                                .anyMatch(wanted -> wanted.getId().equals(id) && !wanted.getLearner()));
+        return member != null && !roster.isJoint() && node.settings().policy().staysVoter(roster, member);
     }
 
     private String prefix() {

@@ -82,8 +82,8 @@ public final class TransferRequests {
 
     private Mono<Void> beginNow(String toId, Mono<?> endOfDrains) {
         Mono<Void> begun = onLoop(core -> handover.to(core, toId));
-        boolean drains =
-                node.settings().isSelfManaged() && !toId.equals(node.settings().id());
+        boolean drains = node.settings().policy().choosesVoters()
+                && !toId.equals(node.settings().id());
         return drains
                 ? onLoop(core -> handover.objectionTo(core, toId))
                         .then(Mono.defer(() -> afterLeaderWork(begun, endOfDrains)))
@@ -135,7 +135,7 @@ public final class TransferRequests {
     }
 
     private Mono<Leadership> watch(String toId, Mono<Void> begun) {
-        Duration patience = node.settings().isSelfManaged()
+        Duration patience = node.settings().policy().choosesVoters()
                 ? patience().plus(node.config().requestTimeout()) // leader work ends first
                 : patience();
         return Mono.defer(() -> {

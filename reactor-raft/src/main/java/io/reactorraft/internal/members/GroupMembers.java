@@ -61,7 +61,7 @@ public final class GroupMembers {
         this.peers = peerWatch;
         this.handover = handover;
         this.plannedStop = new PlannedStop(node, directory, broadcaster, peerWatch, handover.drains(), client);
-        this.changes = settings.isSelfManaged()
+        this.changes = settings.policy().choosesVoters()
                 ? new VoterReconciler(node, directory, peerWatch, plannedStop, handover)
                 : new MembershipChanges(
                         settings,
@@ -95,7 +95,7 @@ public final class GroupMembers {
     /** See {@code RaftNode.prepareToStop}. Never fails. Any thread. */
     public Mono<Void> giveUpVote() {
         handover.health().preparesToStop();
-        return settings.isSelfManaged() ? plannedStop.giveUpVote() : Mono.empty();
+        return settings.policy().leavesAtStop() ? plannedStop.giveUpVote() : Mono.empty();
     }
 
     /** This node gives its group up. When it stops, it does not ask to be removed. Any thread. */
@@ -105,7 +105,7 @@ public final class GroupMembers {
 
     /** How this node leaves its group when it stops; null: it stays a member. Any thread. */
     public @Nullable PlannedStop plannedStop() {
-        return settings.isSelfManaged() && !isAbandoned ? plannedStop : null;
+        return settings.policy().leavesAtStop() && !isAbandoned ? plannedStop : null;
     }
 
     /** Changes the members if this node leads. A request to join that came from the newcomer itself is passed on to the leader. */

@@ -202,7 +202,7 @@ final class MembershipClient implements Membership {
     }
 
     private Mono<List<Member>> ask(MemberRequest.Builder draft) {
-        if (settings.isSelfManaged()) {
+        if (settings.policy().choosesVoters()) {
             return Mono.error(SeatRequests::byHand);
         }
         MemberRequest request = draft.build();
@@ -322,7 +322,7 @@ final class MembershipClient implements Membership {
 
     /** The transport would take the call for one to the former owner of the address. */
     private boolean takesOverAnAddress(io.reactorraft.proto.Member asking) {
-        return settings.isSelfManaged() && SeatRequests.ownerOfAddress(directory.roster(), asking) != null;
+        return settings.policy().leavesAtStop() && SeatRequests.ownerOfAddress(directory.roster(), asking) != null;
     }
 
     /** A first member that missed the first entry asks for what it has. */

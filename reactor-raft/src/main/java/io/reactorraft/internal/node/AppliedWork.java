@@ -79,7 +79,7 @@ final class AppliedWork implements ApplyListener {
     }
 
     @Override
-    public Mono<Void> beforeRewind() {
+    public Mono<Void> beforeRebuild() {
         return parts.snapshots().settle();
     }
 

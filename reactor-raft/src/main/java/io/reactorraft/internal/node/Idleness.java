@@ -64,12 +64,12 @@ final class Idleness implements GroupSleep.Node {
     }
 
     @Override
-    public boolean hasNews() {
+    public boolean needsTick() {
         return node.lifecycle().refusal() == null
-                && (parts.health().hasNews(parts.applier())
-                        || parts.snapshots().hasNews()
-                        || parts.reads().hasNews()
-                        || parts.streams().hasNews());
+                && (parts.health().needsTick(parts.applier())
+                        || parts.snapshots().needsTick()
+                        || parts.reads().needsTick()
+                        || parts.streams().needsTick());
     }
 
     @Override

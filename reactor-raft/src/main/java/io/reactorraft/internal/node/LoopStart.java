@@ -78,7 +78,7 @@ final class LoopStart {
         running.add(log::writeNotice);
         running.add(sleep::end);
         join(new PeerGate(parts, filter, lostLeader, tieBreaker, memory, sleep, recovery));
-        if (node.settings().isSelfManaged()) {
+        if (node.settings().policy().isFoundedByOne()) {
             node.loop()
                     .post(parts.configurations()::leadAlone); // its first snapshot comes with no change of the members
         }

@@ -68,7 +68,10 @@ final class NodeStop {
         parts.streams().end(why);
         Mono<Void> leave = node.lifecycle().hasFailed() ? Mono.empty() : leave().then(applyWhatBothHave(why));
         return run(leave, Mono.defer(this::endParts).subscribeOn(node.threads().loop()))
-                .then(node.settings().isSelfManaged() ? Mono.fromRunnable(parts.status()::forgetPeers) : Mono.empty())
+                .then(
+                        node.settings().policy().leavesAtStop()
+                                ? Mono.fromRunnable(parts.status()::forgetPeers)
+                                : Mono.empty())
                 .then(Mono.fromRunnable(start::detach))
                 .then(Mono.fromRunnable(parts.applier().machines()::end));
     }
@@ -90,7 +93,7 @@ final class NodeStop {
         Lifecycle lifecycle = node.lifecycle();
         Mono<Void> applied = parts.applier().cutOff(lifecycle.why()).cache();
         // The state machines of a self-managing group go on to the next membership.
-        Mono<Void> read = node.settings().isSelfManaged()
+        Mono<Void> read = node.settings().policy().leavesAtStop()
                 ? Mono.empty()
                 : parts.applier()
                         .machines()
@@ -132,7 +135,7 @@ final class NodeStop {
 
     /** The step's own shares, or else all that is left but the shares of the later steps. */
     private Duration patience(long begun, int own, int later) {
-        int shares = node.settings().isSelfManaged() ? SHARES_TO_CLOSE_MEMBER : SHARES_TO_CLOSE;
+        int shares = node.settings().policy().leavesAtStop() ? SHARES_TO_CLOSE_MEMBER : SHARES_TO_CLOSE;
         Duration left = share(shares - later).minusNanos(node.nanoTime() - begun);
         return left.compareTo(ownTime(own)) > 0 ? left : ownTime(own);
     }

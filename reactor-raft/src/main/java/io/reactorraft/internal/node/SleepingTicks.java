@@ -30,8 +30,8 @@ final class SleepingTicks {
                 nowUnless(parts.reads()::isIdle),
                 nowUnless(log::isIdle),
                 nowUnless(checks::isIdle),
-                nowUnless(() -> !parts.streams().hasNews()),
-                nowUnless(() -> !parts.health().hasNews(parts.applier())),
+                nowUnless(() -> !parts.streams().needsTick()),
+                nowUnless(() -> !parts.health().needsTick(parts.applier())),
                 parts.snapshots()::nanosUntilDue,
                 survey::nanosUntilDue);
         this.tickNanos = parts.node().config().heartbeatInterval().toNanos();

@@ -109,7 +109,7 @@ final class TickWork implements RunLoop.Turn {
         parts.status().showCatchUps(parts.snapshots().catchUps().status());
         parts.proposals().tick();
         parts.reads().tick(core);
-        if (!sleep.isAsleep() || parts.streams().hasNews()) {
+        if (!sleep.isAsleep() || parts.streams().needsTick()) {
             parts.streams().tick(); // Its task on the signal thread would call for the next tick.
         }
         survey.tick(core);

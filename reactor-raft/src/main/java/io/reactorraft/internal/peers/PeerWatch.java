@@ -184,7 +184,7 @@ public final class PeerWatch {
         if (another != null) {
             return another;
         }
-        if (settings.isSelfManaged()
+        if (settings.policy().leavesAtStop()
                 && members.knowsItself()
                 && PeerVerdict.wasRemoved(members.roster(), knownIndex, peer, shown)) {
             return new Refusal(
@@ -305,7 +305,7 @@ public final class PeerWatch {
         }
         if (!readsBack) {
             histories.found(core.takeOtherHistories());
-            if (!settings.isSelfManaged()) {
+            if (!settings.policy().choosesVoters()) {
                 lostMajority.tick(status.latest(), node.nanoTime());
             } else if (!node.lease().breaksTies()) { // A group in a store waits for its lease, and not for voters.
                 missingVoters.tick(status.latest(), members.roster().confState(), node.nanoTime());
@@ -328,7 +328,7 @@ public final class PeerWatch {
         now.addAll(histories.alarms());
         now.addAll(missingVoters.alarms());
         now.addAll(fullVoters);
-        if (!settings.isSelfManaged()) {
+        if (!settings.policy().choosesVoters()) {
             now.addAll(withoutLeader.tick(status.latest().leadership().leaderId() != null, node.nanoTime()));
         }
         Alarm another = otherGroups.alarm();

@@ -32,7 +32,7 @@ final class LeaderAdmission {
     private final Repairs repairs;
     private final @Nullable LogPace pace; // of a temporary log
     private @Nullable ApplierHalt halt;
-    private ApplierHalt.@Nullable WayBack wayBack;
+    private ApplierHalt.@Nullable UndoCheck undoCheck;
     private long haltedNanos;
 
     LeaderAdmission(
@@ -55,8 +55,8 @@ final class LeaderAdmission {
     /** While the applier is halted, a leader appends nothing but the entry that frees it. */
     void detectHalt() {
         ApplierHalt now = applier.halt();
-        ApplierHalt.WayBack known = applier.wayBack();
-        wayBack = known != null && known.from().equals(now) ? known : null;
+        ApplierHalt.UndoCheck known = applier.undoCheck();
+        undoCheck = known != null && known.from().equals(now) ? known : null;
         if (!Objects.equals(now, halt)) {
             halt = now;
             haltedNanos = node.nanoTime();
@@ -93,7 +93,7 @@ final class LeaderAdmission {
         if (refusal != null) {
             return Objection.refuse(refusal);
         }
-        if (isSkip && wayBack == null) {
+        if (isSkip && undoCheck == null) {
             return Objection.waitForGroup(() -> budget.overloaded("the leader still reads its latest snapshot"));
         }
         if (core.isTransferring()) { // a planned handover must not fail a request
@@ -107,7 +107,7 @@ final class LeaderAdmission {
 
     private @Nullable RaftException objectionToSkip(Payload skip) {
         RaftException objection = skips.objection(skip, halt, node.nanoTime() - haltedNanos);
-        return objection != null || wayBack == null ? objection : skips.objectionToUndo(skip, wayBack);
+        return objection != null || undoCheck == null ? objection : skips.objectionToUndo(skip, undoCheck);
     }
 
     private @Nullable RaftException objectionToOthers(boolean isDiskFull) {

@@ -62,7 +62,7 @@ final class Repairs {
             return null;
         }
         if (!part.unsaved().awaitsRepair()) {
-            return node.settings().isSelfManaged() ? Objection.refuse(refusalForOtherPart()) : null;
+            return node.settings().policy().keepsItsLog() ? null : Objection.refuse(refusalForOtherPart());
         }
         if (!isTrying) {
             isTrying = true;

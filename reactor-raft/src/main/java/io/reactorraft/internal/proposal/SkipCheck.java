@@ -73,7 +73,7 @@ final class SkipCheck {
 
     /** Why an {@code UNDO} would halt a voter for good; null if it would not. */
     @Nullable
-    RaftException objectionToUndo(Payload skip, ApplierHalt.WayBack own) {
+    RaftException objectionToUndo(Payload skip, ApplierHalt.UndoCheck own) {
         if (!own.obstacle().isEmpty()) {
             return cannotUndo(skip, "the leader " + node.settings().id(), own.obstacle(), "");
         }

@@ -273,7 +273,7 @@ public final class PendingReads implements RunLoop.Turn {
     }
 
     /** Forgets the local reads that are answered, and returns whether others wait. Local reads do not wake the loop. Any thread. */
-    public boolean hasNews() {
+    public boolean needsTick() {
         stale.removeIf(ReadBatch::isOver);
         return !stale.isEmpty();
     }

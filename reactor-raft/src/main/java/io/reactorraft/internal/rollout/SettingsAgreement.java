@@ -66,7 +66,7 @@ public final class SettingsAgreement {
         RecordedCodecs changed = codecs.tick(term);
         AppliedView shared = applier.view();
         // The founder of a self-managed group is alone at first, and must not take its own versions for those of all.
-        boolean awaitsOthers = node.settings().isSelfManaged()
+        boolean awaitsOthers = node.settings().policy().isFoundedByOne()
                 && Origins.awaitsOtherPrograms(
                         shared.roster(), node.threads().wallClock().millis());
         int version = awaitsOthers ? shared.rulesVersion() : rules.toAll("", waiting);

@@ -42,7 +42,7 @@ public final class GroupSleep {
         boolean maySleep(RawNode core);
 
         /** Whether there is work that has not woken the loop. Any thread. */
-        boolean hasNews();
+        boolean needsTick();
 
         /** The partner's host has just vouched for it, which counts as a heartbeat or as its answer. */
         void heard(RawNode core, String partner);
@@ -68,7 +68,7 @@ public final class GroupSleep {
     public GroupSleep(HostHeartbeat host, RaftConfig config, Node node) {
         this.host = host;
         this.node = node;
-        this.owner = new Sleeper.Owner(Pace.of(config), node::send, node::hasNews, node::alert);
+        this.owner = new Sleeper.Owner(Pace.of(config), node::send, node::needsTick, node::alert);
     }
 
     /** Any thread. */

@@ -204,7 +204,7 @@ public final class HostHeartbeat {
         roundNanos = nanoTime.getAsLong();
         dueHeartbeats().forEach(Runnable::run);
         List<Sleeper> news = dueForNews().stream()
-                .filter(sleeper -> sleeper.isAsleep && sleeper.owner.hasNews().getAsBoolean())
+                .filter(sleeper -> sleeper.isAsleep && sleeper.owner.needsTick().getAsBoolean())
                 .toList();
         dueAlerts(news).forEach(HostHeartbeat::alert);
     }

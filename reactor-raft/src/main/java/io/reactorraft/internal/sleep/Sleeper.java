@@ -22,10 +22,10 @@ final class Sleeper {
      * What the host needs of the node. Any thread may call these.
      *
      * @param send sends a message in the name of the node's group
-     * @param hasNews whether the node has work that has not woken its loop
+     * @param needsTick whether the node has work that has not woken its loop
      * @param alert has the node's loop take a turn
      */
-    record Owner(Pace pace, Consumer<Message.Builder> send, BooleanSupplier hasNews, Runnable alert) {}
+    record Owner(Pace pace, Consumer<Message.Builder> send, BooleanSupplier needsTick, Runnable alert) {}
 
     Sleeper(long token, List<String> partners, Owner owner) {
         this.token = token;

@@ -104,7 +104,7 @@ public final class SnapshotTaker {
         return catchUps;
     }
 
-    /** Why the log grows, members cannot be brought up to date, or no entry can be skipped. Any thread. */
+    /** Why the log grows, or members cannot be brought up to date. Any thread. */
     public List<Alarm> alarms() {
         List<Alarm> ofRoom = catchUps.roomAlarms(last.snapshot.getSizeBytes());
         List<Alarm> all = new ArrayList<>(shared.withAlarm(ownAlarms()));
@@ -127,8 +127,7 @@ public final class SnapshotTaker {
                 return ofOwn;
             }
         }
-        List<Alarm> ofTransfers = catchUps.received().alarms(applier.view().index());
-        return ofTransfers.isEmpty() ? applier.alarms() : ofTransfers;
+        return catchUps.received().alarms(applier.view().index());
     }
 
     /** Whether a snapshot is being taken here. Any thread. */
@@ -211,7 +210,7 @@ public final class SnapshotTaker {
         boolean mayFree = !compaction.waitsForMember();
         if (isWanted) {
             start(settings.config().electionTimeout(), true);
-        } else if (view.skippedIndex() > latest.getIndex() && !isBehindTheMark() && !readsOfThePast()) {
+        } else if (view.skippedIndex() > latest.getIndex() && !isBehindTheMark() && !isReplayingFromBeforeItJoined()) {
             start(settings.config().electionTimeout());
         } else if (mayFree && shared.wantsSnapshot(view.index()) && mayTake()) {
             start(settings.config().electionTimeout());
@@ -227,7 +226,7 @@ public final class SnapshotTaker {
     }
 
     /** Whether the other groups of a shared log need a snapshot of this one, or the alarm of that log has changed. Any thread. */
-    public boolean hasNews() {
+    public boolean needsTick() {
         return shared.wantsSnapshot(applier.view().index())
                 || compaction.keepsOthersFiles()
                 || shared.hasAlarmChanged();
@@ -235,8 +234,10 @@ public final class SnapshotTaker {
 
     /** The time until {@link #tick} has work, unless something else happens. Loop only. */
     public long nanosUntilDue() {
-        boolean isDue =
-                isTaking() || hasNews() || mayBeRepaired() || applier.view().skippedIndex() > last.snapshot.getIndex();
+        boolean isDue = isTaking()
+                || needsTick()
+                || mayBeRepaired()
+                || applier.view().skippedIndex() > last.snapshot.getIndex();
         return isDue ? 0 : catchUps.nanosUntilDue();
     }
 
@@ -257,11 +258,11 @@ public final class SnapshotTaker {
                 && !catchUps.needsFile()
                 && !isBehindTheMark()
                 && !isBeingFounded()
-                && !readsOfThePast();
+                && !isReplayingFromBeforeItJoined();
     }
 
     /** A new member had no say in skips from before it joined. It may have applied such an entry, which no snapshot may hold. */
-    private boolean readsOfThePast() {
+    private boolean isReplayingFromBeforeItJoined() {
         return !hasJoined.getAsBoolean() && !services.log().isFull();
     }
 

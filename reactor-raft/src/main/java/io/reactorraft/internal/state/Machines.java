@@ -120,15 +120,11 @@ public final class Machines<C, R> {
         all().forEach(PartState::end);
     }
 
-    /** Keeps the untouched states, for a node that may begin a second group with the same state machines. Apply thread. */
-    public void keepFirstStates() {
-        all().forEach(PartState::keepFirstState);
-    }
-
-    /** Brings all state machines back to those states. */
+    /** Brings all state machines back to their first states, for a group that begins empty. */
     public Mono<Void> restoreFirstStates(Scheduler applyThread) {
         return Flux.fromStream(this::all)
-                .concatMap(part -> Mono.defer(part::restoreFirstState).subscribeOn(applyThread))
+                .concatMap(
+                        part -> Mono.defer(() -> part.beginAgain(applyThread)).subscribeOn(applyThread))
                 .then();
     }
 

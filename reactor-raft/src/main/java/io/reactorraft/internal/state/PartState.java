@@ -12,11 +12,11 @@ import io.reactorraft.spi.StartRefusedException;
 import io.reactorraft.spi.internal.BuiltInMachine;
 import java.nio.ByteBuffer;
 import java.time.Instant;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
+import reactor.core.scheduler.Schedulers;
 
 /**
  * One part of the replicated state: its state machine, and what that has been given. The application's own state machine is the part
@@ -29,9 +29,8 @@ public final class PartState {
     private final ApplicationCalls calls;
     private final int knownVersion;
     private final @Nullable DiskStore store;
-    private final KeptState first;
-    private final KeptState afterEmptySnapshot;
     private final UnsavedState unsaved;
+    private volatile @Nullable FirstState first;
     private volatile boolean isUsed; // the state machine was given something
     private volatile @Nullable StateMachineUse use;
     private boolean hasCommands;
@@ -43,15 +42,13 @@ public final class PartState {
         this.knownVersion = Math.max(RuntimeState.FIRST_RULES, machine.state().version());
         this.store = machine.state() instanceof DiskStateMachine<?, ?> onDisk ? new DiskStore(onDisk, calls) : null;
         this.unsaved = new UnsavedState(Machine.describe(machine.part()));
-        this.first = new KeptState(this);
-        this.afterEmptySnapshot = new KeptState(this);
     }
 
     public Machine<?, ?> machine() {
         return machine;
     }
 
-    /** Null unless this is a {@link DiskStateMachine}. Its first state is that of a new store, so no state of it is kept or saved. */
+    /** Null unless this is a {@link DiskStateMachine}. Its first state is that of a new store, so none is saved. */
     public @Nullable DiskStore store() {
         return store;
     }
@@ -115,11 +112,6 @@ public final class PartState {
         return hasCommands;
     }
 
-    /** The states that snapshots may lack. */
-    public Stream<KeptState> kept() {
-        return Stream.of(first, afterEmptySnapshot);
-    }
-
     /** Takes the state machine for this node alone. Later memberships of the same node find it taken. */
     void take(String group, String node) {
         if (isPresent() && use == null) {
@@ -135,61 +127,13 @@ public final class PartState {
         }
     }
 
-    /** The group begins with the part after this index. What it begins with is kept, because a snapshot from before does not have it. */
-    void begin(int version, long index) {
-        if (!hasCommands) {
-            first.keep(version, index);
-        }
+    /** Whether the state machine must be given a first state before it takes commands. */
+    public boolean needsFirstState() {
+        return first == null && isPresent() && store == null;
     }
 
-    /** Keeps the state that the state machine has before anything was applied. */
-    void keepFirstState() {
-        if (store == null) {
-            first.keep(RuntimeState.FIRST_RULES, 0);
-        }
-    }
-
-    /** Notes that full snapshots up to this index lack the state machine, so that a return to them needs that state from its file. */
-    public void expectSavedFirstState(long index) {
-        first.expectSaved(index);
-    }
-
-    /** Takes that state from its file. */
-    public void keepFirstState(Flux<ByteBuffer> saved) {
-        first.keepSaved(saved);
-    }
-
-    /** Brings the state machine back to that state. */
-    Mono<Void> restoreFirstState() {
-        hasCommands = false;
-        return isUsed && isPresent() && store == null ? first.restore(description()) : Mono.empty();
-    }
-
-    /** Whether the state machine was given anything by this node. */
-    public boolean isUsed() {
-        return isUsed;
-    }
-
-    /**
-     * Whether loading this snapshot replaces whatever the state machine holds. The snapshot may be from before the group had the state
-     * machine. And it may be empty without the state machine having written it, so that {@code restore} need not change anything.
-     */
-    public Mono<Boolean> isReplacedBy(SnapshotMetadata snapshot, Flux<ByteBuffer> content) {
-        GroupState group = snapshot.getGroup();
-        boolean lacksPart = !isApplications()
-                && group.getPartsList().stream()
-                        .noneMatch(part -> part.getName().equals(name()));
-        if (snapshot.getIndex() == 0 || lacksPart) {
-            return Mono.just(false);
-        }
-        boolean mayBeFounding = snapshot.getIndex() <= Genesis.INDEX + 1;
-        if (!mayBeFounding && !SnapshotShare.dependsOnContent(group, this)) {
-            return Mono.just(true);
-        }
-        return (isApplications()
-                        ? SnapshotContent.ofApplication(content, group)
-                        : SnapshotContent.ofPart(content, group, name()))
-                .hasState();
+    public void firstState(FirstState state) {
+        first = state;
     }
 
     /** Captures the state in the format of the first rules, which every version of the program reads. */
@@ -197,10 +141,71 @@ public final class PartState {
         return capture(RuntimeState.FIRST_RULES);
     }
 
-    /** Restores what {@link #captureFirstState} has emitted in an earlier run. The state machine then counts as new. */
-    public Mono<Void> restoreFirstState(Flux<ByteBuffer> saved) {
-        SnapshotContent content = SnapshotContent.ofApplication(saved, GroupState.getDefaultInstance());
-        return state().restore(content.ofStateMachine()).then(content.wasRead()).then();
+    /** Has the state machine begin again without commands, for a new group. */
+    Mono<Void> beginAgain(Scheduler applyThread) {
+        hasCommands = false;
+        return isUsed ? restoreFirstState(applyThread, true) : Mono.empty();
+    }
+
+    /** Brings the state machine back to its first state. Subscribe on {@code applyThread}. */
+    public Mono<Void> restoreFirstState(Scheduler applyThread, boolean isRequired) {
+        FirstState known = first;
+        return known == null
+                ? Mono.empty()
+                : known.content(applyThread, isRequired).flatMap(buffers -> {
+                    SnapshotContent content = SnapshotContent.ofApplication(
+                            buffers.doOnNext(buffer -> calls.check()), GroupState.getDefaultInstance());
+                    return Mono.defer(() -> state().restore(content.ofStateMachine()))
+                            .subscribeOn(applyThread)
+                            .then(content.wasRead())
+                            .then();
+                });
+    }
+
+    /**
+     * Whether the snapshot has no bytes for the state machine, so that {@code restore} need not change anything. A state machine that this
+     * node has not used is left to restore an empty snapshot that it wrote itself, which saves a start from reading the content twice.
+     */
+    public Mono<Boolean> isMissingFrom(SnapshotMetadata snapshot, Flux<ByteBuffer> content) {
+        GroupState group = snapshot.getGroup();
+        if (snapshot.getIndex() == 0
+                || (!isApplications()
+                        && group.getPartsList().stream()
+                                .noneMatch(part -> part.getName().equals(name())))) {
+            return Mono.just(true);
+        }
+        return !isUsed && hasWritten(snapshot)
+                ? Mono.just(false)
+                : contentIn(snapshot, content).hasState().map(has -> !has);
+    }
+
+    /** A group is founded with whatever content it is given, and members up to release 0.2 did not say whether they had a state machine. */
+    private boolean hasWritten(SnapshotMetadata snapshot) {
+        return snapshot.getIndex() > Genesis.INDEX + 1
+                && SnapshotShare.of(snapshot.getGroup(), this, false).kind() == SnapshotShare.Kind.BYTES;
+    }
+
+    SnapshotContent contentIn(SnapshotMetadata snapshot, Flux<ByteBuffer> content) {
+        return isApplications()
+                ? SnapshotContent.ofApplication(content, snapshot.getGroup())
+                : SnapshotContent.ofPart(content, snapshot.getGroup(), name());
+    }
+
+    /** Fails if {@link #restore} would need a first state that cannot be read. */
+    public Mono<Void> requireFirstStateFor(SnapshotMetadata snapshot, Flux<ByteBuffer> content) {
+        FirstState known = first;
+        return known == null || !isUsed
+                ? Mono.empty()
+                : isMissingFrom(snapshot, content)
+                        .filter(isMissing -> isMissing)
+                        .flatMapMany(isMissing -> known.content(Schedulers.immediate(), !hasWritten(snapshot)))
+                        .concatMap(buffers -> buffers)
+                        .then();
+    }
+
+    /** Whether the state machine was given anything by this node. */
+    public boolean isUsed() {
+        return isUsed;
     }
 
     /** A command is about to be applied. */
@@ -235,20 +240,23 @@ public final class PartState {
         return calls.guard(store == null ? captured : store.guard(captured)).map(ReplicatedState::copy);
     }
 
-    /** Replaces the state by what the snapshot has for this part. */
+    /**
+     * Replaces the state by what the snapshot has for this part. Wherever that is no bytes, the state machine first gets its first state. So
+     * it ends up like the new state machine of another member, whatever its {@code restore} makes of an empty snapshot.
+     */
     Mono<Void> restore(SnapshotMetadata snapshot, SnapshotContent content, Scheduler applyThread) {
         unsaved.forget();
         GroupState group = snapshot.getGroup();
-        if (SnapshotShare.dependsOnContent(group, this)) {
-            return content.hasState().flatMap(has -> restore(SnapshotShare.of(group, this, has), snapshot, content));
+        boolean mayNeedFirst = isUsed && first != null;
+        if (!mayNeedFirst && !SnapshotShare.dependsOnContent(group, this)) {
+            return restore(SnapshotShare.of(group, this, false), snapshot, content);
         }
-        SnapshotShare share = SnapshotShare.of(group, this, false);
-        if (share.kind() == SnapshotShare.Kind.BYTES && first.needsSavedFor(snapshot)) {
-            // A founding snapshot names the part without content, and restore() may ignore an empty snapshot.
-            return first.restore(description())
-                    .then(Mono.defer(() -> load(share, snapshot, content)).subscribeOn(applyThread));
-        }
-        return restore(share, snapshot, content);
+        return content.hasState().flatMap(has -> {
+            Mono<Void> restored = Mono.defer(() -> restore(SnapshotShare.of(group, this, has), snapshot, content));
+            return has || !mayNeedFirst
+                    ? restored
+                    : restoreFirstState(applyThread, !hasWritten(snapshot)).then(restored.subscribeOn(applyThread));
+        });
     }
 
     private Mono<Void> restore(SnapshotShare share, SnapshotMetadata snapshot, SnapshotContent content) {
@@ -259,7 +267,7 @@ public final class PartState {
                         StartRefusedException.Kind.DAMAGED,
                         "the snapshot at index " + index + " lacks the state of the state machine: a member"
                                 + " without one took it, after commands. Replace this member"));
-            case FIRST_STATE -> store == null ? beginAgain(index) : Mono.empty();
+            case FIRST_STATE -> Mono.empty();
             case BYTES -> load(share, snapshot, content);
             case PERHAPS_EMPTY_STATE ->
                 load(share, snapshot, content)
@@ -274,32 +282,22 @@ public final class PartState {
         };
     }
 
-    private Mono<Void> beginAgain(long index) {
-        if (isApplications()) { // no entry begins it
-            begin(RuntimeState.FIRST_RULES, index);
-        }
-        return isUsed && isPresent() ? first.restore(description()) : Mono.empty();
-    }
-
     private Mono<Void> load(SnapshotShare share, SnapshotMetadata snapshot, SnapshotContent content) {
         if (!isPresent() && snapshot.getGroup().getTakesCommands()) {
             return Mono.error(new NewerRulesException(
                     "the snapshot holds the state of a state machine, and this member was built without one"));
         }
-        boolean isNew = !isUsed;
         isUsed = true;
         hasCommands |= share.hadCommands();
-        Mono<Void> loaded = store == null
-                ? afterEmptySnapshot.load(content, isNew, share.rules(), snapshot.getIndex())
-                : fillStore(snapshot, content);
+        // A store is new, unless the snapshot is its own note.
+        Mono<Void> loaded = store != null && Note.isThin(snapshot)
+                ? Mono.empty()
+                : state().restore(content.ofStateMachine())
+                        .then(content.wasRead())
+                        .then();
         return loaded.onErrorMap(
                 error -> share.writer() > knownVersion && !content.hasFailed(),
                 error -> NewerRulesException.unreadable(description(), share.writer(), knownVersion, error));
-    }
-
-    /** The store is new, unless the snapshot is its own note. */
-    private Mono<Void> fillStore(SnapshotMetadata snapshot, SnapshotContent content) {
-        return Note.isThin(snapshot) ? Mono.empty() : state().restore(content.ofStateMachine());
     }
 
     /** Names the state machine in a message. */

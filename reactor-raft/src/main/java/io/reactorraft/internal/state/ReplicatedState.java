@@ -22,6 +22,7 @@ import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.function.Consumer;
 import reactor.core.publisher.Flux;
@@ -126,10 +127,7 @@ public final class ReplicatedState {
         SortedMap<String, Integer> before = runtime.parts();
         for (Part part : begun) {
             PartState state = machines.part(part.getName(), part.getVersion());
-            Integer inForce = before.get(part.getName());
-            if (inForce == null) {
-                state.begin(part.getVersion(), index);
-            } else if (inForce == RuntimeState.FOUNDED_WITH) {
+            if (Objects.equals(before.get(part.getName()), RuntimeState.FOUNDED_WITH)) {
                 state.begunAnew(part.getVersion());
             }
         }
@@ -325,9 +323,8 @@ public final class ReplicatedState {
      */
     public Mono<Void> restore(SnapshotMetadata snapshot, Flux<ByteBuffer> content, Scheduler applyThread) {
         return Mono.defer(() -> {
-                    GroupState group = snapshot.getGroup();
                     requireKnown(snapshot);
-                    SnapshotContent own = SnapshotContent.ofApplication(content, group);
+                    SnapshotContent own = application.contentIn(snapshot, content);
                     return application
                             .restore(snapshot, own, applyThread)
                             .then(own.wasRead())
@@ -356,10 +353,8 @@ public final class ReplicatedState {
 
     private Mono<Void> restoreParts(SnapshotMetadata snapshot, Flux<ByteBuffer> content, Scheduler applyThread) {
         return Flux.fromIterable(machines.parts())
-                .concatMap(part -> Mono.defer(() -> part.restore(
-                                snapshot,
-                                SnapshotContent.ofPart(content, snapshot.getGroup(), part.name()),
-                                applyThread))
+                .concatMap(part -> Mono.defer(
+                                () -> part.restore(snapshot, part.contentIn(snapshot, content), applyThread))
                         .subscribeOn(applyThread))
                 .then();
     }

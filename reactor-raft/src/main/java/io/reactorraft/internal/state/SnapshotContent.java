@@ -135,11 +135,6 @@ public final class SnapshotContent {
         return ofStateMachine().hasElements().doOnNext(has -> given = 0); // the state machine has read nothing yet
     }
 
-    /** Whether the state machine was given no buffer. Known after {@link #wasRead}. */
-    boolean isEmpty() {
-        return given == 0;
-    }
-
     /** Whether the content could not be read. Then the state machine is not to blame for its error. */
     boolean hasFailed() {
         return failed;

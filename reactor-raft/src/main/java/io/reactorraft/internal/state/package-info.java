@@ -8,8 +8,8 @@
  * <p><b>Threads.</b> The state belongs to the apply thread. Other threads read the immutable {@code AppliedView}.
  *
  * <p><b>A snapshot may hold no bytes for a state machine,</b> for instance if the snapshot is older than that state
- * machine. A state machine that has applied commands cannot go back to such a snapshot. So the node keeps a copy in
- * memory of the state that the snapshot represents. See {@code KeptState}.
+ * machine. A state machine that has applied commands would keep them. So it gets its {@code FirstState} before such a
+ * snapshot.
  */
 @NullMarked
 package io.reactorraft.internal.state;

@@ -57,7 +57,7 @@ final class Gauges {
 
     private void forgetAllBut(List<Peer> peers) {
         Set<String> now = peers.stream().map(peer -> peer.member().id()).collect(Collectors.toSet());
-        int times = node.settings().isSelfManaged() ? FORGETTINGS : 1; // only there do ids change without end
+        int times = node.settings().policy().leavesAtStop() ? FORGETTINGS : 1; // only there do ids change without end
         members.stream().filter(id -> !now.contains(id)).forEach(id -> former.put(id, times));
         members = now;
         former.keySet().forEach(id -> node.services().metrics().forget(node.groupId(), id));

@@ -74,7 +74,7 @@ public final class NodeStatus implements RunLoop.Turn {
     /** All in a standing that can change while the loop runs. */
     private record Facts(
             Standing ofCore,
-            ApplierHalt.@Nullable WayBack wayBack,
+            ApplierHalt.@Nullable UndoCheck undoCheck,
             Roster roster,
             String whyFull,
             Fitness fitness,
@@ -296,7 +296,7 @@ public final class NodeStatus implements RunLoop.Turn {
         }
         Facts now = new Facts(
                 standing,
-                applier.wayBack(),
+                applier.undoCheck(),
                 members.roster(),
                 health.whyFull(),
                 health.fitness(),
@@ -312,10 +312,10 @@ public final class NodeStatus implements RunLoop.Turn {
     }
 
     private Standing describe(Facts facts, LoopBeginning then) {
-        ApplierHalt.WayBack wayBack = facts.wayBack;
+        ApplierHalt.UndoCheck undoCheck = facts.undoCheck;
         return facts.ofCore.toBuilder()
-                .setHaltedIndex(wayBack == null ? 0 : wayBack.from().index())
-                .setCannotUndo(wayBack == null ? "" : wayBack.obstacle())
+                .setHaltedIndex(undoCheck == null ? 0 : undoCheck.from().index())
+                .setCannotUndo(undoCheck == null ? "" : undoCheck.obstacle())
                 .setFounding(facts.roster.founding())
                 .addAllMembers(facts.roster.members().keySet())
                 .setLogFull(facts.whyFull)

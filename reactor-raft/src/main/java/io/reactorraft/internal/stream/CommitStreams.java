@@ -140,7 +140,7 @@ public final class CommitStreams {
     /** Once a tick: measures, and notices what wakes nobody, such as a quarantine. */
     public void tick() {
         watches.wake();
-        if ((count > 0 || watches.count() > 0 || hasNews()) && tickWaits.compareAndSet(false, true)) {
+        if ((count > 0 || watches.count() > 0 || needsTick()) && tickWaits.compareAndSet(false, true)) {
             node.signals().post(() -> {
                 tickWaits.set(false);
                 wakeCursors();
@@ -151,7 +151,7 @@ public final class CommitStreams {
     }
 
     /** Whether a tick has more to do than to measure the same again. Streams that have all commands need none. */
-    public boolean hasNews() {
+    public boolean needsTick() {
         return needsTick || measuredOpen != count + watches.count() || watches.hasResting();
     }
 

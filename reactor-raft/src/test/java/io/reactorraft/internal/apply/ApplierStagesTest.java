@@ -17,8 +17,8 @@ class ApplierStagesTest {
     @Test
     void aStepThatTheDesignLacksIsRefused() {
         assertThatIllegalStateException()
-                .isThrownBy(() -> stages.moveTo(ApplierStage.REWINDING))
-                .withMessage("the applier cannot go from APPLYING to REWINDING");
+                .isThrownBy(() -> stages.moveTo(ApplierStage.REBUILDING))
+                .withMessage("the applier cannot go from APPLYING to REBUILDING");
         stages.moveTo(ApplierStage.ENDED);
         assertThatIllegalStateException().isThrownBy(() -> stages.moveTo(ApplierStage.APPLYING));
     }

@@ -73,7 +73,6 @@ final class NodesOnDisk {
     Told<Void> start(String id, Map<String, StateMachine<?, ?>> parts) {
         JournalOnDisk store = new JournalOnDisk(id);
         stores.put(id, store);
-        cluster.snapshots(id).ofNodeWithStore();
         RaftNode<String, Long> node = cluster.create(id, new Machines<>(store, parts));
         cluster.nodes.put(id, node);
         return Told.of(node.start()).after(cluster);

@@ -10,6 +10,7 @@ import io.reactorraft.RaftStatus;
 import io.reactorraft.Role;
 import io.reactorraft.SelfManagedGroup;
 import io.reactorraft.StoreStatus;
+import io.reactorraft.internal.apply.FirstStates;
 import io.reactorraft.internal.directory.Origins;
 import io.reactorraft.internal.discovery.Instance;
 import io.reactorraft.internal.discovery.InstanceSettings;
@@ -118,12 +119,10 @@ final class Memberships<C, R> implements SelfManagedGroup, MembershipRun.Owner<C
      */
     Mono<Void> start() {
         InstanceSettings settings = instance.settings();
-        return Mono.fromRunnable(() -> {
-                    machines.take(settings.clusterId() + '/' + settings.groupId(), instance.logPrefix(current.id()));
-                    // A later group may have to begin empty with these same state machines.
-                    machines.keepFirstStates();
-                })
+        return Mono.fromRunnable(() -> machines.take(
+                        settings.clusterId() + '/' + settings.groupId(), instance.logPrefix(current.id())))
                 .subscribeOn(instance.threads().apply())
+                .then(FirstStates.keepInMemory(machines, instance.threads(), settings.config()))
                 .then(Mono.fromRunnable(() -> instance.control().post(this::beginFirst)))
                 .then(started.asMono());
     }

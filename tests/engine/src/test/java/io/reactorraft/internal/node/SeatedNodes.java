@@ -80,7 +80,7 @@ final class SeatedNodes {
                     true,
                     log.until(() -> isDead),
                     true,
-                    new MemorySnapshots(log).ofNode(),
+                    new MemorySnapshots(log),
                     true,
                     this,
                     Tracing.NONE);

@@ -117,7 +117,7 @@ final class Rollout {
     }
 
     private MemorySnapshots snapshots(String id) {
-        return snapshots.computeIfAbsent(id, any -> new MemorySnapshots(log(id)).ofNode());
+        return snapshots.computeIfAbsent(id, any -> new MemorySnapshots(log(id)));
     }
 
     /** Gives the member the directory of a group that begins with this state, also in the part "hall". */

@@ -2,7 +2,6 @@ package io.reactorraft.internal.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.reactorraft.Alarm;
 import io.reactorraft.Codec;
 import io.reactorraft.Committed;
 import io.reactorraft.RaftException;
@@ -11,22 +10,22 @@ import io.reactorraft.RaftNodeBuilder;
 import io.reactorraft.StateMachine;
 import io.reactorraft.Told;
 import io.reactorraft.VirtualCluster;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
-import reactor.core.publisher.Sinks;
 
 /** A snapshot may hold no bytes for a state machine. A skip must still bring that state machine back to where the snapshot stands. */
 class SnapshotWithoutStateTest {
     private static final long POISON = 666;
 
     private final VirtualCluster cluster = new VirtualCluster(451, 1);
+    private boolean isTerse;
 
     /** The manual's counter: an empty snapshot leaves it as it is. */
     private static class Counter implements StateMachine<Long, Long> {
@@ -93,38 +92,23 @@ class SnapshotWithoutStateTest {
         assertThat(List.of(counter.value, visitors.value)).containsExactly(10L, 7L);
     }
 
-    /** A restore may complete on a thread of the application, and a state machine may insist on the apply thread. */
     @Test
-    void theStateAfterAnEmptySnapshotIsNotCapturedByWhoeverCompletesTheRestore() {
-        found(RaftNode.builder("n1", new Counter()), Flux.empty(), Flux.empty());
-        Sinks.Empty<Void> restored = Sinks.empty();
-        AtomicInteger captures = new AtomicInteger();
+    void aStateMachineThatWroteAnEmptySnapshotReturnsToItThroughItsFirstState() {
         Counter counter = new Counter() {
             @Override
             public Flux<ByteBuffer> snapshot() {
-                captures.incrementAndGet();
-                return super.snapshot();
-            }
-
-            @Override
-            public Mono<Void> restore(Flux<ByteBuffer> snapshot) {
-                return super.restore(snapshot).then(restored.asMono());
+                return value == 0 && isTerse ? Flux.empty() : super.snapshot();
             }
         };
-        Told.of(cluster.create("n1", new Machines<>(counter, Map.of("visitors", new Visitors())))
-                .start());
-        cluster.pass(Duration.ofSeconds(1));
-        assertThat(restored.currentSubscriberCount()).isOne();
-        captures.set(0); // the start has saved the first state
+        RaftNode<Long, Long> node = start(counter, Map.of());
+        isTerse = true;
+        Told.of(node.propose(0L)).after(cluster).value();
+        Told.of(node.snapshot()).after(cluster).value();
+        Told.of(node.propose(10L)).after(cluster).value();
 
-        AtomicInteger byTheCompleter = new AtomicInteger(-1);
-        cluster.time.schedule(() -> {
-            restored.tryEmitEmpty();
-            byTheCompleter.set(captures.get());
-        });
-        cluster.pass(Duration.ofSeconds(1));
-        assertThat(byTheCompleter).hasValue(0);
-        assertThat(captures).hasValue(1);
+        skipPoison(node);
+
+        assertThat(counter.value).isEqualTo(10);
     }
 
     @Test
@@ -153,24 +137,15 @@ class SnapshotWithoutStateTest {
     }
 
     @Test
-    void aSkipIsRefusedIfTheStateThatASnapshotLacksCouldNotBeKept() {
-        RaftNode<Void, Void> before = start(new ElectionOnly(), Map.of());
-        Told.of(before.snapshot()).after(cluster).value();
-        stop(before);
-        RaftNode<Long, Long> node = start(
-                new Counter() {
-                    @Override
-                    public Flux<ByteBuffer> snapshot() {
-                        return Flux.error(new IllegalStateException("still empty"));
-                    }
-                },
-                Map.of());
-        assertThat(node.status().alarms()).extracting(Alarm::kind).containsExactly(Alarm.Kind.SNAPSHOTS_FAIL);
+    void aSkipIsRefusedIfTheFirstStateCannotBeRead() {
+        RaftNode<Long, Long> node = start(new Counter(), Map.of());
+        cluster.snapshots("n1").endsFirstStateWith(Mono.error(new IOException("a frame is damaged")));
+
         Told.of(node.propose(POISON));
         cluster.pass(Duration.ofSeconds(1));
         assertThat(Told.of(node.skip(node.status().lastIndex())).after(cluster).error())
                 .isInstanceOf(RaftException.Rejected.class)
-                .hasMessageContaining("still empty");
+                .hasMessageContaining("a frame is damaged");
     }
 
     private void found(RaftNodeBuilder<?, ?> builder, Flux<ByteBuffer> own, Flux<ByteBuffer> visitors) {

@@ -54,7 +54,7 @@ final class DiskLedger extends Ledger implements DiskStateMachine<Long, Long> {
     private long firstAppliedIndex = Long.MAX_VALUE;
 
     DiskLedger(Replica replica, Group group) {
-        super(replica, group.oracle(), group.whenEmpty() == WhenEmpty.THROWS ? WhenEmpty.WRITES : group.whenEmpty());
+        super(replica, group.oracle(), group.whenEmpty());
         this.replica = replica;
         this.group = group;
         this.world = group.world();

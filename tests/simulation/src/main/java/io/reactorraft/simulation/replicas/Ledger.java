@@ -31,8 +31,7 @@ class Ledger implements StateMachine<Long, Long>, HashedState {
         /** It writes a buffer, as always. Such a ledger keeps its state if it is asked to restore no buffer at all. */
         WRITES,
         /** It writes no buffer, like a node without a state machine. */
-        WRITES_NOTHING,
-        THROWS
+        WRITES_NOTHING
     }
 
     /** A node finds a part by its class. */
@@ -125,9 +124,6 @@ class Ledger implements StateMachine<Long, Long>, HashedState {
     @Override
     public Flux<ByteBuffer> snapshot() {
         boolean isEmpty = state.previous() == null;
-        if (isEmpty && whenEmpty == WhenEmpty.THROWS) {
-            throw new IllegalStateException("this ledger cannot capture its empty state");
-        }
         Flux<ByteBuffer> content =
                 isEmpty && whenEmpty == WhenEmpty.WRITES_NOTHING ? Flux.empty() : Flux.just(bytesOf(state));
         return replica.group().hasSlowLedgers() ? aWhile(10).thenMany(content) : content;

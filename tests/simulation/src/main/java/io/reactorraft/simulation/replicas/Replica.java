@@ -43,7 +43,6 @@ final class Replica {
     private Code code = Code.FIRST;
     private long lastIndexAtStart;
     private long lastTermAtStart;
-    private boolean lacksFirstState;
     private RaftConfig config;
     private int history;
     private boolean isOnDisk;
@@ -180,11 +179,6 @@ final class Replica {
         return lastIndexAtStart;
     }
 
-    /** Whether its latest process began with no snapshot, and with a ledger that could not capture its empty state. */
-    boolean lacksFirstState() {
-        return lacksFirstState;
-    }
-
     /** Its next processes have these settings. */
     void configure(RaftConfig other) {
         config = other;
@@ -249,7 +243,6 @@ final class Replica {
         wasAskedForSnapshot = false;
         lastIndexAtStart = host.lastIndex();
         lastTermAtStart = lastIndexAtStart < host.firstIndex() ? Long.MAX_VALUE : host.termAt(lastIndexAtStart);
-        lacksFirstState = !isOnDisk && group.whenEmpty() == Ledger.WhenEmpty.THROWS && host.snapshotIndex() == 0;
         failure = null;
         if (group.isOnDisk()) {
             marks = new SnapshotMarks(this, group);

@@ -72,9 +72,6 @@ final class Verdicts {
                         Math.max(replica.lastIndexAtStart(), replica.host().installedIndex());
                 unvouchedUpTo = Math.max(unvouchedUpTo, inherited);
             }
-            if (replica.lacksFirstState()) {
-                doubtfulUpTo = Math.max(doubtfulUpTo, replica.lastIndexAtStart());
-            }
             for (Alarm alarm : replica.differences()) {
                 if (alarm.kind() == Alarm.Kind.OUTCOME_DIFFERS) {
                     halts.computeIfAbsent(replica.id() + " shows " + alarm, first -> {
