@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -280,6 +281,16 @@ class JsonShapeTest {
         public @Nullable Endless<List<T>> next;
     }
 
+    record Level1(
+            Level2<String> a, Level2<Long> b, Level2<Integer> c, Level2<UUID> d, Level2<Short> e, Level2<Byte> f) {}
+
+    record Level2<T>(Level3<T> a, Level3<List<T>> b, Level3<Set<T>> c, Level3<T[]> d, Level3<Optional<T>> e) {}
+
+    record Level3<T>(Level4<T> a, Level4<List<T>> b, Level4<Set<T>> c, Level4<T[]> d, Level4<Optional<T>> e) {}
+
+    record Level4<T>(
+            List<List<T>> a, Set<List<T>> b, List<Set<T>> c, Set<Set<T>> d, Map<String, T> e, Map<Long, T> f) {}
+
     @ParameterizedTest
     @MethodSource(BOTH)
     void aTypeWithoutEndIsDescribedUpToALimit(JsonCodecs json) {
@@ -287,7 +298,8 @@ class JsonShapeTest {
                 .mapping()
                 .types();
 
-        assertThat(JsonShape.of(Endless.class, types, Enum::name).nodes()).hasSizeBetween(2, JsonShape.MAX_TYPES);
+        assertThat(JsonShape.of(Endless.class, types, Enum::name).nodes()).containsExactly(Map.of());
+        assertThat(JsonShape.of(Level1.class, types, Enum::name).nodes()).hasSize(JsonShape.MAX_TYPES);
     }
 
     @ParameterizedTest
