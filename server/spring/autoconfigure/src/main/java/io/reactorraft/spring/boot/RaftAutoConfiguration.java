@@ -52,6 +52,7 @@ import org.springframework.context.annotation.Lazy;
 import org.springframework.context.annotation.Primary;
 import org.springframework.core.annotation.Order;
 import org.springframework.core.env.Environment;
+import reactor.core.publisher.Flux;
 
 /** Makes the application a member of a Raft group: a {@link RaftNode} that starts and stops with it. */
 @AutoConfiguration
@@ -179,7 +180,7 @@ public class RaftAutoConfiguration {
 
     @Bean
     DifferingInstance raftDifferingInstance(RaftNode<?, ?> node, Shutdown shutdown, ApplicationContext context) {
-        return new DifferingInstance(() -> List.of(node), shutdown, context);
+        return new DifferingInstance(() -> List.of(node), Flux.defer(node::statuses), shutdown, context);
     }
 
     @Bean

@@ -21,6 +21,7 @@ import io.reactorraft.spring.boot.internal.node.DifferingInstance;
 import io.reactorraft.spring.boot.internal.node.NodeReadiness;
 import io.reactorraft.spring.boot.internal.node.NodeRunner;
 import io.reactorraft.spring.boot.internal.properties.RaftProperties;
+import java.time.Duration;
 import java.util.Map;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -32,6 +33,7 @@ import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.core.env.Environment;
+import reactor.core.publisher.Flux;
 
 /** Gives the application's {@link RaftHost} bean the life cycle, health and meters that a node has. */
 @AutoConfiguration(after = {RaftAutoConfiguration.class, RaftClientAutoConfiguration.class})
@@ -67,7 +69,12 @@ public class RaftHostAutoConfiguration {
 
     @Bean
     DifferingInstance raftDifferingGroups(RaftHost host, Shutdown shutdown, ApplicationContext context) {
-        return new DifferingInstance(() -> host.nodes().values(), shutdown, context);
+        // One timer costs less than a stream for each of a thousand nodes, which also come and go.
+        return new DifferingInstance(
+                () -> host.nodes().values(),
+                Flux.interval(Duration.ofMillis(500)).onBackpressureDrop(),
+                shutdown,
+                context);
     }
 
     /** This bean and those below it exist already beside a node or a client. Equal names hide the beans of a parent context. */

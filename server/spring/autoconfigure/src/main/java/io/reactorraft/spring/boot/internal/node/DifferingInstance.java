@@ -17,6 +17,7 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationListener;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import reactor.core.publisher.Sinks;
 
 /**
  * Withdraws the application's readiness when its node, or a node of its host, halts because it decides commands otherwise than its group. The load balancer
@@ -25,13 +26,12 @@ import reactor.core.publisher.Mono;
 public final class DifferingInstance implements ApplicationListener<AvailabilityChangeEvent<?>> {
     private static final Logger LOG = LoggerFactory.getLogger(DifferingInstance.class);
 
-    /** The node has no stream of its alarms. Reading them costs next to nothing. */
-    private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
-
     /** The other listeners hear meanwhile that the application is ready, so that they hear of the refusal after that. */
-    private static final Duration FIRST_POLL = Duration.ofMillis(20);
+    private static final Duration FIRST_LOOK = Duration.ofMillis(20);
 
     private final Supplier<Collection<RaftNode<?, ?>>> nodes;
+    private final Flux<?> changes;
+    private final Sinks.Many<Boolean> accepted = Sinks.many().replay().latest();
     private final Shutdown shutdown;
     private final ApplicationContext context;
     private boolean isWatching;
@@ -42,9 +42,14 @@ public final class DifferingInstance implements ApplicationListener<Availability
     /** Whether the latest event was this object's refusal. A refusal of the application's own must not be taken back. */
     private volatile boolean hasWithdrawn;
 
+    /** {@code changes} emits whenever the status of one of the nodes may have changed. */
     public DifferingInstance(
-            Supplier<Collection<RaftNode<?, ?>>> nodes, Shutdown shutdown, ApplicationContext context) {
+            Supplier<Collection<RaftNode<?, ?>>> nodes,
+            Flux<?> changes,
+            Shutdown shutdown,
+            ApplicationContext context) {
         this.nodes = nodes;
+        this.changes = changes;
         this.shutdown = shutdown;
         this.context = context;
     }
@@ -58,23 +63,34 @@ public final class DifferingInstance implements ApplicationListener<Availability
         } else if (event.getState() == ReadinessState.ACCEPTING_TRAFFIC) {
             isAccepting = true;
             hasWithdrawn = false;
+            accept();
         }
         if (ReadinessEvents.isReady(event, context)) {
             watch();
         }
     }
 
+    /** The application may say at any time that it is ready, which does not make a halted node so. */
+    private synchronized void accept() {
+        accepted.tryEmitNext(true);
+    }
+
     private synchronized void watch() {
         if (!isWatching) {
             isWatching = true;
-            Flux.interval(FIRST_POLL, POLL_INTERVAL)
-                    .onBackpressureDrop()
+            Flux.<Object>merge(
+                            changes.delaySubscription(FIRST_LOOK),
+                            accepted.asFlux().onBackpressureLatest().delayElements(FIRST_LOOK))
+                    .onBackpressureLatest()
                     .takeUntilOther(shutdown.stopping())
-                    .map(poll -> differs())
-                    .filter(differs -> differs ? isAccepting : hasWithdrawn)
-                    .flatMap(this::publish, 1)
+                    .concatMap(change -> follow(), 0)
                     .subscribe();
         }
+    }
+
+    private Mono<?> follow() {
+        boolean differs = differs();
+        return (differs ? isAccepting : hasWithdrawn) ? publish(differs) : Mono.empty();
     }
 
     boolean differs() {
