@@ -31,10 +31,7 @@ public record Alarm(Kind kind, String message) {
          * returns. On a stopped node, this alarm means that such a call is still running.
          */
         SLOW_APPLY,
-        /**
-         * This node cannot take snapshots, so its log grows until the disk is full, or it has no earlier state to return to for
-         * {@link RaftNode#skip}.
-         */
+        /** This node cannot take snapshots, so its log grows until the disk is full. */
         SNAPSHOTS_FAIL,
         /** A member cannot catch up. The leader raises this alarm, and so does the member if it knows the cause. */
         MEMBER_BEHIND,

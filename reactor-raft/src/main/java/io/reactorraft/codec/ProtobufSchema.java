@@ -83,7 +83,7 @@ record ProtobufSchema(Map<String, String> kinds) {
                     FieldDescriptor field = each.getKey();
                     String kind = kinds.get(type + "." + field.getNumber());
                     List<?> values = each.getValue() instanceof List<?> all ? all : List.of(each.getValue());
-                    return kind == null || (values.size() > 1 && !kind.endsWith(REPEATED))
+                    return kind == null || ((values.size() > 1 || field.isPacked()) && !kind.endsWith(REPEATED))
                             ? Stream.of(prefix + field.getName())
                             : values.stream()
                                     .flatMap(value -> inValue(
@@ -97,8 +97,13 @@ record ProtobufSchema(Map<String, String> kinds) {
         }
         boolean isRead = value instanceof EnumValueDescriptor constant
                 ? kinds.containsKey(kind + "." + constant.getNumber())
-                : kind.equals(field.getType().name()) || isSmallVarint(field, value, kind);
+                : kind.equals(field.getType().name()) || isWidened(field, kind) || isSmallVarint(field, value, kind);
         return isRead ? Stream.empty() : Stream.of(path);
+    }
+
+    private static boolean isWidened(FieldDescriptor field, String kind) {
+        return Set.of("INT32 INT64", "UINT32 UINT64", "SINT32 SINT64", "STRING BYTES")
+                .contains(field.getType() + " " + kind);
     }
 
     /** Protobuf allows changes among these types, which keep such a value. */

@@ -35,6 +35,7 @@ public final class TermStarts {
         return Payload.newBuilder()
                 .setKind(Payload.Kind.SETTING)
                 .setTermMark(mark)
+                .setRecordsCodecs(true)
                 .build()
                 .toByteString();
     }

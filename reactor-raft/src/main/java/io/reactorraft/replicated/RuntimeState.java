@@ -91,6 +91,9 @@ public final class RuntimeState {
             sessions.setBack(timeMillis);
         }
         rulesVersion = Math.max(rulesVersion, entry.getRulesVersion());
+        if (entry.getTermMark() != 0 && !entry.getRecordsCodecs()) { // a leader of release 0.7 would let them go stale
+            codecs = RecordedCodecs.getDefaultInstance();
+        }
         sessions.expire(timeMillis, settings.sessionTimeout().toMillis());
     }
 

@@ -243,7 +243,7 @@ class CallsAfterStopTest {
         pass(SECOND.multipliedBy(3));
         calls.clear();
         endOfSnapshot = Flux.<ByteBuffer>never().doOnCancel(() -> call("release", true));
-        Told.of(node.propose("the state before the first command is saved"));
+        Told.of(node.snapshot());
         pass(SECOND);
         assertThat(calls).contains("snapshot").doesNotContain("release");
 

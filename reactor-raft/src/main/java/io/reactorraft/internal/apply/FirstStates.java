@@ -31,8 +31,8 @@ import reactor.core.scheduler.Scheduler;
  * <p>The state is durable before the node takes any entry, so a crash leaves either a first state or no command. A later start restores it
  * unless a snapshot has the state machine, because one with files of its own still holds what the last run has applied.
  *
- * <p>It stays in memory if no later start could use it. That is so with a discovery, with a {@link SnapshotStore} that keeps none, and in a
- * directory that has commands but no first state, as release 0.5 left it.
+ * <p>A start that finds no saved bytes keeps what the state machine holds in memory instead. That is so with a discovery, with a
+ * {@link SnapshotStore} that keeps no first states, and in a directory that has commands but no first state, as release 0.5 left it.
  *
  * <p><b>Threads.</b> Any. State machines are called on the apply thread.
  */
@@ -105,8 +105,17 @@ public final class FirstStates {
                 .doOnNext(part -> part.firstState(FirstState.onDisk(part, saved(part), Restoration.BUFFERS_AHEAD)))
                 .concatMap(part -> part.isMissingFrom(snapshot, content)
                         .filter(isMissing -> isMissing)
-                        .flatMap(isMissing -> lastIndex() == 0 ? save(part) : restoreOrSave(part, snapshot.getIndex())))
+                        .flatMap(isMissing -> (lastIndex() == 0 ? save(part) : restoreOrSave(part, snapshot.getIndex()))
+                                .then(keepUnlessSaved(part))))
                 .then();
+    }
+
+    /** An empty file is not enough: an earlier release of the application may have written it, and this one may ignore an empty snapshot. */
+    private Mono<Void> keepUnlessSaved(PartState part) {
+        return saved(part)
+                .flatMapMany(buffers -> buffers)
+                .hasElements()
+                .flatMap(isSaved -> isSaved ? Mono.empty() : keep(part, capture(part)));
     }
 
     private Mono<Flux<ByteBuffer>> saved(PartState part) {
@@ -139,7 +148,7 @@ public final class FirstStates {
         return read(from)
                 .expand(entries -> read(entries.get(entries.size() - 1).getIndex() + 1))
                 .any(entries -> entries.stream().anyMatch(entry -> isCommandOf(part, entry)))
-                .flatMap(isTouched -> isTouched ? takeAsItIs(part) : save(part));
+                .flatMap(isTouched -> isTouched ? Mono.fromRunnable(() -> takeAsItIs(part)) : save(part));
     }
 
     private Mono<List<Entry>> read(long from) {
@@ -158,13 +167,12 @@ public final class FirstStates {
         return areKnown;
     }
 
-    private Mono<Void> takeAsItIs(PartState part) {
+    private void takeAsItIs(PartState part) {
         areKnown = false;
         LOG.info(
                 "{} has neither a snapshot nor a first state of {}, and applies the log to whatever that holds",
                 node.settings().logPrefix(),
                 part.description());
-        return keep(part, capture(part));
     }
 
     private Mono<Void> save(PartState part) {
@@ -175,9 +183,7 @@ public final class FirstStates {
                                 StartRefusedException.Kind.UNWRITABLE,
                                 "the node could not save the first state of " + part.description() + " in "
                                         + node.settings().dataDir() + ": " + Exceptions.unwrap(error),
-                                Exceptions.unwrap(error)))
-                .then(saved(part).hasElement())
-                .flatMap(isSaved -> isSaved ? Mono.empty() : keep(part, capture(part)));
+                                Exceptions.unwrap(error)));
     }
 
     /** False, too, if either state cannot be read. The comparison ends at the first difference. */

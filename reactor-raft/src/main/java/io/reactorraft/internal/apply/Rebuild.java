@@ -17,7 +17,8 @@ import reactor.core.publisher.Mono;
 
 /**
  * Rebuilds the state without an entry on which the state machine failed, since that entry may have had half its effect. It loads the
- * newest state from before the entry, and has the {@link Applier} apply the log again. A start takes the same two steps.
+ * newest state from before the entry, and has the {@link Applier} apply the log again. A start loads and
+ * replays through the same {@link Restoration} and the same jobs.
  *
  * <p>That state is the latest snapshot, or else the first states. A {@code DiskStateMachine} goes back to its store's last commit instead.
  * If that commit has the entry already, the store is filled anew from a full snapshot or from the whole log.
@@ -119,7 +120,6 @@ final class Rebuild {
         return (hasStore ? startOfStore(index) : latestSnapshot())
                 .filter(found -> found.getIndex() < index)
                 .delayUntil(found -> Flux.fromStream(machines::all)
-                        .filter(part -> !Note.isThin(found)) // the content of a note comes only with opening the store
                         .concatMap(part -> part.requireFirstStateFor(
                                 found, restoration.store().contentOf(found))))
                 .map(found -> new Start(found, ""))

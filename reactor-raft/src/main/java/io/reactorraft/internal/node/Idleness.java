@@ -53,7 +53,7 @@ final class Idleness implements GroupSleep.Node {
                 && parts.status().latest().alarms().stream().allMatch(Idleness::isOfTheHost)
                 && !parts.applier().view().settings().leaseReads()
                 && !parts.peers().isRefused()
-                && (!leads || parts.codecs().isSettled())
+                && (!leads || parts.proposals().support().survey().isSettled())
                 && parts.members().isSettled()
                 && !parts.transfer().isWanted(core);
     }

@@ -16,7 +16,6 @@ import io.reactorraft.internal.peers.PeerWatch;
 import io.reactorraft.internal.proposal.ProposalPipeline;
 import io.reactorraft.internal.read.PendingReads;
 import io.reactorraft.internal.read.Reader;
-import io.reactorraft.internal.rollout.CodecSurvey;
 import io.reactorraft.internal.snapshot.SnapshotTaker;
 import io.reactorraft.internal.state.Machines;
 import io.reactorraft.internal.status.NodeStatus;
@@ -35,7 +34,6 @@ record NodeComponents<C, R>(
         Applier<C, R> applier,
         GroupClock clock,
         ProposalPipeline<R> proposals,
-        CodecSurvey codecs,
         SnapshotTaker snapshots,
         PendingReads reads,
         Reader reader,
@@ -76,7 +74,6 @@ record NodeComponents<C, R>(
                 applier,
                 clock,
                 proposals,
-                new CodecSurvey(node, directory, applier::view),
                 snapshots,
                 reads,
                 reader,

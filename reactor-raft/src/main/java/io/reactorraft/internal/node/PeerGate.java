@@ -60,7 +60,7 @@ final class PeerGate implements Transport.Receiver {
         this.successors = parts.handover().successors();
         this.snapshots = parts.snapshots().catchUps().received();
         this.proposals = parts.proposals();
-        this.codecs = parts.codecs();
+        this.codecs = parts.proposals().support().survey();
         this.reads = parts.reads();
         this.firstElection = parts.handover().firstElection();
         this.filter = filter;

@@ -101,7 +101,7 @@ final class PeerSurvey implements RunLoop.Turn {
         List<PeerStatus> told = node.peerStatuses();
         Roster roster = parts.directory().roster();
         parts.clock().update(status.peers(), roster.voters(), core.role() == RaftRole.LEADER);
-        parts.proposals().entryLimit().update(roster.members().keySet(), told);
+        parts.proposals().support().entryLimit().update(roster.members().keySet(), told);
         parts.peers().listen(core, told);
         parts.handover().successors().listen(told);
         status.raiseOfFollowers(core.role() == RaftRole.LEADER ? laggingFollowers(core) : List.of());

@@ -54,10 +54,10 @@ final class TickWork implements RunLoop.Turn {
                 parts.directory(),
                 parts.applier(),
                 parts.clock(),
-                parts.codecs(),
+                parts.proposals().support().survey(),
                 parts.proposals()::proposeOwn);
         this.checks = new CheckWriter(
-                parts.node(), parts.applier(), parts.proposals().entryLimit(), parts.leadership()::latest);
+                parts.node(), parts.applier(), parts.proposals().support().entryLimit(), parts.leadership()::latest);
         this.sleep = sleep;
         this.sleepingTicks = new SleepingTicks(parts, ticker, log, checks, survey);
         parts.handover().beforeEachTransfer(checks::write); // the next leader cannot know what this one has answered

@@ -15,7 +15,6 @@ import io.reactorraft.internal.directory.MemberDirectory;
 import io.reactorraft.internal.loop.RunLoop;
 import io.reactorraft.internal.request.Objection;
 import io.reactorraft.internal.request.PendingProposal;
-import io.reactorraft.internal.rollout.EntryLimit;
 import io.reactorraft.internal.rollout.MemberSupport;
 import io.reactorraft.proto.Payload;
 import io.reactorraft.spi.Metric;
@@ -103,9 +102,8 @@ public final class ProposalPipeline<R> implements RunLoop.Turn {
         return forwarding;
     }
 
-    /** What the members' logs can hold. Loop only. */
-    public EntryLimit entryLimit() {
-        return support.entryLimit();
+    public MemberSupport support() {
+        return support;
     }
 
     /** Does work that calls the application's codecs, in its turn among the commands. */
@@ -337,6 +335,7 @@ public final class ProposalPipeline<R> implements RunLoop.Turn {
 
     private void unpark() {
         due = parked.size();
+        support.beginsWithOldest();
     }
 
     /** Whether some are parked, or wait for a former leader. */

@@ -94,29 +94,36 @@ final class Repairs {
     /** The turn after the round looks at the waiting proposals again. */
     private void beginRound(List<PendingProposal<?>> round, long term) {
         joining = null;
+        Set<PartState> repaired = new HashSet<>();
         Runnable work = () -> {
             try {
-                applier.machines().calls().run(() -> tryAll(round, term));
+                applier.machines().calls().run(() -> tryAll(round, term, repaired));
             } finally {
-                node.loop().post(core -> isTrying = false);
+                node.loop().post(core -> endRound(repaired));
             }
         };
         // By way of the timers, so that virtual time stays on its one thread.
         node.threads().timers().schedule(() -> RaftSchedulers.offTimers().schedule(work));
     }
 
-    private void tryAll(List<PendingProposal<?>> round, long term) {
+    /** On the loop, so that the repair is the first of the waiting proposals to pass. */
+    private void endRound(Set<PartState> repaired) {
+        repaired.forEach(part -> part.unsaved().repairComes());
+        isTrying = false;
+    }
+
+    private void tryAll(List<PendingProposal<?>> round, long term, Set<PartState> repaired) {
         long hurryNanos = node.nanoTime() + node.config().heartbeatInterval().toNanos();
         Set<Class<?>> tried = new HashSet<>();
         for (PendingProposal<?> proposal : round) {
             PartState part = Objects.requireNonNull(
                     applier.machines().find(proposal.drafts().get(0).getPart()));
-            if (proposal.isDone() || !part.unsaved().awaitsRepair()) {
+            if (proposal.isDone() || repaired.contains(part) || !part.unsaved().awaitsRepair()) {
                 continue;
             }
             Predicate<Class<?>> mayTry = type -> tried.add(type) || node.nanoTime() - hurryNanos < 0;
             if (repairs(part.machine(), proposal.drafts(), term, mayTry)) {
-                part.unsaved().repairComes();
+                repaired.add(part);
             } else if (part.unsaved().awaitsRepair()) {
                 refuse(
                         proposal,

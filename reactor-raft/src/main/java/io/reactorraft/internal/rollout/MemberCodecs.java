@@ -10,6 +10,7 @@ import io.reactorraft.internal.request.PendingProposal.Readability;
 import io.reactorraft.internal.state.AppliedView;
 import io.reactorraft.internal.state.Machines;
 import io.reactorraft.proto.Payload;
+import io.reactorraft.spi.internal.BuiltInMachine;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -41,6 +42,7 @@ final class MemberCodecs {
     private final Map<Release, Function<ByteBuffer, List<String>>> checks = new ConcurrentHashMap<>();
     private long round;
     private boolean hasFinishedChecks;
+    private boolean isEarlierUnchecked;
 
     /** Members whose codec of a part has the same description. */
     private record Release(String part, String description, List<String> members) {}
@@ -100,32 +102,52 @@ final class MemberCodecs {
         return byPart;
     }
 
-    /** A forwarded proposal was checked by the member that made it. */
+    void beginsWithOldest() {
+        isEarlierUnchecked = false;
+    }
+
+    /**
+     * Later proposals wait behind one that is being checked, so that they keep their order. The library's own parts do not, or a slow codec
+     * could cost an instance its locks. A forwarded proposal was checked by the member that made it.
+     */
     @Nullable
     Objection objection(PendingProposal<?> proposal) {
+        if (proposal.forwarded() || machines.program().codecs().isEmpty()) {
+            return null;
+        }
         Payload first = proposal.drafts().get(0);
-        if (proposal.forwarded()
-                || !EntryApplication.isCommand(first)
-                || !machines.program().codecs().containsKey(first.getPart())) {
-            return null;
+        boolean isCommand = EntryApplication.isCommand(first);
+        String failure = isCommand && machines.program().codecs().containsKey(first.getPart())
+                ? failureSoFar(proposal, first.getPart())
+                : "";
+        isEarlierUnchecked |= failure == null;
+        if (failure != null && !failure.isEmpty()) {
+            return Objection.waitForGroup(() -> overloaded(failure));
         }
-        if (seen == null) {
-            return Objection.waitForWork(
-                    () -> overloaded(node.settings().id() + " has not caught up with its group yet"));
-        }
-        List<Release> releases = differing.get(first.getPart());
+        boolean waits = isEarlierUnchecked
+                && (isCommand
+                        ? !(machines.of(first).state() instanceof BuiltInMachine)
+                        : first.getKind() != Payload.Kind.SKIP);
+        return waits ? Objection.waitForWork(this::notChecked) : null;
+    }
+
+    /** Empty if all members can read the commands, and null while that is not known. */
+    private @Nullable String failureSoFar(PendingProposal<?> proposal, String part) {
+        List<Release> releases = differing.get(part);
         if (releases == null) {
-            return null;
+            return seen == null ? null : "";
         }
         if (proposal.readability().round() != round) {
             beginCheck(proposal, releases);
         }
-        String failure = proposal.readability().failure();
-        if (failure == null) {
-            return Objection.waitForWork(
-                    () -> overloaded("the codec has not checked yet whether all members can read the command"));
-        }
-        return failure.isEmpty() ? null : Objection.waitForGroup(() -> overloaded(failure));
+        return proposal.readability().failure();
+    }
+
+    private RaftException notChecked() {
+        return overloaded(
+                seen == null
+                        ? node.settings().id() + " has not caught up with its group yet"
+                        : "the codec has not checked yet whether all members can read this command or an earlier one");
     }
 
     /** The results come to the loop in the order of the proposals, so none overtakes another. */
@@ -137,8 +159,8 @@ final class MemberCodecs {
             node.loop().post(core -> {
                 if (begun == round) {
                     proposal.readability(new Readability(begun, failure));
-                    hasFinishedChecks = true;
                 }
+                hasFinishedChecks = true;
             });
         };
         offTheLoop.accept(check, proposal::refuse);

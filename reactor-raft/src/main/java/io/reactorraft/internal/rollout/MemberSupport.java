@@ -25,6 +25,7 @@ public final class MemberSupport {
     private final EntryLimit entryLimit;
     private final EarlyCommands earlyCommands;
     private final MemberCodecs codecs;
+    private final CodecSurvey survey;
 
     /** {@code offTheLoop} runs work in order, on a thread that may call the application, or else says why it did not. */
     public MemberSupport(
@@ -36,6 +37,7 @@ public final class MemberSupport {
         this.firstCommands = new FirstCommands(node, members, applier::view);
         this.entryLimit = new EntryLimit(node.settings(), node.services());
         this.earlyCommands = new EarlyCommands(node, applier::view, new MemberVersions(node, members, applier::view));
+        this.survey = new CodecSurvey(node, members, applier::view);
         this.codecs = new MemberCodecs(node, applier.machines(), applier::view, offTheLoop);
     }
 
@@ -58,6 +60,15 @@ public final class MemberSupport {
     /** At the beginning of a turn. Returns whether proposals that wait should be checked again before the next tick. */
     public boolean refresh() {
         return codecs.refresh();
+    }
+
+    /** The proposals that wait are about to be checked again, in their order. */
+    public void beginsWithOldest() {
+        codecs.beginsWithOldest();
+    }
+
+    public CodecSurvey survey() {
+        return survey;
     }
 
     public void tick() {

@@ -14,21 +14,30 @@ import reactor.core.scheduler.Scheduler;
  */
 public final class FirstState {
     private final String whose;
+    private final boolean isEmpty;
     private final Function<Scheduler, Mono<Flux<ByteBuffer>>> source;
 
-    private FirstState(PartState part, Function<Scheduler, Mono<Flux<ByteBuffer>>> source) {
+    private FirstState(PartState part, boolean isEmpty, Function<Scheduler, Mono<Flux<ByteBuffer>>> source) {
         this.whose = part.description();
+        this.isEmpty = isEmpty;
         this.source = source;
     }
 
     /** {@code saved} is empty if the directory lacks the state, which it need not have if it began with a snapshot. */
     public static FirstState onDisk(PartState part, Mono<Flux<ByteBuffer>> saved, int buffersAhead) {
-        return new FirstState(part, thread -> saved.map(buffers -> buffers.publishOn(thread, buffersAhead)));
+        return new FirstState(part, false, thread -> saved.map(buffers -> buffers.publishOn(thread, buffersAhead)));
     }
 
     public static FirstState inMemory(PartState part, List<ByteBuffer> buffers) {
         return new FirstState(
-                part, thread -> Mono.just(Flux.fromIterable(buffers).map(ByteBuffer::asReadOnlyBuffer)));
+                part,
+                buffers.isEmpty(),
+                thread -> Mono.just(Flux.fromIterable(buffers).map(ByteBuffer::asReadOnlyBuffer)));
+    }
+
+    /** Whether it is known to have no bytes, like the snapshots that it stands for. */
+    boolean isEmpty() {
+        return isEmpty;
     }
 
     /** Emits the content, which a state machine may read on {@code thread}. If there is none, fails if it is required. */

@@ -162,21 +162,9 @@ public final class PartState {
                 });
     }
 
-    /**
-     * Whether the snapshot has no bytes for the state machine, so that {@code restore} need not change anything. A state machine that this
-     * node has not used is left to restore an empty snapshot that it wrote itself, which saves a start from reading the content twice.
-     */
+    /** Whether the snapshot has no bytes for the state machine, so that {@code restore} need not change anything. */
     public Mono<Boolean> isMissingFrom(SnapshotMetadata snapshot, Flux<ByteBuffer> content) {
-        GroupState group = snapshot.getGroup();
-        if (snapshot.getIndex() == 0
-                || (!isApplications()
-                        && group.getPartsList().stream()
-                                .noneMatch(part -> part.getName().equals(name())))) {
-            return Mono.just(true);
-        }
-        return !isUsed && hasWritten(snapshot)
-                ? Mono.just(false)
-                : contentIn(snapshot, content).hasState().map(has -> !has);
+        return contentIn(snapshot, content).hasState().map(has -> !has);
     }
 
     /** A group is founded with whatever content it is given, and members up to release 0.2 did not say whether they had a state machine. */
@@ -191,21 +179,19 @@ public final class PartState {
                 : SnapshotContent.ofPart(content, snapshot.getGroup(), name());
     }
 
-    /** Fails if {@link #restore} would need a first state that cannot be read. */
+    /** Fails if {@link #restore} would need a first state that cannot be read. The content of a note is not read, since that opens the store. */
     public Mono<Void> requireFirstStateFor(SnapshotMetadata snapshot, Flux<ByteBuffer> content) {
         FirstState known = first;
-        return known == null || !isUsed
-                ? Mono.empty()
-                : isMissingFrom(snapshot, content)
-                        .filter(isMissing -> isMissing)
-                        .flatMapMany(isMissing -> known.content(Schedulers.immediate(), !hasWritten(snapshot)))
-                        .concatMap(buffers -> buffers)
-                        .then();
-    }
-
-    /** Whether the state machine was given anything by this node. */
-    public boolean isUsed() {
-        return isUsed;
+        if (known == null || !isUsed) {
+            return Mono.empty();
+        }
+        boolean isUnlisted =
+                SnapshotShare.of(snapshot.getGroup(), this, false).kind() == SnapshotShare.Kind.FIRST_STATE;
+        return (Note.isThin(snapshot) ? Mono.just(isUnlisted) : isMissingFrom(snapshot, content))
+                .filter(isMissing -> isMissing)
+                .flatMapMany(isMissing -> known.content(Schedulers.immediate(), !hasWritten(snapshot)))
+                .concatMap(buffers -> buffers)
+                .then();
     }
 
     /** A command is about to be applied. */
@@ -247,13 +233,16 @@ public final class PartState {
     Mono<Void> restore(SnapshotMetadata snapshot, SnapshotContent content, Scheduler applyThread) {
         unsaved.forget();
         GroupState group = snapshot.getGroup();
-        boolean mayNeedFirst = isUsed && first != null;
+        FirstState known = first;
+        boolean mayNeedFirst = isUsed && known != null;
         if (!mayNeedFirst && !SnapshotShare.dependsOnContent(group, this)) {
             return restore(SnapshotShare.of(group, this, false), snapshot, content);
         }
         return content.hasState().flatMap(has -> {
-            Mono<Void> restored = Mono.defer(() -> restore(SnapshotShare.of(group, this, has), snapshot, content));
-            return has || !mayNeedFirst
+            SnapshotShare share = SnapshotShare.of(group, this, has);
+            Mono<Void> restored = Mono.defer(() -> restore(share, snapshot, content));
+            boolean isSameCall = known != null && known.isEmpty() && share.kind() != SnapshotShare.Kind.FIRST_STATE;
+            return has || !mayNeedFirst || isSameCall
                     ? restored
                     : restoreFirstState(applyThread, !hasWritten(snapshot)).then(restored.subscribeOn(applyThread));
         });

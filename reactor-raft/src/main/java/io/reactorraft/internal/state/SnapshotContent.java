@@ -46,7 +46,7 @@ public final class SnapshotContent {
         return new SnapshotContent(whole, group, group.getPartsCount() + 1);
     }
 
-    /** The same for the part of this name. If the snapshot lacks the part, nothing is to be read. */
+    /** The same for the part of this name. If the snapshot lacks the part, only {@link #hasState} may be asked. */
     static SnapshotContent ofPart(Flux<ByteBuffer> whole, GroupState group, String name) {
         int place = group.getPartsList().stream().map(Part::getName).toList().indexOf(name);
         return new SnapshotContent(whole, group, place + 1);
@@ -132,7 +132,9 @@ public final class SnapshotContent {
 
     /** Whether the state machine wrote anything. */
     Mono<Boolean> hasState() {
-        return ofStateMachine().hasElements().doOnNext(has -> given = 0); // the state machine has read nothing yet
+        return machine == 0
+                ? Mono.just(false)
+                : ofStateMachine().hasElements().doOnNext(has -> given = 0); // the state machine has read nothing yet
     }
 
     /** Whether the content could not be read. Then the state machine is not to blame for its error. */

@@ -2,8 +2,8 @@ package io.reactorraft.ondisk;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.reactorraft.Alarm;
 import io.reactorraft.ClusterSteps;
-import io.reactorraft.Ending;
 import io.reactorraft.RaftConfig;
 import io.reactorraft.Told;
 import io.reactorraft.VirtualCluster;
@@ -107,8 +107,8 @@ class UndoWithPartsTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aMemberWithoutASavedFirstStateEndsAndUndoesTheEntryAtItsNextStart(boolean isFoundedWithoutContent) {
-        nodes.cluster.snapshots("n3").savesFirstStateAfter(Mono.error(new IllegalStateException("not saved")));
+    void aMemberWithoutASavedFirstStateNeverAppliesACommandTwice(boolean isFoundedWithoutContent) {
+        nodes.cluster.snapshots("n3").keepsFirstStates(false);
         if (isFoundedWithoutContent) {
             foundWithoutContent();
         }
@@ -117,11 +117,11 @@ class UndoWithPartsTest {
 
         skipWhileN3IsStopped();
         startN3();
-        Told<Ending> ended = Told.of(nodes.cluster.node("n3").closed()).after(nodes.cluster);
-        assertThat(ended.error()).hasMessageContaining("restart this member");
+        nodes.pass(5);
 
-        startN3();
-        assertThatN3HasUndoneOnlyTheEntry();
+        assertThat(partOfN3.commands).containsExactly("of the part");
+        assertThat(nodes.cluster.node("n3").status().alarms())
+                .anyMatch(alarm -> alarm.kind() == Alarm.Kind.APPLIER_HALTED);
     }
 
     private void foundWithoutContent() {

@@ -170,6 +170,7 @@ public final class FrameConnection implements DuplexConnection {
                 task.run();
             } catch (Throwable broken) {
                 fail(broken); // otherwise the periodic task would stop silently
+                throw broken; // the connection closes later, and the task must not run until then
             }
         };
         untilClosed(loop -> loop.scheduleWithFixedDelay(guarded, 0, interval.toMillis(), TimeUnit.MILLISECONDS));

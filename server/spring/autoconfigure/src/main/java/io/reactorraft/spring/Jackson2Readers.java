@@ -28,10 +28,12 @@ import io.reactorraft.spring.internal.json.JsonTypes;
 import io.reactorraft.spring.internal.json.Narrowing;
 import io.reactorraft.spring.internal.json.StoredJson;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.OptionalDouble;
 import java.util.Set;
+import java.util.TimeZone;
 import java.util.function.Consumer;
 import java.util.function.ObjIntConsumer;
 import java.util.function.Supplier;
@@ -56,7 +58,7 @@ final class Jackson2Readers extends BeanDeserializerModifier {
             DeserializationConfig config, BeanDescription bean, JsonDeserializer<?> given) {
         Class<?> type = bean.getBeanClass();
         if (Narrowing.concerns(type, dialect) && JsonTypes.isOfPlatform(given.getClass())) {
-            return new OfLeaves(given, type);
+            return new OfLeaves(given, type, null);
         }
         JsonDeserializer<?> reader = given;
         UnreportedProperties unreported = null;
@@ -103,7 +105,7 @@ final class Jackson2Readers extends BeanDeserializerModifier {
     @Override
     public JsonDeserializer<?> modifyReferenceDeserializer(
             DeserializationConfig config, ReferenceType type, BeanDescription bean, JsonDeserializer<?> given) {
-        return type.hasRawClass(OptionalDouble.class) ? new OfLeaves(given, OptionalDouble.class) : given;
+        return type.hasRawClass(OptionalDouble.class) ? new OfLeaves(given, OptionalDouble.class, null) : given;
     }
 
     @Override
@@ -114,14 +116,15 @@ final class Jackson2Readers extends BeanDeserializerModifier {
         return new KeyDeserializer() {
             @Override
             public Object deserializeKey(String key, DeserializationContext context) throws IOException {
-                return whole(key, type.getRawClass(), given.deserializeKey(key, context), context);
+                return whole(key, type.getRawClass(), given.deserializeKey(key, context), context, null);
             }
         };
     }
 
-    private Object whole(String text, Class<?> type, Object value, DeserializationContext context) {
+    private Object whole(
+            String text, Class<?> type, Object value, DeserializationContext context, @Nullable TimeZone zone) {
         if (isRefusing(context)) {
-            Narrowing.requireWhole(text, type, value, dialect, context.getTimeZone());
+            Narrowing.requireWhole(text, type, value, dialect, zone != null ? zone : context.getTimeZone());
         }
         return value;
     }
@@ -160,25 +163,29 @@ final class Jackson2Readers extends BeanDeserializerModifier {
 
     private final class OfLeaves extends DelegatingDeserializer {
         private final Class<?> type;
+        private final @Nullable TimeZone zone; // of the property
 
-        OfLeaves(JsonDeserializer<?> reader, Class<?> type) {
+        OfLeaves(JsonDeserializer<?> reader, Class<?> type, @Nullable TimeZone zone) {
             super(reader);
+            this.zone = zone;
             this.type = type;
         }
 
         @Override
         protected JsonDeserializer<?> newDelegatingInstance(JsonDeserializer<?> reader) {
-            return new OfLeaves(reader, type);
+            return new OfLeaves(reader, type, zone);
         }
 
-        /** A pattern reads only texts of its own form. It or a time zone may give a point in time an offset. */
+        /** A pattern reads only texts of its own form. It or a time zone may give an {@code Instant} an offset. */
         @Override
         public JsonDeserializer<?> createContextual(DeserializationContext context, BeanProperty property)
                 throws JsonMappingException {
             JsonFormat.Value format = findFormatOverrides(context, property, type);
-            return format.hasPattern() || format.hasTimeZone()
-                    ? context.handleSecondaryContextualization(_delegatee, property, context.constructType(type))
-                    : super.createContextual(context, property);
+            JsonDeserializer<?> reader =
+                    context.handleSecondaryContextualization(_delegatee, property, context.constructType(type));
+            return format.hasPattern() || (format.hasTimeZone() && type == Instant.class)
+                    ? reader
+                    : new OfLeaves(reader, type, format.getTimeZone());
         }
 
         @Override
@@ -188,7 +195,7 @@ final class Jackson2Readers extends BeanDeserializerModifier {
                 return super.deserialize(json, context);
             }
             String text = json.getText();
-            return whole(text, type, super.deserialize(json, context), context);
+            return whole(text, type, super.deserialize(json, context), context, zone);
         }
     }
 

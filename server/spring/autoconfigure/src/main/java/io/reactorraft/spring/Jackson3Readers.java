@@ -8,10 +8,12 @@ import io.reactorraft.spring.internal.json.JsonBinding;
 import io.reactorraft.spring.internal.json.JsonTypes;
 import io.reactorraft.spring.internal.json.Narrowing;
 import io.reactorraft.spring.internal.json.StoredJson;
+import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.OptionalDouble;
 import java.util.Set;
+import java.util.TimeZone;
 import java.util.function.Consumer;
 import java.util.function.ObjIntConsumer;
 import java.util.function.Supplier;
@@ -54,7 +56,7 @@ final class Jackson3Readers extends ValueDeserializerModifier {
             DeserializationConfig config, BeanDescription.Supplier bean, ValueDeserializer<?> given) {
         Class<?> type = bean.getBeanClass();
         if (Narrowing.concerns(type, dialect) && JsonTypes.isOfPlatform(given.getClass())) {
-            return new OfLeaves(given, type);
+            return new OfLeaves(given, type, null);
         }
         ValueDeserializer<?> reader = given;
         UnreportedProperties unreported = null;
@@ -107,7 +109,7 @@ final class Jackson3Readers extends ValueDeserializerModifier {
             ReferenceType type,
             BeanDescription.Supplier bean,
             ValueDeserializer<?> given) {
-        return type.hasRawClass(OptionalDouble.class) ? new OfLeaves(given, OptionalDouble.class) : given;
+        return type.hasRawClass(OptionalDouble.class) ? new OfLeaves(given, OptionalDouble.class, null) : given;
     }
 
     @Override
@@ -118,14 +120,15 @@ final class Jackson3Readers extends ValueDeserializerModifier {
         return new KeyDeserializer() {
             @Override
             public Object deserializeKey(String key, DeserializationContext context) {
-                return whole(key, type.getRawClass(), given.deserializeKey(key, context), context);
+                return whole(key, type.getRawClass(), given.deserializeKey(key, context), context, null);
             }
         };
     }
 
-    private Object whole(String text, Class<?> type, Object value, DeserializationContext context) {
+    private Object whole(
+            String text, Class<?> type, Object value, DeserializationContext context, @Nullable TimeZone zone) {
         if (isRefusing(context)) {
-            Narrowing.requireWhole(text, type, value, dialect, context.getTimeZone());
+            Narrowing.requireWhole(text, type, value, dialect, zone != null ? zone : context.getTimeZone());
         }
         return value;
     }
@@ -164,24 +167,28 @@ final class Jackson3Readers extends ValueDeserializerModifier {
 
     private final class OfLeaves extends DelegatingDeserializer {
         private final Class<?> type;
+        private final @Nullable TimeZone zone; // of the property
 
-        OfLeaves(ValueDeserializer<?> reader, Class<?> type) {
+        OfLeaves(ValueDeserializer<?> reader, Class<?> type, @Nullable TimeZone zone) {
             super(reader);
+            this.zone = zone;
             this.type = type;
         }
 
         @Override
         protected ValueDeserializer<?> newDelegatingInstance(ValueDeserializer<?> reader) {
-            return new OfLeaves(reader, type);
+            return new OfLeaves(reader, type, zone);
         }
 
-        /** A pattern reads only texts of its own form. It or a time zone may give a point in time an offset. */
+        /** A pattern reads only texts of its own form. It or a time zone may give an {@code Instant} an offset. */
         @Override
         public ValueDeserializer<?> createContextual(DeserializationContext context, BeanProperty property) {
             JsonFormat.Value format = findFormatOverrides(context, property, type);
-            return format.hasPattern() || format.hasTimeZone()
-                    ? context.handleSecondaryContextualization(_delegatee, property, context.constructType(type))
-                    : super.createContextual(context, property);
+            ValueDeserializer<?> reader =
+                    context.handleSecondaryContextualization(_delegatee, property, context.constructType(type));
+            return format.hasPattern() || (format.hasTimeZone() && type == Instant.class)
+                    ? reader
+                    : new OfLeaves(reader, type, format.getTimeZone());
         }
 
         @Override
@@ -191,7 +198,7 @@ final class Jackson3Readers extends ValueDeserializerModifier {
                 return super.deserialize(json, context);
             }
             String text = json.getString();
-            return whole(text, type, super.deserialize(json, context), context);
+            return whole(text, type, super.deserialize(json, context), context, zone);
         }
     }
 

@@ -8,7 +8,6 @@ import io.reactorraft.spring.internal.json.JsonMark;
 import io.reactorraft.spring.internal.json.JsonSchema;
 import java.nio.ByteBuffer;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -91,7 +90,6 @@ final class JsonCodec<T> implements EvolvingCodec<T>, ExactCodec<T> {
         return new JsonSchema(shape.get().nodes(), mapping, use == Use.STRICT);
     }
 
-    /** What does not fit this release's own schema either is beyond a description, and says nothing about the other release. */
     @Override
     public Function<ByteBuffer, List<String>> unreadableParts(String description) {
         JsonSchema other = JsonSchema.parse(description, mapping, use == Use.STRICT);
@@ -103,12 +101,7 @@ final class JsonCodec<T> implements EvolvingCodec<T>, ExactCodec<T> {
                         ? List.of("a value that release 0.7 of Reactor Raft would change, such as the offset of a time")
                         : List.of();
             }
-            Object tree = trip.exact().binding().readTree(mark.removeFrom(command));
-            Set<String> misfits = other.misfits(tree);
-            if (!misfits.isEmpty()) {
-                misfits.removeAll(own.misfits(tree));
-            }
-            return List.copyOf(misfits);
+            return other.misfits(trip.exact().binding().readTree(mark.removeFrom(command)), own);
         };
     }
 }

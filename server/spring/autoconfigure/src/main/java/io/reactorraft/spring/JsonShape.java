@@ -8,6 +8,7 @@ import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import com.fasterxml.jackson.annotation.JsonValue;
 import io.reactorraft.spring.internal.json.JsonSchema;
 import io.reactorraft.spring.internal.json.JsonTypes;
 import io.reactorraft.spring.internal.json.JsonTypes.Part;
@@ -15,7 +16,10 @@ import io.reactorraft.spring.internal.json.JsonTypes.Reading;
 import io.reactorraft.spring.internal.json.SealedTypes;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Executable;
+import java.lang.reflect.Method;
+import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
+import java.lang.reflect.TypeVariable;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
@@ -34,10 +38,12 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.springframework.core.ResolvableType;
 import org.springframework.core.annotation.AnnotationUtils;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.DigestUtils;
@@ -66,7 +72,9 @@ record JsonShape(List<Map<String, Object>> nodes, List<Class<?>> classes) {
 
     /** Hashes what {@link ValueHash} depends on: the names and types of the classes, their fields and their constants. */
     long ofValues() {
-        String fields = classes.stream()
+        Set<Class<?>> all = new LinkedHashSet<>();
+        classes.forEach(type -> addWithFields(ResolvableType.forClass(type), all));
+        String fields = all.stream()
                 .map(type -> type.getName()
                         + (type.isEnum()
                                         ? Stream.of(type.getEnumConstants()).map(each -> ((Enum<?>) each).name())
@@ -79,7 +87,22 @@ record JsonShape(List<Map<String, Object>> nodes, List<Class<?>> classes) {
                 .getLong();
     }
 
+    /** A field may hold a class that the JSON does not show, as behind a {@code @JsonValue}. */
+    private static void addWithFields(ResolvableType type, Set<Class<?>> all) {
+        if (type.getType() instanceof ParameterizedType) {
+            Stream.of(type.getGenerics())
+                    .filter(each -> !(each.getType() instanceof TypeVariable<?>))
+                    .forEach(each -> addWithFields(each, all));
+        }
+        Class<?> raw = (type.isArray() ? type.getComponentType() : type).toClass();
+        if (all.size() < MAX_TYPES && all.add(raw) && !raw.isEnum()) {
+            StoredClasses.fields(raw).forEach(field -> addWithFields(ResolvableType.forField(field), all));
+        }
+    }
+
     private static final class Walk {
+        private static final List<String> CLASSES_OF_VALUES = List.of("as", "keyAs", "contentAs", "defaultImpl");
+
         private final JsonTypes types;
         private final Function<Enum<?>, String> constants;
         private final List<Map<String, Object>> nodes = new ArrayList<>();
@@ -218,20 +241,40 @@ record JsonShape(List<Map<String, Object>> nodes, List<Class<?>> classes) {
                             referToClassesIn(reading.self().annotations().apply(each)));
             Map<String, Integer> properties = new TreeMap<>();
             addProperties(type, "", "", properties, new HashSet<>());
-            if (reading.kind() == Reading.Kind.OTHER && inputs.size() == 1) {
-                node.put(JsonSchema.SAME_AS, refer(inputs.get(0), true));
+            Type value = valueOf(raw);
+            if (value != null || (reading.kind() == Reading.Kind.OTHER && inputs.size() == 1)) {
+                node.put(JsonSchema.SAME_AS, refer(value != null ? value : inputs.get(0), true));
+            } else if (types.annotation(type, JsonFormat.class) instanceof JsonFormat format
+                    && format.shape() == JsonFormat.Shape.ARRAY) {
+                node.put(JsonSchema.PLACES, reading.properties().size());
             } else if (reading.kind() == Reading.Kind.BY_PROPERTIES) {
                 node.put(JsonSchema.PROPERTIES, properties);
                 node.put(JsonSchema.COMPUTED, List.copyOf(new TreeSet<>(StoredClasses.derived(raw))));
                 node.put(JsonSchema.KEEPS_OTHERS, StoredClasses.keepsAnyProperty(raw));
+                node.put(JsonSchema.MIGRATES, StoredClasses.migration(raw) != null);
+                node.put(JsonSchema.REQUIRED, names(reading, Walk::isRequired));
                 node.put(
-                        JsonSchema.REQUIRED,
-                        reading.properties().stream()
-                                .filter(Walk::isRequired)
-                                .map(Part::name)
-                                .sorted()
-                                .toList());
+                        JsonSchema.PRIMITIVE,
+                        names(reading, each -> types.classOf(each.type()).isPrimitive()));
+                node.values().removeIf(each -> each.equals(false) || each.equals(List.of()));
             }
+        }
+
+        private static List<String> names(Reading reading, Predicate<Part> wanted) {
+            return reading.properties().stream()
+                    .filter(wanted)
+                    .map(Part::name)
+                    .sorted()
+                    .toList();
+        }
+
+        /** The type that the class is written as; null without a {@code @JsonValue}. */
+        private static @Nullable Type valueOf(Class<?> type) {
+            return Stream.of(type.getMethods())
+                    .filter(method -> method.isAnnotationPresent(JsonValue.class) && !method.isBridge())
+                    .map(Method::getGenericReturnType)
+                    .findFirst()
+                    .orElse(null);
         }
 
         private static boolean isRequired(Part property) {
@@ -265,15 +308,27 @@ record JsonShape(List<Map<String, Object>> nodes, List<Class<?>> classes) {
 
         private int referToValueOf(Part property) {
             int declared = refer(property.type(), true);
-            boolean isCustom = property.annotations().apply(JsonFormat.class) != null;
+            boolean isCustom = property.annotations().apply(JsonFormat.class) instanceof JsonFormat format
+                    && !(format.pattern().isEmpty()
+                            && (format.shape() == JsonFormat.Shape.ANY || format.shape() == JsonFormat.Shape.STRING));
             for (Class<? extends Annotation> own : types.ownAnnotations()) {
-                isCustom |= property.annotations().apply(own) != null;
+                isCustom |= namesCode(property.annotations().apply(own));
                 referToClassesIn(property.annotations().apply(own));
             }
             int number = property.annotations().apply(JsonTypeInfo.class) == null
                     ? declared
                     : referWithId(property.type(), property);
             return isCustom ? JsonSchema.ANY : number;
+        }
+
+        /** Whether the annotation does more than choose the class of a value. */
+        private static boolean namesCode(@Nullable Annotation annotation) {
+            return annotation != null
+                    && Stream.of(annotation.annotationType().getDeclaredMethods())
+                            .filter(attribute -> !CLASSES_OF_VALUES.contains(attribute.getName()))
+                            .anyMatch(attribute -> !Objects.deepEquals(
+                                    AnnotationUtils.getValue(annotation, attribute.getName()),
+                                    attribute.getDefaultValue()));
         }
 
         /** The type id of a property applies to the contents of its container. */
@@ -288,7 +343,7 @@ record JsonShape(List<Map<String, Object>> nodes, List<Class<?>> classes) {
         }
 
         private void referToClassesIn(@Nullable Annotation annotation) {
-            for (String attribute : List.of("as", "keyAs", "contentAs", "defaultImpl")) {
+            for (String attribute : CLASSES_OF_VALUES) {
                 if (AnnotationUtils.getValue(annotation, attribute) instanceof Class<?> type
                         && !type.isAnnotation()
                         && type != Void.class) {

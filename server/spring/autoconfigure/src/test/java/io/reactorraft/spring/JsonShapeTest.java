@@ -17,6 +17,7 @@ import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.JsonTypeName;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.fasterxml.jackson.annotation.JsonValue;
+import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
 import io.reactorraft.Codec;
 import io.reactorraft.codec.EvolvingCodec;
 import io.reactorraft.codec.ExactCodec;
@@ -25,6 +26,7 @@ import io.reactorraft.spring.internal.json.JsonTypes;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.OffsetDateTime;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -184,7 +186,7 @@ class JsonShapeTest {
         assertThat(unreadable(codec, command, json.of(Keeper.class))).isEmpty();
         assertThat(unreadable(codec, command, json.of(ForTheWeb.class))).containsExactly("gift", "notes");
         assertThat(unreadable(codec, command, json.of(Unwrapping.class))).containsExactly("notes");
-        assertThat(unreadable(codec, command, json.of(Computing.class))).containsExactly("notes");
+        assertThat(unreadable(codec, command, json.of(Computing.class))).containsExactly("notes", "gift");
         assertThat(unreadable(json.of(Computing.class), new Computing("a"), json.of(Before.class)))
                 .containsExactly("gift");
         assertThat(unreadable(json.of(Before.class), new Before("a"), json.of(Requiring.class)))
@@ -223,6 +225,75 @@ class JsonShapeTest {
                 .containsExactly("payments[].card");
         assertThat(unreadable(json.of(OldOrder.class), new OldOrder(List.of(new Cash(1))), json.of(NewOrder.class)))
                 .isEmpty();
+    }
+
+    record Migrating(List<String> id) {
+        @JsonMigration
+        static void migrate(Map<String, Object> json) {
+            json.computeIfPresent("id", (name, id) -> id instanceof String ? List.of(id) : id);
+        }
+    }
+
+    record MigratingLater(List<String> id, boolean gift) {
+        @JsonMigration
+        static void migrate(Map<String, Object> json) {
+            Migrating.migrate(json);
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource(BOTH)
+    void aNewMigrationTakesTheOldFormAndAnOldOneNoNewProperty(JsonCodecs json) {
+        assertThat(unreadable(json.of(Before.class), new Before("a"), json.of(Migrating.class)))
+                .isEmpty();
+        assertThat(unreadable(json.of(Migrating.class), new Migrating(List.of("a")), json.of(Before.class)))
+                .containsExactly("id");
+        assertThat(unreadable(
+                        json.of(MigratingLater.class), new MigratingLater(List.of(), true), json.of(Migrating.class)))
+                .containsExactly("gift");
+    }
+
+    record OldForms(
+            @JsonFormat(shape = JsonFormat.Shape.STRING) Old.Size size,
+            @JsonDeserialize(as = ArrayList.class) List<Before> list,
+            OldWrapper wrapped,
+            Point point,
+            int count,
+            Computing computing) {}
+
+    record OldWrapper(@JsonValue Old.Size size) {
+        @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+        OldWrapper {}
+    }
+
+    record NewWrapper(@JsonValue New.Size size) {
+        @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+        NewWrapper {}
+    }
+
+    @JsonFormat(shape = JsonFormat.Shape.ARRAY)
+    record Space(int x, int y, int z) {}
+
+    record Storing(String id, boolean gift) {}
+
+    record NewForms(
+            New.Size size,
+            List<Storing> list,
+            NewWrapper wrapped,
+            Space point,
+            @Nullable Integer count,
+            Storing computing) {}
+
+    @Test
+    void commonAnnotationsHideNothing() {
+        JsonCodecs json = new Jackson2Codecs();
+        Storing gift = new Storing("a", true);
+        NewForms command = new NewForms(
+                New.Size.HUGE, List.of(gift), new NewWrapper(New.Size.HUGE), new Space(1, 2, 3), null, gift);
+
+        assertThat(unreadable(json.of(NewForms.class), command, json.of(OldForms.class)))
+                .containsExactlyInAnyOrder(
+                        "size.HUGE", "list[].gift", "wrapped.HUGE", "point", "count", "computing.gift");
     }
 
     record Sized(@JsonValue Old.Size size) {
@@ -271,10 +342,8 @@ class JsonShapeTest {
     @MethodSource(BOTH)
     void theDescriptionKeepsItsFormInEachJackson(JsonCodecs json) {
         assertThat(((EvolvingCodec<?>) json.of(OldOrder.class)).describe().replace('"', '\''))
-                .isEqualTo(
-                        "json 1\n[{'computed':[],'open':false,'properties':{'payments':1},'required':[]},{'list':2},"
-                                + "{'id':'type','subtypes':{'cash':3}},"
-                                + "{'computed':[],'open':false,'properties':{'cents':4},'required':[]},{'leaf':'java.lang.Integer'}]");
+                .isEqualTo("json 1\n[{'properties':{'payments':1}},{'list':2},{'id':'type','subtypes':{'cash':3}},"
+                        + "{'primitive':['cents'],'properties':{'cents':4}},{'leaf':'java.lang.Integer'}]");
     }
 
     public static class Endless<T> {

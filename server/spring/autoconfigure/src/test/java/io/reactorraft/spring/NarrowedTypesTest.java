@@ -176,6 +176,9 @@ class NarrowedTypesTest {
         public OptionalInt whole = OptionalInt.empty();
         public Date date = Date.from(Instant.EPOCH);
 
+        @JsonFormat(timezone = "UTC")
+        public LocalDate day = LocalDate.EPOCH;
+
         @JsonMerge
         public Set<String> merged = new LinkedHashSet<>();
     }
@@ -192,6 +195,7 @@ class NarrowedTypesTest {
                 "'number':" + digits,
                 "'maybe':" + digits,
                 "'whole':2.5",
+                "'day':'2027-06-01T19:30:00'",
                 "'date':'2027-06-01T19:30:00+02:00'",
                 "'merged':['a','a']")) {
             assertThatIllegalArgumentException()

@@ -69,22 +69,12 @@ class UndoneEntryTest {
         assertThatAllApplied(List.of("before", "after"));
     }
 
-    /** Some programs begin without snapshots, and get them later. */
     @Test
-    void aStateMachineThatCannotSaveItsFirstStateTakesCommandsAllTheSame() {
-        ALL.forEach(id -> cluster.machine(id).failToCapture(new AssertionError("not written yet")));
+    void aSkipNeedsNoCaptureAfterTheStart() {
+        ALL.forEach(id -> cluster.machine(id).failToCapture(new AssertionError("broken")));
         propose("before");
-        cluster.pass(SECOND);
-        for (String id : ALL) {
-            assertThat(cluster.node(id).status().alarms()).singleElement().satisfies(alarm -> {
-                assertThat(alarm.kind()).isEqualTo(Alarm.Kind.SNAPSHOTS_FAIL);
-                assertThat(alarm.message()).contains("no entry can be skipped", "not written yet");
-            });
-            cluster.machine(id).failToCapture(null);
-            Told.of(cluster.node(id).snapshot()).after(cluster).value();
-        }
         skipPoison(HALF);
-        assertThatAllApplied(List.of("before"));
+        ALL.forEach(id -> assertThat(cluster.applied(id)).containsExactly("before"));
     }
 
     /** A voter that forgot it would vote while another leader still answers reads without asking it. */

@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.reactorraft.Committed;
 import io.reactorraft.RaftConfig;
 import io.reactorraft.RaftException;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -276,7 +275,9 @@ class OtherOutcomeTest {
     @Test
     void aReplayOntoAnUnknownStateIsNotCompared() {
         Set<Long> appliedBefore = new HashSet<>();
-        Boxes alone = new Boxes(1).startAll(() -> new WithOwnFiles(appliedBefore));
+        Boxes alone = new Boxes(1);
+        alone.cluster.snapshots("n1").keepsFirstStates(false);
+        alone.startAll(() -> new WithOwnFiles(appliedBefore));
         alone.write(1);
         long last = alone.write(2);
         alone.pass(3);
@@ -304,11 +305,6 @@ class OtherOutcomeTest {
                 throw new RaftException.Rejected("applied before");
             }
             return super.apply(entry);
-        }
-
-        @Override
-        public Flux<ByteBuffer> snapshot() {
-            return Flux.error(new UnsupportedOperationException());
         }
     }
 

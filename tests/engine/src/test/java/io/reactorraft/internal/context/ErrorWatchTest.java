@@ -230,7 +230,14 @@ public class ErrorWatchTest {
     }
 
     /** Answers what it was told, and fails where it is to. */
-    private record Echo(@Nullable String failing) implements StateMachine<String, String> {
+    private static final class Echo implements StateMachine<String, String> {
+        private final @Nullable String failing;
+        private volatile boolean isUsed;
+
+        Echo(@Nullable String failing) {
+            this.failing = failing;
+        }
+
         @Override
         public Codec<String> commandCodec() {
             return Codec.utf8();
@@ -243,6 +250,7 @@ public class ErrorWatchTest {
 
         @Override
         public String apply(Committed<String> entry) {
+            isUsed = true;
             if ("apply".equals(failing)) {
                 throw missing();
             }
@@ -254,11 +262,11 @@ public class ErrorWatchTest {
 
         @Override
         public Flux<ByteBuffer> snapshot() {
-            if ("snapshot".equals(failing)) {
+            if (isUsed && "snapshot".equals(failing)) {
                 throw missing();
             }
             return Flux.<ByteBuffer>generate(sink -> {
-                        if ("captured".equals(failing)) {
+                        if (isUsed && "captured".equals(failing)) {
                             throw missing();
                         }
                         sink.complete();

@@ -15,8 +15,12 @@ import io.reactorraft.internal.state.Machines;
 import io.reactorraft.proto.ForwardReply;
 import io.reactorraft.proto.ForwardRequest;
 import io.reactorraft.proto.ForwardRequest.CallCase;
+import io.reactorraft.proto.GroupSettings;
 import io.reactorraft.proto.Misreading;
+import io.reactorraft.proto.Payload;
 import io.reactorraft.proto.PayloadList;
+import io.reactorraft.proto.RecordedCodecs;
+import io.reactorraft.replicated.RuntimeState;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -226,6 +230,45 @@ class MemberCodecsTest {
 
         group.assertAllHave(readable);
         assertThat(refused).allMatch(told -> told.error() instanceof RaftException.Overloaded);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"n1", "n3"})
+    void aCommandThatNeedsNoCheckStaysBehindOneThatDoes(String leader) {
+        ALL.forEach(id -> group.start(id, new Seats(1), Map.of("hall", new Seats(1))));
+        group.ledBy("n1").restart("n3", new Seats(2), Map.of("hall", new Seats(1)));
+        group.ledBy(leader).pass(WAIT);
+        List<Told<Applied<Long>>> both = new ArrayList<>();
+
+        group.time.schedule(() -> {
+            both.add(Told.of(group.node("n3").propose("buy")));
+            both.add(Told.of(group.node("n3").part(Seats.class).propose("buy")));
+        });
+        group.pass(WAIT);
+
+        assertThat(both.get(0).value().index()).isLessThan(both.get(1).value().index());
+    }
+
+    @Test
+    void aLeaderOfRelease07EndsTheRecord() throws InvalidProtocolBufferException {
+        RuntimeState state = new RuntimeState();
+        RecordedCodecs codecs = RecordedCodecs.newBuilder()
+                .addReleases(RecordedCodecs.Release.newBuilder().addMembers("n1"))
+                .build();
+        Payload.Builder setting = Payload.newBuilder().setKind(Payload.Kind.SETTING);
+        state.apply(
+                setting.clone()
+                        .setBody(GroupSettings.newBuilder()
+                                .setCodecs(codecs)
+                                .build()
+                                .toByteString())
+                        .build(),
+                1);
+
+        state.entered(setting.setTermMark(7).setRecordsCodecs(true).build());
+        assertThat(state.codecs()).isEqualTo(codecs);
+        state.entered(setting.clearRecordsCodecs().build());
+        assertThat(state.codecs().getReleasesList()).isEmpty();
     }
 
     @Test

@@ -146,6 +146,7 @@ final class Rollout {
     void stop(String id) {
         redials.remove(id);
         assertThat(await(node(id).stop()).failed()).isFalse();
+        redials.remove(id); // the node may have named its peers again meanwhile
     }
 
     /** Returns as soon as the member is ready. */

@@ -114,19 +114,19 @@ class SkipCheckTest {
 
     @Test
     void aSkipIsRefusedWhileNoMemberHasAStateFromBefore() {
-        ALL.forEach(id -> cluster.machine(id).failToCapture(new IllegalStateException("still empty")));
+        ALL.forEach(this::loseTheStateFromBefore);
         long index = haltAt(HALF);
         long last = cluster.node(haltedLeader()).status().lastIndex();
         assertThat(skip("n1", index, "n1", "n2", "n3").error())
                 .isInstanceOf(RaftException.Rejected.class)
                 .hasMessageContaining("could not undo the entry at index " + index)
-                .hasMessageContaining("still empty");
+                .hasMessageContaining("unreadable");
         assertThat(cluster.node(haltedLeader()).status().lastIndex()).isEqualTo(last);
     }
 
     @Test
     void aVoterWithoutAStateFromBeforeMustBeNamedAndFollowsAfterARestart() {
-        cluster.machine("n3").failToCapture(new IllegalStateException("still empty"));
+        loseTheStateFromBefore("n3");
         long index = haltAt(HALF);
         Told.of(cluster.node("n1").transferLeadership("n1"));
         cluster.pass(ELECTIONS);
@@ -135,41 +135,16 @@ class SkipCheckTest {
         assertThat(cluster.node("n3").status().alarms()).anyMatch(alarm -> alarm.kind() == Alarm.Kind.APPLIER_HALTED);
 
         cluster.kill("n3");
+        cluster.snapshots("n3").findsAfter(Mono.empty());
         cluster.start("n3");
-        cluster.machine("n3").failToCapture(new IllegalStateException("still empty"));
         cluster.pass(ELECTIONS);
         assertThat(cluster.applied("n3")).containsExactly("before");
         assertThat(cluster.node("n3").status().alarms()).noneMatch(alarm -> alarm.kind() == Alarm.Kind.APPLIER_HALTED);
     }
 
-    /** The member hears of the commit while it syncs the entries, so the commit index on its disk is behind when it applies them. */
-    @Test
-    void aVoterWithoutAStateFromBeforeDoesNotTryAnEntryThatItKnowsToBeUndone() {
-        cluster.machine("n3").failToCapture(new IllegalStateException("still empty"));
-        cluster.network.isolate("n3");
-        long index = haltAt(HALF);
-        String leader = haltedLeader();
-        String other = ClusterSteps.third(cluster, leader, "n3");
-        cluster.log(other).stall();
-        cluster.log("n3").syncTime(Duration.ofMillis(300));
-        long last = cluster.node(leader).status().lastIndex();
-        Told<Void> skip = Told.of(cluster.node(leader).skip(index, Set.of("n3")));
-        passUntilItHas(leader, last + 1);
-        cluster.network.heal();
-        passUntilItHas("n3", last + 1);
-        cluster.log(other).recover();
-        cluster.pass(ELECTIONS);
-
-        assertSkipped(skip);
-        assertThat(cluster.applied("n3")).containsExactly("before");
-        assertThat(cluster.node("n3").status().alarms()).noneMatch(alarm -> alarm.kind() == Alarm.Kind.APPLIER_HALTED);
-    }
-
-    private void passUntilItHas(String id, long index) {
-        for (int step = 0; step < 1_000 && cluster.node(id).status().lastIndex() < index; step++) {
-            cluster.pass(Duration.ofMillis(5));
-        }
-        assertThat(cluster.node(id).status().lastIndex()).as(id).isEqualTo(index);
+    private void loseTheStateFromBefore(String id) {
+        Told.of(cluster.node(id).snapshot()).after(cluster).value();
+        cluster.snapshots(id).findsAfter(Mono.error(new IllegalStateException("unreadable")));
     }
 
     @Test

@@ -17,6 +17,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -62,6 +64,14 @@ class SnapshotWithoutStateTest {
         }
     }
 
+    /** An earlier release of it, which writes nothing for zero. */
+    private static final class Terse extends Counter {
+        @Override
+        public Flux<ByteBuffer> snapshot() {
+            return value == 0 ? Flux.empty() : super.snapshot();
+        }
+    }
+
     private static final class Visitors extends Counter {}
 
     @Test
@@ -104,6 +114,49 @@ class SnapshotWithoutStateTest {
         isTerse = true;
         Told.of(node.propose(0L)).after(cluster).value();
         Told.of(node.snapshot()).after(cluster).value();
+        Told.of(node.propose(10L)).after(cluster).value();
+
+        skipPoison(node);
+
+        assertThat(counter.value).isEqualTo(10);
+    }
+
+    @Test
+    void aStateMachineWithOwnFilesReturnsToItsEmptySnapshotAtAStart() {
+        Counter before = new Counter() {
+            @Override
+            public Flux<ByteBuffer> snapshot() {
+                return isTerse ? Flux.empty() : super.snapshot();
+            }
+        };
+        RaftNode<Long, Long> node = start(before, Map.of());
+        isTerse = true;
+        Told.of(node.snapshot()).after(cluster).value();
+        Told.of(node.propose(10L)).after(cluster).value();
+        stop(node);
+        Counter counter = new Counter();
+        counter.value = before.value;
+
+        start(counter, Map.of());
+
+        assertThat(counter.value).isEqualTo(10);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"an empty first state", "and an empty snapshot", "an empty snapshot alone"})
+    void whatAnEarlierReleaseWroteAsNothingAppliesNothingTwice(String left) {
+        boolean isFounded = left.endsWith("alone");
+        if (isFounded) {
+            found(RaftNode.builder("n1", new Terse()), Flux.just(Codec.int64().encode(5L)), Flux.empty());
+        }
+        RaftNode<Long, Long> before = start(new Terse(), Map.of("visitors", new Visitors()));
+        if (left.contains("snapshot")) {
+            Told.of(before.propose(isFounded ? -5L : 0L)).after(cluster).value();
+            Told.of(before.snapshot()).after(cluster).value();
+        }
+        stop(before);
+        Counter counter = new Counter();
+        RaftNode<Long, Long> node = start(counter, Map.of("visitors", new Visitors()));
         Told.of(node.propose(10L)).after(cluster).value();
 
         skipPoison(node);

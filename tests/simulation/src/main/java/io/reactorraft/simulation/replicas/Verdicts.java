@@ -23,13 +23,8 @@ import org.jspecify.annotations.Nullable;
  * The oracle of a {@link WrongRun}. It reads the checks in the committed log, and compares them with the lines that the ledgers really
  * have. No entry is skipped while it watches.
  *
- * <p>It exempts two kinds of differences:
- *
- * <ul>
- *   <li>A command that no check covers, and that a later leader had in its log at its start, or got in a snapshot. Such a leader does not
- *       know what the clients were told.
- *   <li>A command that a member has replayed with neither a snapshot nor a first state. A right state machine may then pass over it.
- * </ul>
+ * <p>It exempts a command that no check covers, and that a later leader had in its log at its start, or got in a snapshot. Such a leader
+ * does not know what the clients were told.
  */
 final class Verdicts {
     private static final Pattern INDEX = Pattern.compile("the command at index (\\d+)");

@@ -51,6 +51,15 @@ public final class JsonSchema {
     public static final String REQUIRED = "required";
     public static final String KEEPS_OTHERS = "open";
 
+    /** The properties that would read null as zero or false. */
+    public static final String PRIMITIVE = "primitive";
+
+    /** Whether a migration changes the object before it is read. */
+    public static final String MIGRATES = "migrates";
+
+    /** The most elements of an object that is stored as a list. */
+    public static final String PLACES = "places";
+
     private static final String HEADER = "json 1\n";
 
     /** The leaves that are checked, by reading the value as that class. */
@@ -82,14 +91,48 @@ public final class JsonSchema {
         return HEADER + new String(mapping.bind(Object.class).writeTree(nodes), StandardCharsets.UTF_8);
     }
 
-    /** The paths of what does not fit, such as {@code Order.lines[].gift}. They quote no data but type ids and enum constants. */
-    public Set<String> misfits(@Nullable Object tree) {
-        Set<String> found = new LinkedHashSet<>();
+    /**
+     * The paths of what does not fit this schema, such as {@code Order.lines[].gift}. They quote no data but type ids and enum constants.
+     *
+     * @param writer the schema of the release that wrote the tree. What does not fit that either is beyond a description
+     */
+    public List<String> misfits(@Nullable Object tree, JsonSchema writer) {
+        Found here = check(tree);
+        if (here.misfits.isEmpty() && here.computed.isEmpty()) {
+            return List.of();
+        }
+        Found there = writer.check(tree);
+        here.computed.removeAll(there.computed); // what is left is data to the writer
+        here.misfits.addAll(here.computed);
+        here.misfits.removeAll(there.misfits);
+        here.migrated.removeAll(there.migrated); // a migration that the writer lacks was made for the writer's form
+        return here.misfits.stream()
+                .filter(path -> here.migrated.stream().noneMatch(owner -> isWithin(path, owner)))
+                .toList();
+    }
+
+    private static boolean isWithin(String path, String owner) {
+        return owner.isEmpty() || path.equals(owner) || path.startsWith(owner + ".");
+    }
+
+    /** The paths that one check has met. */
+    private static final class Found {
+        private final Set<String> misfits = new LinkedHashSet<>();
+        private final Set<String> computed = new LinkedHashSet<>();
+        private final Set<String> migrated = new HashSet<>();
+
+        void add(String misfit) {
+            misfits.add(misfit);
+        }
+    }
+
+    private Found check(@Nullable Object tree) {
+        Found found = new Found();
         check(0, tree, "", "", found);
         return found;
     }
 
-    private void check(@Nullable Object number, @Nullable Object value, String path, String typeId, Set<String> found) {
+    private void check(@Nullable Object number, @Nullable Object value, String path, String typeId, Found found) {
         if (value == null || !(number instanceof Integer place) || place == ANY) {
             return;
         }
@@ -107,6 +150,8 @@ public final class JsonSchema {
             fits = value instanceof Map<?, ?> all && checkEntries(node, all, path, found);
         } else if (node.containsKey(SUBTYPES)) {
             fits = checkSubtype(node, value, path, found);
+        } else if (node.get(PLACES) instanceof Integer places) {
+            fits = value instanceof List<?> all && all.size() <= places;
         } else if (node.containsKey(PROPERTIES)) {
             fits = value instanceof Map<?, ?> object && checkProperties(node, object, path, typeId, found);
         }
@@ -131,14 +176,14 @@ public final class JsonSchema {
         }
     }
 
-    private boolean checkElements(Map<?, ?> node, List<?> elements, String path, Set<String> found) {
+    private boolean checkElements(Map<?, ?> node, List<?> elements, String path, Found found) {
         String inside = path + "[]";
         boolean isSet = node.containsKey(SET);
         elements.forEach(each -> check(node.get(isSet ? SET : LIST), each, inside, "", found));
         return !isSet || new HashSet<>(elements).size() == elements.size();
     }
 
-    private boolean checkEntries(Map<?, ?> node, Map<?, ?> entries, String path, Set<String> found) {
+    private boolean checkEntries(Map<?, ?> node, Map<?, ?> entries, String path, Found found) {
         String ofKeys = path + "[key]";
         String ofValues = path + "[]";
         entries.forEach((key, value) -> {
@@ -149,7 +194,7 @@ public final class JsonSchema {
     }
 
     /** Jackson wraps a value that is no object in a list, whatever the annotation says. */
-    private boolean checkSubtype(Map<?, ?> node, Object value, String path, Set<String> found) {
+    private boolean checkSubtype(Map<?, ?> node, Object value, String path, Found found) {
         String property = String.valueOf(node.get(TYPE_ID));
         Object id = null;
         Object content = value;
@@ -173,18 +218,24 @@ public final class JsonSchema {
         return true;
     }
 
-    private boolean checkProperties(Map<?, ?> node, Map<?, ?> object, String path, String typeId, Set<String> found) {
+    private boolean checkProperties(Map<?, ?> node, Map<?, ?> object, String path, String typeId, Found found) {
         Map<?, ?> properties = mapAt(node, PROPERTIES);
+        if (Objects.equals(node.get(MIGRATES), true)) {
+            found.migrated.add(path);
+        }
         object.forEach((key, value) -> {
             String name = key.toString();
-            if (properties.containsKey(name)) {
+            if (value == null) {
+                if (listAt(node, PRIMITIVE).contains(name)) {
+                    found.add(below(path, name));
+                }
+            } else if (properties.containsKey(name)) {
                 check(properties.get(name), value, below(path, name), "", found);
-            } else if (value != null
-                    && (isStrict || hasData(value))
+            } else if ((isStrict || hasData(value))
                     && !name.equals(typeId)
-                    && !Objects.equals(node.get(KEEPS_OTHERS), true)
-                    && !listAt(node, COMPUTED).contains(StoredJson.bare(name))) {
-                found.add(below(path, name));
+                    && !Objects.equals(node.get(KEEPS_OTHERS), true)) {
+                (listAt(node, COMPUTED).contains(StoredJson.bare(name)) ? found.computed : found.misfits)
+                        .add(below(path, name));
             }
         });
         listAt(node, REQUIRED).stream()

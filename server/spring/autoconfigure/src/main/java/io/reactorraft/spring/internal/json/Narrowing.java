@@ -3,6 +3,7 @@ package io.reactorraft.spring.internal.json;
 import com.fasterxml.jackson.annotation.JsonIdentityInfo;
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
+import java.io.Serializable;
 import java.math.BigDecimal;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -57,13 +58,16 @@ public final class Narrowing {
 
     /** Whether release 0.7 may have read different keys or elements with these classes as one, so that a replay must do the same. */
     public static boolean wereMerged(List<Class<?>> classes, Dialect dialect) {
-        return !dialect.isExact() && classes.stream().anyMatch(LOSSY_BEFORE::contains);
+        return !dialect.isExact()
+                && classes.stream()
+                        .anyMatch(type ->
+                                LOSSY_BEFORE.contains(type) || type == Calendar.class || type == Serializable.class);
     }
 
     /**
      * Throws a {@link JsonFailure} that quotes no data, unless the value has all that its stored text says.
      *
-     * @param zone the mapper's, in which it writes a {@code Date}
+     * @param zone in which the mapper writes this value if it is a {@code Date}
      */
     public static void requireWhole(
             String text, Class<?> type, @Nullable Object value, Dialect dialect, TimeZone zone) {
