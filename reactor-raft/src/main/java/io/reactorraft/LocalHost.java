@@ -2,10 +2,10 @@ package io.reactorraft;
 
 import static io.reactorraft.BuilderChecks.refuse;
 
+import io.reactorraft.internal.context.AddressValidation;
 import io.reactorraft.internal.context.HostMetrics;
 import io.reactorraft.internal.context.NodeServices;
 import io.reactorraft.internal.context.NodeSettings;
-import io.reactorraft.internal.context.TypedAddresses;
 import io.reactorraft.internal.node.HostedNodes;
 import io.reactorraft.internal.node.ListedNodes;
 import io.reactorraft.internal.state.StoreFolder;
@@ -60,7 +60,7 @@ final class LocalHost implements RaftHost {
         this.log = log;
         this.snapshots = snapshots;
         this.metrics = new HostMetrics(metrics);
-        this.isNew = !TypedAddresses.hasData(settings.dataDir);
+        this.isNew = !AddressValidation.hasData(settings.dataDir);
         this.nodes = new HostedNodes(settings.id, transport, settings.maxPendingBytes);
         this.stop = Flux.concatDelayError(
                         nodes.stop(),
@@ -113,7 +113,7 @@ final class LocalHost implements RaftHost {
         refuse(services.log() != log || services.ownsLog(), "logStore(...)", ofTheHost);
         refuse(services.snapshots() != snapshots, "snapshotStore(...)", ofTheHost);
         if (isNew) { // reject bad addresses here: once the shared directory has files, the builder only warns
-            TypedAddresses.check(node, transport, () -> false);
+            AddressValidation.check(node, transport, () -> false);
         }
         long largest = node.config().maxProposalBytes();
         refuse(

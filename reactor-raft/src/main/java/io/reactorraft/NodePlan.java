@@ -5,10 +5,10 @@ import static io.reactorraft.BuilderChecks.refuse;
 import static io.reactorraft.BuilderChecks.requireName;
 import static io.reactorraft.BuilderChecks.theOne;
 
-import io.reactorraft.internal.bootstrap.Founding;
+import io.reactorraft.internal.bootstrap.BootstrapFromBackup;
+import io.reactorraft.internal.context.AddressValidation;
 import io.reactorraft.internal.context.NodeServices;
 import io.reactorraft.internal.context.NodeSettings;
-import io.reactorraft.internal.context.TypedAddresses;
 import io.reactorraft.internal.discovery.InstanceServices;
 import io.reactorraft.internal.discovery.InstanceSettings;
 import io.reactorraft.internal.discovery.TemporaryDirectories;
@@ -125,7 +125,7 @@ final class NodePlan<C, R> {
                 snapshotStore == null,
                 metrics,
                 tracing);
-        TypedAddresses.check(settings, services.transport());
+        AddressValidation.check(settings, services.transport());
         BuilderChecks.requireFsync(stateMachine, services.log());
         return maker.create(settings, services, stateMachine, parts, signals);
     }
@@ -139,13 +139,14 @@ final class NodePlan<C, R> {
             throw new SettingRefusedException(
                     "members", "node '" + id + "' is not among members(...), which start the group");
         }
-        BuilderChecks.transportIfAny(transport).ifPresent(peers -> TypedAddresses.check(settings, peers, () -> false));
+        BuilderChecks.transportIfAny(transport)
+                .ifPresent(peers -> AddressValidation.check(settings, peers, () -> false));
         Map<String, Flux<ByteBuffer>> guarded = new TreeMap<>(ofParts);
         guarded.replaceAll((name, ofPart) -> new KnownVersion(
                         Machine.describe(name),
                         Objects.requireNonNull(parts.get(name)).version())
                 .guard(ofPart));
-        return new Founding(settings, stateMachine.version(), guarded)
+        return new BootstrapFromBackup(settings, stateMachine.version(), guarded)
                 .write(
                         logStore == null ? theOne(LogStore.class) : logStore,
                         ownsLogStore,
@@ -200,7 +201,7 @@ final class NodePlan<C, R> {
     }
 
     private InstanceServices servicesOfEachMembership(InstanceSettings settings) {
-        Supplier<? extends Transport> network = TypedAddresses.check(
+        Supplier<? extends Transport> network = AddressValidation.check(
                 settings.address(), listen, transports == null ? makerOf(Transport.class) : transports);
         Supplier<? extends LogStore> logs = logStores == null ? makerOf(LogStore.class) : logStores;
         Supplier<? extends SnapshotStore> snapshots =

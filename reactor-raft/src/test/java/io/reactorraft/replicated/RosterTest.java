@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.reactorraft.Member;
-import io.reactorraft.internal.bootstrap.ForcedStart;
+import io.reactorraft.internal.bootstrap.ForcedNewCluster;
 import io.reactorraft.internal.context.MemberProtos;
 import io.reactorraft.internal.directory.Genesis;
-import io.reactorraft.internal.directory.PeerVerdict;
+import io.reactorraft.internal.directory.HandshakeRules;
 import io.reactorraft.proto.ConfChangeSingle;
 import io.reactorraft.proto.ConfChangeTransition;
 import io.reactorraft.proto.ConfChangeType;
@@ -66,10 +66,10 @@ public class RosterTest {
     void aSurvivorThatWasRemovedGoesOnWithItsVeryDisk() {
         var third = disk("n3", "disk 3");
         Roster removed = THREE.after(noted(third)).after(change(ConfChangeType.REMOVE_NODE, "n3"));
-        assertThat(PeerVerdict.knows(removed, third)).isFalse();
-        Roster alone = removed.after(ForcedStart.entry(third, 9, 9, 1, 1));
+        assertThat(HandshakeRules.knows(removed, third)).isFalse();
+        Roster alone = removed.after(ForcedNewCluster.entry(third, 9, 9, 1, 1));
         assertThat(alone.members()).containsOnlyKeys("n3");
-        assertThat(PeerVerdict.knows(alone, third)).isTrue();
+        assertThat(HandshakeRules.knows(alone, third)).isTrue();
     }
 
     @Test
@@ -159,8 +159,8 @@ public class RosterTest {
                 .after(change(ConfChangeType.ADD_LEARNER, "n2", Member.learner("n2", "host2:7000")));
         assertThat(member(again.after(noted(disk("n2", "disk 2"))), "n2").getDataId())
                 .isEqualTo(ByteString.EMPTY);
-        assertThat(PeerVerdict.judge(again, disk("n2", "disk 2"))).isNotNull();
-        assertThat(PeerVerdict.judge(again, disk("n2", "disk 3"))).isNull();
+        assertThat(HandshakeRules.judge(again, disk("n2", "disk 2"))).isNotNull();
+        assertThat(HandshakeRules.judge(again, disk("n2", "disk 3"))).isNull();
     }
 
     @Test
@@ -191,7 +191,7 @@ public class RosterTest {
                         .build()));
         assertThat(joint.isJoint()).isTrue();
         for (String id : List.of("n1", "n3", "n4")) {
-            Roster alone = joint.after(ForcedStart.entry(disk(id, "disk of " + id), 9, 9, 1, 1));
+            Roster alone = joint.after(ForcedNewCluster.entry(disk(id, "disk of " + id), 9, 9, 1, 1));
             assertThat(alone.confState().getVotersList()).containsExactly(id);
             assertThat(alone.isJoint()).isFalse();
             assertThat(alone.members()).containsOnlyKeys(id);
@@ -200,13 +200,13 @@ public class RosterTest {
                     .as("what was under way is not gone on with")
                     .isNull();
             assertThat(alone.beginnings().leftBehind()).hasSize(3).doesNotContainKey(id);
-            assertThat(PeerVerdict.judge(alone, disk("n2", "disk 2")))
+            assertThat(HandshakeRules.judge(alone, disk("n2", "disk 2")))
                     .satisfies(refusal -> assertThat(refusal.verdict()).isEqualTo(HelloReply.Verdict.WRONG_GENERATION));
-            assertThat(PeerVerdict.judge(alone, disk("n2", "a new one"))).isNull();
-            assertThat(alone.after(ForcedStart.entry(disk("n2", "disk 2"), 10, 9, 1, 1))
+            assertThat(HandshakeRules.judge(alone, disk("n2", "a new one"))).isNull();
+            assertThat(alone.after(ForcedNewCluster.entry(disk("n2", "disk 2"), 10, 9, 1, 1))
                             .confState())
                     .as("a generation begins once")
-                    .isNotEqualTo(alone.after(ForcedStart.entry(disk("n2", "x"), 10, 9, 2, 1))
+                    .isNotEqualTo(alone.after(ForcedNewCluster.entry(disk("n2", "x"), 10, 9, 2, 1))
                             .confState());
             GroupState.Builder group = GroupState.newBuilder();
             alone.into(group);

@@ -20,14 +20,14 @@ import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 
 /**
- * Applies committed entries to the state machine, in order, on the node's apply thread. {@link HeldReads} answers reads in between.
+ * Applies committed entries to the state machine, in order, on the node's apply thread. {@link ReadsAwaitingApply} answers reads in between.
  *
  * <pre>
  *   loop ─ apply(ApplyBatch) ─────────▶ [ entries, or a range read from the log ] ─▶ state machine ─▶ ApplyListener.applied
  * </pre>
  *
  * <p>The state machine refuses a command by {@link RaftException.Rejected}. If it throws anything else, the applier halts in front of
- * the entry, while Raft goes on. {@link Skipping} frees it again, and {@link HaltedState} keeps its writes meanwhile.
+ * the entry, while Raft goes on. {@link HaltAndSkip} frees it again, and {@link HaltedState} keeps its writes meanwhile.
  * A {@link LinkageError} ends the node: the program is incomplete, and no command is to blame.
  *
  * <p>{@link ApplierStage} names what it does just now. Work for the applier is bounded by the core, which hands out no more than its limit of unapplied bytes, and by the
@@ -44,7 +44,7 @@ public final class Applier<C, R> {
     private final NodeContext node;
     private final AppendedProposals<R> appended;
     private volatile @Nullable RaftException cutOff; // why the application is called no more
-    private final HeldReads reads;
+    private final ReadsAwaitingApply reads;
     private final ArrayDeque<ApplierJob> jobs = new ArrayDeque<>();
     private final AtomicBoolean tickWaits = new AtomicBoolean();
     private final Machines<C, R> machines;
@@ -53,9 +53,9 @@ public final class Applier<C, R> {
     private long overtakenBy; // the index of the newest snapshot that is about to take the place of the log
     private final ApplierStages stages;
     private final StoreCommits commits;
-    private final Restoration restoration;
+    private final SnapshotRestore restoration;
     private final Rebuild rebuild;
-    private final Skipping skipping;
+    private final HaltAndSkip skipping;
     private final HaltedState haltedState;
     private @Nullable ApplyListener listener; // set before the first entry comes
 
@@ -69,11 +69,11 @@ public final class Applier<C, R> {
         this.application = new EntryApplication<>(node, state, appended, queue, () -> view.index());
         this.commits = new StoreCommits(node, state, queue, this::applyNext, this::fail);
         this.stages = new ApplierStages(queue, this::fail);
-        this.restoration = new Restoration(node, state, commits, queue, this::restored, this::notRestored);
+        this.restoration = new SnapshotRestore(node, state, commits, queue, this::restored, this::notRestored);
         this.rebuild = new Rebuild(node, machines, commits, stages, restoration, this::listener);
-        this.skipping = new Skipping(node, state, stages, rebuild, new SkipSteps());
+        this.skipping = new HaltAndSkip(node, state, stages, rebuild, new SkipSteps());
         this.haltedState = new HaltedState(node, state, stages, queue, rebuild, this::view, () -> cutOff != null);
-        this.reads = new HeldReads(queue, state, stages, restoration, skipping, () -> cutOff);
+        this.reads = new ReadsAwaitingApply(queue, state, stages, restoration, skipping, () -> cutOff);
     }
 
     /** The loop begins. From now on {@code toLoop} is told what was applied. */
@@ -107,7 +107,7 @@ public final class Applier<C, R> {
         return application;
     }
 
-    public HeldReads reads() {
+    public ReadsAwaitingApply reads() {
         return reads;
     }
 
@@ -307,7 +307,7 @@ public final class Applier<C, R> {
     }
 
     /** For the start. */
-    public Restoration restoration() {
+    public SnapshotRestore restoration() {
         return restoration;
     }
 
@@ -376,7 +376,7 @@ public final class Applier<C, R> {
                 error);
     }
 
-    private final class SkipSteps implements Skipping.Steps {
+    private final class SkipSteps implements HaltAndSkip.Steps {
         @Override
         public ApplyListener listener() {
             return Applier.this.listener();

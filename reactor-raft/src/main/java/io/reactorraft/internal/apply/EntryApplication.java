@@ -7,7 +7,7 @@ import io.reactorraft.Committed;
 import io.reactorraft.RaftException;
 import io.reactorraft.codec.ExactCodec;
 import io.reactorraft.codec.LossyValueException;
-import io.reactorraft.internal.check.Checks;
+import io.reactorraft.internal.check.OutcomeChecks;
 import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.state.Machine;
 import io.reactorraft.internal.state.Machines;
@@ -34,7 +34,7 @@ public final class EntryApplication<R> {
     private final ReplicatedState state;
     private final RuntimeState shared;
     private final AppendedProposals<R> proposals;
-    private final Checks checks;
+    private final OutcomeChecks checks;
     private final TaskWatchdog watchdog;
     private final PayloadReader payloads = new PayloadReader();
     private volatile String part = ""; // that the latest command was for
@@ -50,7 +50,7 @@ public final class EntryApplication<R> {
         this.state = state;
         this.shared = state.runtime();
         this.proposals = proposals;
-        this.checks = new Checks(node, state);
+        this.checks = new OutcomeChecks(node, state);
         this.watchdog = new TaskWatchdog(
                 applyThread,
                 node.config().slowApply(),
@@ -59,7 +59,7 @@ public final class EntryApplication<R> {
     }
 
     /** Any thread. */
-    public Checks checks() {
+    public OutcomeChecks checks() {
         return checks;
     }
 

@@ -102,7 +102,7 @@ public final class FirstStates {
         }
         return Flux.fromStream(machines::all)
                 .filter(PartState::needsFirstState)
-                .doOnNext(part -> part.firstState(FirstState.onDisk(part, saved(part), Restoration.BUFFERS_AHEAD)))
+                .doOnNext(part -> part.firstState(FirstState.onDisk(part, saved(part), SnapshotRestore.BUFFERS_AHEAD)))
                 .concatMap(part -> part.isMissingFrom(snapshot, content)
                         .filter(isMissing -> isMissing)
                         .flatMap(isMissing -> (lastIndex() == 0 ? save(part) : restoreOrSave(part, snapshot.getIndex()))
@@ -199,7 +199,7 @@ public final class FirstStates {
 
     private Mono<Void> restore(PartState part) {
         LOG.info("{} brings {} back to its first state", node.settings().logPrefix(), part.description());
-        return Restoration.deliver(applyThread, thread -> part.restoreFirstState(thread, true))
+        return SnapshotRestore.deliver(applyThread, thread -> part.restoreFirstState(thread, true))
                 .onErrorMap(
                         error -> !(error instanceof StartRefusedException),
                         error -> new StartRefusedException(

@@ -18,7 +18,7 @@ import reactor.core.publisher.Mono;
 /**
  * Rebuilds the state without an entry on which the state machine failed, since that entry may have had half its effect. It loads the
  * newest state from before the entry, and has the {@link Applier} apply the log again. A start loads and
- * replays through the same {@link Restoration} and the same jobs.
+ * replays through the same {@link SnapshotRestore} and the same jobs.
  *
  * <p>That state is the latest snapshot, or else the first states. A {@code DiskStateMachine} goes back to its store's last commit instead.
  * If that commit has the entry already, the store is filled anew from a full snapshot or from the whole log.
@@ -35,7 +35,7 @@ final class Rebuild {
     private final Machines<?, ?> machines;
     private final StoreCommits commits;
     private final ApplierStages stages;
-    private final Restoration restoration;
+    private final SnapshotRestore restoration;
     private final Supplier<ApplyListener> listener;
     private final Set<Long> without = ConcurrentHashMap.newKeySet();
     private @Nullable Run run;
@@ -56,7 +56,7 @@ final class Rebuild {
             Machines<?, ?> machines,
             StoreCommits commits,
             ApplierStages stages,
-            Restoration restoration,
+            SnapshotRestore restoration,
             Supplier<ApplyListener> listener) {
         this.node = node;
         this.machines = machines;

@@ -2,9 +2,9 @@ package io.reactorraft.internal.apply;
 
 import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.state.AppliedView;
+import io.reactorraft.internal.state.BackupFile;
 import io.reactorraft.internal.state.Note;
 import io.reactorraft.internal.state.ReplicatedState;
-import io.reactorraft.internal.state.StateArchive;
 import io.reactorraft.internal.threads.SerialQueue;
 import java.util.HashMap;
 import java.util.Map;
@@ -72,12 +72,12 @@ public final class StateCapture {
     }
 
     /** What each state machine writes, and under which version. */
-    public Mono<StateArchive.Backup> ofMachines() {
+    public Mono<BackupFile.Backup> ofMachines() {
         return afterCommit(() -> {
             AppliedView view = state.view();
             Map<String, Integer> versions = new HashMap<>(view.parts());
             versions.put("", view.rulesVersion());
-            return new StateArchive.Backup(state.machines().capture(view), versions);
+            return new BackupFile.Backup(state.machines().capture(view), versions);
         });
     }
 

@@ -38,7 +38,7 @@ public final class StoreLoading {
     private final StoreCommits commits;
     private final SerialQueue applyThread;
     private final StoreFolder folder;
-    private final NoteCheck check;
+    private final StoreStartCheck check;
     private volatile @Nullable Note toLoad; // of the store that was just opened
     private volatile boolean hasEnded;
 
@@ -49,7 +49,7 @@ public final class StoreLoading {
         this.commits = commits;
         this.applyThread = applyThread;
         this.folder = new StoreFolder(node.settings().dataDir(), node.groupId());
-        this.check = new NoteCheck(node.services().log(), node.groupId(), folder.path());
+        this.check = new StoreStartCheck(node.services().log(), node.groupId(), folder.path());
     }
 
     /** Opens the store, and refuses one that does not fit the log. Comes before the start changes anything. */

@@ -19,7 +19,7 @@
  *
  * <h2>State on disk</h2>
  *
- * <p>At a start, {@code NoteCheck} compares the note in the store with the log.
+ * <p>At a start, {@code StoreStartCheck} compares the note in the store with the log.
  *
  * <ul>
  * <li>If the note is at or after the snapshot mark, the node goes on from the note.

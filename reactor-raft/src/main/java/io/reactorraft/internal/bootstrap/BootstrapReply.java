@@ -2,7 +2,7 @@ package io.reactorraft.internal.bootstrap;
 
 import io.reactorraft.internal.context.NodeSettings;
 import io.reactorraft.internal.directory.Advice;
-import io.reactorraft.internal.directory.PeerVerdict;
+import io.reactorraft.internal.directory.HandshakeRules;
 import io.reactorraft.internal.peers.Refusals;
 import io.reactorraft.proto.Beginning;
 import io.reactorraft.proto.ForwardReply;
@@ -78,7 +78,7 @@ record BootstrapReply(
         boolean isKnown = members.isEmpty()
                 || members.stream()
                         .anyMatch(each -> each.getId().equals(settings.id())
-                                && !PeerVerdict.isAnother(each.getDataId(), restored.getDataId()));
+                                && !HandshakeRules.isAnother(each.getDataId(), restored.getDataId()));
         return waits() || isKnown
                 ? ""
                 : "the group of " + name

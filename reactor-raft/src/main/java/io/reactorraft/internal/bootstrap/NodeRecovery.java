@@ -15,7 +15,7 @@ import io.reactorraft.internal.context.NodeSettings;
 import io.reactorraft.internal.directory.Genesis;
 import io.reactorraft.internal.directory.MemberDirectory;
 import io.reactorraft.internal.loop.Ticker;
-import io.reactorraft.internal.rollout.EntryLimit;
+import io.reactorraft.internal.rollout.EntrySizeLimit;
 import io.reactorraft.proto.Beginning;
 import io.reactorraft.proto.Entry;
 import io.reactorraft.proto.HardState;
@@ -69,7 +69,7 @@ public final class NodeRecovery {
      */
     public Mono<Void> open(StoreLoading store) {
         long held = services.log().maxEntryBytes();
-        if (settings.config().maxProposalBytes() + EntryLimit.OVERHEAD_BYTES > held) {
+        if (settings.config().maxProposalBytes() + EntrySizeLimit.OVERHEAD_BYTES > held) {
             LOG.warn(
                     "{} refuses commands that are smaller than maxProposalBytes={}: its log holds entries of at most {} bytes",
                     settings.logPrefix(),
@@ -160,13 +160,13 @@ public final class NodeRecovery {
     }
 
     /**
-     * Whether this directory is as {@link Founding} left it. Release 0.1 had a majority of such members elect a leader. One
+     * Whether this directory is as {@link BootstrapFromBackup} left it. Release 0.1 had a majority of such members elect a leader. One
      * that has voted then goes on as it began.
      */
     private boolean isAsRestored() {
         HardState state = services.log().hardState(settings.groupId());
-        return lastIndex() == Founding.INDEX
-                && firstIndex() > Founding.INDEX
+        return lastIndex() == BootstrapFromBackup.INDEX
+                && firstIndex() > BootstrapFromBackup.INDEX
                 && state.getTerm() <= Genesis.TERM
                 && state.getVote().isEmpty()
                 && snapshot.getGroup().getMembersList().stream()
@@ -176,8 +176,8 @@ public final class NodeRecovery {
     /** Where the group's first entry is: after the state, if the group began with one. */
     long firstIndex() {
         SnapshotMetadata mark = services.log().snapshotMark(settings.groupId());
-        boolean isState = mark.getIndex() == Founding.INDEX && mark.getTerm() == Genesis.TERM;
-        return isState ? Founding.INDEX + 1 : Genesis.INDEX;
+        boolean isState = mark.getIndex() == BootstrapFromBackup.INDEX && mark.getTerm() == Genesis.TERM;
+        return isState ? BootstrapFromBackup.INDEX + 1 : Genesis.INDEX;
     }
 
     /** What a first member says of itself while it searches for its group. */
@@ -251,7 +251,8 @@ public final class NodeRecovery {
         }
         long last = lastIndex();
         return readFirstsOfTerms()
-                .flatMap(firsts -> new ForcedStart(settings, services.log(), stateMachine).generation(self, firsts))
+                .flatMap(
+                        firsts -> new ForcedNewCluster(settings, services.log(), stateMachine).generation(self, firsts))
                 .flatMap(generation -> lastIndex() == last
                         ? Mono.just(generation)
                         : readFirstsOfTerms().thenReturn(generation)) // a forced start has begun a term
@@ -259,7 +260,7 @@ public final class NodeRecovery {
     }
 
     private Mono<List<Entry>> readFirstsOfTerms() {
-        return ForcedStart.readFirstsOfTerms(services.log(), settings.groupId())
+        return ForcedNewCluster.readFirstsOfTerms(services.log(), settings.groupId())
                 .doOnNext(firsts -> firstsOfTerms = firsts);
     }
 

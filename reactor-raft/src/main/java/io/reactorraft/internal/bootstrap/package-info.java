@@ -2,9 +2,9 @@
  * The steps before the loop runs: opening the log, bootstrapping a group with its first members or from a backup, and
  * forcing a new cluster.
  *
- * <p>Begin with {@code NodeRecovery}, which opens the log and the port. {@code FirstMembers} finds the group of a node
- * with an empty directory, and ends a restored node that does not belong to its group. {@code Founding} writes the
- * first snapshot of a restored group, and {@code ForcedStart} lets one survivor go on alone. The design is in
+ * <p>Begin with {@code NodeRecovery}, which opens the log and the port. {@code InitialBootstrap} finds the group of a node
+ * with an empty directory, and ends a restored node that does not belong to its group. {@code BootstrapFromBackup} writes the
+ * first snapshot of a restored group, and {@code ForcedNewCluster} lets one survivor go on alone. The design is in
  * {@code server/docs/internals/membership.md}.
  *
  * <p><b>Threads.</b> The steps run on the threads of the log store and the transport, and on timers.

@@ -29,13 +29,13 @@ import java.util.stream.Stream;
 public final class CatchUps implements RunLoop.Turn {
     private final NodeContext node;
     private final Applier<?, ?> applier;
-    private final GroupRoom room;
-    private final LogPoints points = new LogPoints();
-    private final HeldLog held;
-    private final Presence presence;
+    private final GroupDiskSpace room;
+    private final LogSizeIndex points = new LogSizeIndex();
+    private final LogRetention held;
+    private final FollowerLiveness presence;
     private final LaggingFollowers followers;
-    private final Copies copies;
-    private final ReceivedSnapshots received;
+    private final OutgoingSnapshots copies;
+    private final SnapshotReceiver received;
     private long ledTerm; // 0: this node does not lead
     private volatile boolean needsFile;
     private List<CatchUp> status = List.of();
@@ -44,21 +44,21 @@ public final class CatchUps implements RunLoop.Turn {
     public CatchUps(NodeContext node, Applier<?, ?> applier, Consumer<SnapshotMetadata> unreadable) {
         this.node = node;
         this.applier = applier;
-        this.room = new GroupRoom(node, applier.machines().store() != null);
-        this.held = new HeldLog(node, room, points);
-        this.presence = new Presence(node.config().electionTimeout());
+        this.room = new GroupDiskSpace(node, applier.machines().store() != null);
+        this.held = new LogRetention(node, room, points);
+        this.presence = new FollowerLiveness(node.config().electionTimeout());
         this.followers = new LaggingFollowers(node);
-        this.copies = new Copies(node, applier, held, followers, presence, unreadable);
-        this.received = new ReceivedSnapshots(node, room);
+        this.copies = new OutgoingSnapshots(node, applier, held, followers, presence, unreadable);
+        this.received = new SnapshotReceiver(node, room);
     }
 
     /** Any thread. */
-    public HeldLog heldLog() {
+    public LogRetention heldLog() {
         return held;
     }
 
     /** Any thread. */
-    public ReceivedSnapshots received() {
+    public SnapshotReceiver received() {
         return received;
     }
 
@@ -117,7 +117,7 @@ public final class CatchUps implements RunLoop.Turn {
         if (!copies.isEmpty() || held.blocks() || received.isUnderWay()) {
             return 0;
         }
-        return room.hasStore() ? GroupRoom.SELDOM.toNanos() : Long.MAX_VALUE;
+        return room.hasStore() ? GroupDiskSpace.SELDOM.toNanos() : Long.MAX_VALUE;
     }
 
     private List<CatchUp> status(long now) {

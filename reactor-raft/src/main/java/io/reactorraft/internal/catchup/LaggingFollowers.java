@@ -62,9 +62,16 @@ final class LaggingFollowers {
             isLeadersFault = false;
         }
 
-        void sees(Status.PeerProgress progress, long end, boolean isBusy, Copy.@Nullable Step step, long nowNanos) {
+        void sees(
+                Status.PeerProgress progress,
+                long end,
+                boolean isBusy,
+                OutgoingSnapshot.@Nullable Step step,
+                long nowNanos) {
             // Waiting for other groups is no fault, and the first copy of a large store may take hours.
-            if (match >= 0 && (step == Copy.Step.WAITING || (step == Copy.Step.SENDING && !wasTried))) {
+            if (match >= 0
+                    && (step == OutgoingSnapshot.Step.WAITING
+                            || (step == OutgoingSnapshot.Step.SENDING && !wasTried))) {
                 aimedNanos += nowNanos - seenNanos;
             }
             seenNanos = nowNanos;
@@ -182,7 +189,7 @@ final class LaggingFollowers {
             long end,
             Predicate<String> isThere,
             Predicate<String> isBusy,
-            Function<String, Copy.@Nullable Step> steps,
+            Function<String, OutgoingSnapshot.@Nullable Step> steps,
             long nowNanos) {
         followers.keySet().retainAll(progress.keySet());
         List<Alarm> alarms = new ArrayList<>();

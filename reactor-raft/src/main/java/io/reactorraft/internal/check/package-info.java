@@ -3,7 +3,7 @@
  * and an {@code apply} that is not deterministic.
  *
  * <p>After new commands, the leader appends a <i>check</i>, which says for each entry whether a state machine accepted it. Every member
- * compares the check with its own record, also when it applies its log again. Begin with {@code Checks}. The leader's
+ * compares the check with its own record, also when it applies its log again. Begin with {@code OutcomeChecks}. The leader's
  * {@code CheckWriter} is in the package {@code proposal}.
  *
  * <p><b>The log is right, and not the majority,</b> because the leader has answered most callers. So a leader vouches only for commands

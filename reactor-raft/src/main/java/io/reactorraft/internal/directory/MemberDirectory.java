@@ -88,7 +88,7 @@ public final class MemberDirectory {
 
     /** A peer has said which parts its program has, while this node had no group yet. Any thread. */
     public void metAtBootstrap(Member peer, String groupId) {
-        List<Part> parts = PeerVerdict.shownBy(peer, groupId).getPartsList();
+        List<Part> parts = HandshakeRules.shownBy(peer, groupId).getPartsList();
         if (!parts.isEmpty() && partsAtBootstrap.size() < MAX_TAGGED) {
             partsAtBootstrap.put(peer.getId(), parts);
         }
@@ -109,7 +109,7 @@ public final class MemberDirectory {
      */
     public @Nullable Refusal judge(Member peer, long appliedIndex, boolean knowsEnough) {
         Roster now = roster;
-        Refusal refusal = PeerVerdict.judge(now, peer);
+        Refusal refusal = HandshakeRules.judge(now, peer);
         if (refusal == null || !knowsItself()) {
             return null;
         }
@@ -135,7 +135,7 @@ public final class MemberDirectory {
     /** Whether the peer is a member of the group as it is, by its very disk. Any thread. */
     public boolean knows(Member peer) {
         Roster now = roster;
-        return isOfThisGeneration(now) && PeerVerdict.knows(now, peer);
+        return isOfThisGeneration(now) && HandshakeRules.knows(now, peer);
     }
 
     /** This node is writing the group's first entry, which has these members. They need not wait until the entry is applied. */
@@ -174,7 +174,7 @@ public final class MemberDirectory {
 
     /** Whether this node is a member by its own log, with the disk that it told its peers. Any thread. */
     public boolean knowsItself() {
-        return PeerVerdict.knows(
+        return HandshakeRules.knows(
                 roster, Member.newBuilder().setId(selfId).setDataId(ownDataId()).build());
     }
 

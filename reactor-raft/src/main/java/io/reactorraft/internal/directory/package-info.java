@@ -2,7 +2,7 @@
  * The members as this node knows them, and the entries of the log that name them.
  *
  * <p>Begin with {@code MemberDirectory}. {@code Configurations} puts committed changes in force for quorums and
- * connections. {@code Genesis} makes a group's first entry, and {@code PeerVerdict} says whether the log rules out a
+ * connections. {@code Genesis} makes a group's first entry, and {@code HandshakeRules} says whether the log rules out a
  * peer's id or data directory.
  *
  * <p><b>Threads.</b> The loop changes the directory. Any thread reads it.

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The result of asking one address during discovery: either the note in which that instance describes itself, or the
- * reason why no note came. {@link Questions} makes the answers, and both searches decide by them.
+ * reason why no note came. {@link DiscoveryRequests} makes the answers, and both searches decide by them.
  *
  * <p>The kinds of failure are kept apart because {@link RolloutReadiness} draws different conclusions from them. A
  * refused connection suggests that no node runs at the address. A refused handshake shows that a node does run there. A

@@ -1,6 +1,6 @@
 package io.reactorraft.internal.discovery;
 
-import io.reactorraft.internal.bootstrap.Founding;
+import io.reactorraft.internal.bootstrap.BootstrapFromBackup;
 import io.reactorraft.internal.context.NodeServices;
 import io.reactorraft.internal.directory.Genesis;
 import io.reactorraft.internal.directory.Origins;
@@ -57,7 +57,7 @@ public final class FirstSnapshot {
     // The notes of this instance and of all instances that answered.
     private final List<SearchNote> all;
     private final GroupOrigin origin;
-    private final @Nullable Inheritance inheritance;
+    private final @Nullable TakeoverValues inheritance;
 
     /**
      * Computes the identity of the new group, and writes nothing yet. A takeover must put that identity into the record
@@ -72,7 +72,7 @@ public final class FirstSnapshot {
             @Nullable AppliedView survivor,
             SearchNote own,
             List<SearchNote> others,
-            @Nullable Inheritance inheritance) {
+            @Nullable TakeoverValues inheritance) {
         this.inheritance = inheritance;
         this.instance = instance;
         this.survivor = survivor;
@@ -117,7 +117,7 @@ public final class FirstSnapshot {
                                 () -> new ReplicatedState(instance.machines()).beginGroup(outline(self), this::begun))
                         .subscribeOn(apply))
                 .flatMap(captured -> services.snapshots().save(captured.metadata(), captured.content()))
-                .flatMap(saved -> Founding.mark(services.log(), services.snapshots(), saved));
+                .flatMap(saved -> BootstrapFromBackup.mark(services.log(), services.snapshots(), saved));
     }
 
     /**
@@ -148,7 +148,7 @@ public final class FirstSnapshot {
                 .addDataIds(self.getDataId());
         return SnapshotMetadata.newBuilder()
                 .setGroupId(instance.settings().groupId())
-                .setIndex(Founding.INDEX)
+                .setIndex(BootstrapFromBackup.INDEX)
                 .setTerm(origin.getFirstTerm())
                 .setConfState(ConfState.newBuilder().addVoters(self.getId()))
                 .setGroup(group)

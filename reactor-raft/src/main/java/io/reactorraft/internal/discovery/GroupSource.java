@@ -40,7 +40,7 @@ public interface GroupSource {
     boolean hasSettled();
 
     /** Searches in rounds until the instance may join or begin a group, and emits that decision. */
-    Mono<Decision> search(Questions questions);
+    Mono<Decision> search(DiscoveryRequests questions);
 
     /**
      * Returns whether the search has decided. This must become true in the same task that decides. Otherwise the
@@ -61,7 +61,7 @@ public interface GroupSource {
     default void made(LocalNode<?, ?> member) {}
 
     /** Watches the running member, and emits when the member must give its group up. */
-    Mono<EndOfMembership> watch(LocalNode<?, ?> member, Questions questions);
+    Mono<EndOfMembership> watch(LocalNode<?, ?> member, DiscoveryRequests questions);
 
     /** Implements {@code SelfManagedGroup.awaitStored} for the command at this index of the member's log. */
     default Mono<Void> awaitStored(long index) {

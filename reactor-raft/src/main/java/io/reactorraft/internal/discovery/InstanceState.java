@@ -16,26 +16,26 @@ import org.jspecify.annotations.Nullable;
  * @param store the access to the group's store, or null if the discovery has no store
  */
 public record InstanceState(
-        Listing listing,
-        Waivers waivers,
+        InstanceList listing,
+        WaivedAddresses waivers,
         RolloutReadiness readiness,
-        KeptMachines machines,
-        Reports reports,
-        GroupGap gap,
+        StateBetweenGroups machines,
+        DiscoveryAlarms reports,
+        OnlyGroupTimer gap,
         Reachability reachability,
         @Nullable StoreAccess store) {
 
     public static InstanceState of(Instance instance) {
-        Listing listing = new Listing(instance);
+        InstanceList listing = new InstanceList(instance);
         RolloutReadiness readiness = new RolloutReadiness(instance, listing);
         StoreAccess store = storeOf(instance);
         return new InstanceState(
                 listing,
-                new Waivers(instance, listing),
+                new WaivedAddresses(instance, listing),
                 readiness,
-                new KeptMachines(instance),
-                new Reports(instance, listing, readiness, store == null ? List::of : store.health()::alarms),
-                new GroupGap(),
+                new StateBetweenGroups(instance),
+                new DiscoveryAlarms(instance, listing, readiness, store == null ? List::of : store.health()::alarms),
+                new OnlyGroupTimer(),
                 new Reachability(),
                 store);
     }

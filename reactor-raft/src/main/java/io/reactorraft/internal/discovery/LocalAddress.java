@@ -13,7 +13,7 @@ import reactor.core.publisher.Mono;
 
 /**
  * Finds this instance's own address in the list of instances, by comparing the list with the network interfaces of this
- * machine. So all instances can have the same configuration. {@link Listing} uses this class if no address is
+ * machine. So all instances can have the same configuration. {@link InstanceList} uses this class if no address is
  * configured.
  *
  * <p><b>Threads.</b> Any. The work runs on the blocking scheduler, because it may resolve host names.

@@ -5,7 +5,7 @@ package io.reactorraft.internal.discovery;
  * the store. Examples are a laptop, and a process behind a firewall.
  *
  * <p>If such an instance took the record over, no other instance could join its group, and its lease would keep them
- * from beginning their own group. So while the doubt lasts, {@code RecordSearch} leaves the takeover to others for a
+ * from beginning their own group. So while the doubt lasts, {@code JoinOrTakeover} leaves the takeover to others for a
  * time.
  *
  * <p><b>Threads.</b> Any.

@@ -53,7 +53,7 @@ public final class RolloutReadiness {
     private static final Logger LOG = LoggerFactory.getLogger(RolloutReadiness.class);
 
     private final Instance instance;
-    private final Listing listing;
+    private final InstanceList listing;
     private final boolean mayBeEarly;
     private final Duration patience;
 
@@ -74,7 +74,7 @@ public final class RolloutReadiness {
     /** Whether early readiness or the end of the patience has made this instance ready. Never reset. */
     private volatile boolean goesOnWithoutState;
 
-    public RolloutReadiness(Instance instance, Listing listing) {
+    public RolloutReadiness(Instance instance, InstanceList listing) {
         InstanceSettings settings = instance.settings();
         ReadinessConfig config = settings.discovery().readiness();
         this.instance = instance;
@@ -136,7 +136,7 @@ public final class RolloutReadiness {
 
     /**
      * Records a sign that a group exists: an instance knows a leader, or runs a node to which this instance cannot
-     * talk. {@code RecordSearch} also calls this method until the stored data has proved usable, and while this
+     * talk. {@code JoinOrTakeover} also calls this method until the stored data has proved usable, and while this
      * instance leaves the takeover to other instances, which may have a newer state or be easier to reach. Both the
      * wait for early readiness and the patience begin again.
      */
@@ -157,8 +157,8 @@ public final class RolloutReadiness {
 
     /**
      * Returns whether a list has named this instance, or has had the whole settle time to do so. Readiness waits for
-     * that, so that {@link Listing} can recognise a list that names only ready instances. Such a list hides
-     * starting and stopping instances, which may have a group. {@link Listing#bars} then keeps a new instance from
+     * that, so that {@link InstanceList} can recognise a list that names only ready instances. Such a list hides
+     * starting and stopping instances, which may have a group. {@link InstanceList#bars} then keeps a new instance from
      * bootstrapping a second group.
      */
     private boolean isListKnown() {

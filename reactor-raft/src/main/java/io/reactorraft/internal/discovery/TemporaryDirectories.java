@@ -1,7 +1,7 @@
 package io.reactorraft.internal.discovery;
 
+import io.reactorraft.internal.state.BackupFile;
 import io.reactorraft.internal.state.Folders;
-import io.reactorraft.internal.state.StateArchive;
 import io.reactorraft.spi.StartRefusedException;
 import io.reactorraft.spi.internal.RaftSchedulers;
 import java.io.IOException;
@@ -159,6 +159,6 @@ public final class TemporaryDirectories implements Workspace {
 
     @Override
     public Mono<String> save(String id, SortedMap<String, Flux<ByteBuffer>> states) {
-        return StateArchive.write(parent, PREFIX + "saved-" + id + "-", states).map(Path::toString);
+        return BackupFile.write(parent, PREFIX + "saved-" + id + "-", states).map(Path::toString);
     }
 }

@@ -11,7 +11,7 @@
  *                            ▼                                    ▼
  *                      discovery.list                       discovery.record
  *     the source       ListSource                           RecordSource
- *     without a group  ListSearch ─▶ BootstrapRule          RecordSearch ─▶ Takeover
+ *     without a group  JoinOrBootstrap ─▶ BootstrapRule          JoinOrTakeover ─▶ Takeover
  *     as a member      ListWatch                            RecordWatch
  *                            │                                    │
  *                            ▼                                    ▼

@@ -20,7 +20,7 @@ import reactor.core.publisher.Mono;
  *
  * <p>The store cannot write several records atomically. So a piece never changes, and a blob counts only once the
  * group's record names the blob. A write that is incomplete, lands late or comes from a replaced group therefore does
- * no harm. {@link StateSaver}, {@link ClaimWriter} and {@link LastWrite} write blobs, and a takeover reads them.
+ * no harm. {@link StateSaver}, {@link ClaimWriter} and {@link ShutdownSave} write blobs, and a takeover reads them.
  *
  * <p><b>Threads.</b> Runs on the control queue.
  */
@@ -138,7 +138,8 @@ final class Blobs {
     Mono<ByteString> read(String kind, BlobName name) {
         return Flux.range(0, name.getPieces())
                 .map(piece -> recordOf(kind, name, piece))
-                .concatMap(record -> calls.read(record).retry(RETRIES).map(row -> Envelope.open(record, row.value())))
+                .concatMap(record ->
+                        calls.read(record).retry(RETRIES).map(row -> RecordEnvelope.open(record, row.value())))
                 .reduce(ByteString::concat)
                 .doOnNext(bytes -> {
                     if (bytes.size() != name.getBytes()) {

@@ -63,7 +63,7 @@ public final class ClaimReader {
         }
         String firstPiece = Blobs.recordOf(Blobs.CLAIMS, name, 0);
         return blobs.read(Blobs.CLAIMS, name)
-                .map(bytes -> Envelope.parse(firstPiece, StoredClaims.parser(), bytes))
+                .map(bytes -> RecordEnvelope.parse(firstPiece, StoredClaims.parser(), bytes))
                 .switchIfEmpty(Mono.error(() -> UnreadableException.damaged(firstPiece, "it is missing")))
                 .doOnNext(claims -> cachedBase = new StoredBlob(name, claims));
     }

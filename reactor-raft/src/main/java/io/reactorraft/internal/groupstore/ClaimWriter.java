@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
 /**
- * Adds the state machines' claims to the next version of the group's record, for {@link Renewals} and
- * {@link LastWrite}. Claims are the facts that must survive a crash of all instances, such as the firings that jobs
+ * Adds the state machines' claims to the next version of the group's record, for {@link LeaseRenewals} and
+ * {@link ShutdownSave}. Claims are the facts that must survive a crash of all instances, such as the firings that jobs
  * have taken. They are part of the record's compare-and-set, so a group that was replaced cannot store a claim.
  *
  * <p>The record is written at least once a second, so it must stay small even with thousands of jobs. It therefore
@@ -68,7 +68,7 @@ final class ClaimWriter {
      * @param inventory the claims that result from reading all pieces
      * @param first the name before any piece was appended
      */
-    private record StoredBlob(BlobName name, Inventory inventory, BlobName first) {
+    private record StoredBlob(BlobName name, ClaimInventory inventory, BlobName first) {
 
         boolean isFull() {
             long pieces = Math.max(MIN_ADDED_PIECES, first.getBytes() / BYTES_PER_PIECE);
@@ -95,7 +95,7 @@ final class ClaimWriter {
      * Puts the inventory's claims into the record, and first writes to the base if that is due. The builder must be
      * derived from the record that is in the store. The caller then replaces the stored record.
      */
-    Mono<GroupRecord.Builder> into(GroupRecord.Builder record, Inventory now) {
+    Mono<GroupRecord.Builder> into(GroupRecord.Builder record, ClaimInventory now) {
         Addition open = pendingAddition;
         if (open != null && !record.getClaimsBase().equals(open.result().name())) {
             // The last append, or the write of the record after it, has failed. The piece may exist or may still land,
@@ -110,7 +110,7 @@ final class ClaimWriter {
      * Works like {@link #into} for the last write of a stop, but leaves all changes in the record if they fit. A stop
      * has little time for extra calls, and its record is not rewritten every second.
      */
-    Mono<GroupRecord.Builder> intoLast(GroupRecord.Builder record, Inventory now) {
+    Mono<GroupRecord.Builder> intoLast(GroupRecord.Builder record, ClaimInventory now) {
         GroupRecord.Builder whole = withChanges(record.clone(), now);
         return whole.getClaims().getSerializedSize() <= Blobs.PIECE_BYTES ? Mono.just(whole) : into(record, now);
     }
@@ -118,7 +118,7 @@ final class ClaimWriter {
     /**
      * Decides where the changes go: they stay in the record, are appended to the base, or become part of a new base.
      */
-    private Mono<GroupRecord.Builder> place(GroupRecord.Builder record, Inventory now) {
+    private Mono<GroupRecord.Builder> place(GroupRecord.Builder record, ClaimInventory now) {
         StoredClaims changes = withChanges(record, now).getClaims();
         if (changes.getPartsList().stream().allMatch(part -> part.getValuesCount() + part.getRemovedCount() == 0)) {
             return Mono.just(record);
@@ -134,7 +134,7 @@ final class ClaimWriter {
         return moved.then(Mono.fromSupplier(() -> withChanges(record, now)));
     }
 
-    private static Addition additionTo(StoredBlob known, StoredClaims changes, Inventory now) {
+    private static Addition additionTo(StoredBlob known, StoredClaims changes, ClaimInventory now) {
         ByteString bytes = changes.toByteString();
         return new Addition(new StoredBlob(Blobs.extended(known.name(), bytes.size()), now, known.first()), bytes);
     }
@@ -145,7 +145,7 @@ final class ClaimWriter {
                 .doOnSuccess(done -> written(next.result()));
     }
 
-    private Mono<Void> writeBase(Inventory now) {
+    private Mono<Void> writeBase(ClaimInventory now) {
         pendingAddition = null;
         ByteString all = difference(now, Map.of()).toByteString();
         return blobs.write(Blobs.CLAIMS, now.position(), memberId, all)
@@ -158,7 +158,7 @@ final class ClaimWriter {
         carriedBytes = 0;
     }
 
-    private GroupRecord.Builder withChanges(GroupRecord.Builder record, Inventory now) {
+    private GroupRecord.Builder withChanges(GroupRecord.Builder record, ClaimInventory now) {
         StoredBlob known = base;
         return known == null
                 ? record.clearClaimsBase().setClaims(difference(now, Map.of()))
@@ -167,7 +167,7 @@ final class ClaimWriter {
     }
 
     /** Returns the claims that were added, changed or removed since the earlier claims. */
-    private static StoredClaims difference(Inventory now, Map<String, Claimant.Claims> before) {
+    private static StoredClaims difference(ClaimInventory now, Map<String, Claimant.Claims> before) {
         StoredClaims.Builder all = StoredClaims.newBuilder().setPosition(now.position());
         now.parts().forEach((name, claims) -> {
             Claimant.Claims earlier = before.get(name);

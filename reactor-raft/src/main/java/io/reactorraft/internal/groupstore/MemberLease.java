@@ -26,7 +26,7 @@ import reactor.core.publisher.Mono;
  * another group may have replaced this group. So the runtime asks this class, as its {@link GroupLease}, whether the
  * leader may serve. {@code RecordSource} creates one object for each membership.
  *
- * <p>While the member leads, this class runs the {@link Renewals} of the term, and answers the followers' questions
+ * <p>While the member leads, this class runs the {@link LeaseRenewals} of the term, and answers the followers' questions
  * about the lease. While the member follows, this class asks the leader instead of the store, so the load on the store
  * does not grow with the group. A leader that cannot renew hands over to a follower that reaches the store.
  *
@@ -58,7 +58,7 @@ public final class MemberLease implements GroupLease {
     private final Map<String, Long> reachedStoreNanos = new ConcurrentHashMap<>();
 
     private volatile @Nullable LocalNode<?, ?> node;
-    private volatile @Nullable Renewals renewals;
+    private volatile @Nullable LeaseRenewals renewals;
 
     /** The voters that renewals name as having every committed entry, or null to keep the record's names. */
     private volatile @Nullable WholeVoters vouched;
@@ -94,7 +94,7 @@ public final class MemberLease implements GroupLease {
 
     @Override
     public boolean holds(long term) {
-        Renewals own = renewals;
+        LeaseRenewals own = renewals;
         return own != null && own.term() == term && own.holds();
     }
 
@@ -108,9 +108,9 @@ public final class MemberLease implements GroupLease {
 
     /** Ends the renewals of the previous term, and starts the renewals of this term unless the term is 0. */
     private void lead(long term) {
-        Renewals before = renewals;
-        Renewals next =
-                term == 0 || hasEnded ? null : new Renewals(store, member(), term, () -> vouched, this::renewed);
+        LeaseRenewals before = renewals;
+        LeaseRenewals next =
+                term == 0 || hasEnded ? null : new LeaseRenewals(store, member(), term, () -> vouched, this::renewed);
         renewals = next;
         if (before != null) {
             before.end();
@@ -148,7 +148,7 @@ public final class MemberLease implements GroupLease {
 
     /** Returns the renewals if this member leads, or led when it stopped. Returns null otherwise. */
     @Nullable
-    Renewals renewals() {
+    LeaseRenewals renewals() {
         return renewals;
     }
 
@@ -201,7 +201,7 @@ public final class MemberLease implements GroupLease {
         boolean isFirst = namesBoth(whole) && !namesBoth(vouched);
         vouched = whole;
         if (isFirst) {
-            context.control().post(() -> Optional.ofNullable(renewals).ifPresent(Renewals::renewSoon));
+            context.control().post(() -> Optional.ofNullable(renewals).ifPresent(LeaseRenewals::renewSoon));
         }
     }
 
@@ -211,7 +211,7 @@ public final class MemberLease implements GroupLease {
 
     @Override
     public Mono<Void> breakTie(Voter voter) {
-        return Mono.defer(() -> hasEnded ? Mono.empty() : new TieWrite(store, group(), id, voter).run())
+        return Mono.defer(() -> hasEnded ? Mono.empty() : new TieBreakWrite(store, group(), id, voter).run())
                 .subscribeOn(context.control());
     }
 
@@ -238,7 +238,7 @@ public final class MemberLease implements GroupLease {
 
     @Override
     public ByteString proof() {
-        return Secrets.proof(id, store.record().latest().record().getSecret());
+        return JoinSecrets.proof(id, store.record().latest().record().getSecret());
     }
 
     @Override
@@ -254,7 +254,7 @@ public final class MemberLease implements GroupLease {
     @Override
     public Mono<LeaseReport> answer(String peerId, LeaseQuestion question) {
         return Mono.defer(() -> {
-                    Renewals own = renewals;
+                    LeaseRenewals own = renewals;
                     if (own == null || !isMember(peerId) || (own.isNew() && question.getStoreIndex() == 0)) {
                         return Mono.error(
                                 new RaftException.NotLeader(id + " has no lease to report to " + peerId, null));
@@ -269,7 +269,7 @@ public final class MemberLease implements GroupLease {
                 .subscribeOn(context.control());
     }
 
-    private LeaseReport reportTo(String peerId, Renewals own) {
+    private LeaseReport reportTo(String peerId, LeaseRenewals own) {
         WholeVoters whole = vouched;
         boolean vouches =
                 whole != null && !peerId.equals(id) && whole.getIdsList().contains(peerId);
@@ -299,7 +299,7 @@ public final class MemberLease implements GroupLease {
      * Hands over to a member that reaches the store, if this leader has not renewed for too long. Otherwise one broken
      * connection would stop the locks and jobs of all instances.
      */
-    private void handOverIfCutOff(Renewals own, String successor) {
+    private void handOverIfCutOff(LeaseRenewals own, String successor) {
         boolean isDue =
                 handedOverNanos == null || context.since(handedOverNanos).compareTo(HANDOVER_AFTER) >= 0;
         if (isDue && own.unrenewedFor().compareTo(HANDOVER_AFTER) >= 0) {

@@ -2,7 +2,7 @@ package io.reactorraft.internal.groupstore;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
-import io.reactorraft.internal.apply.Restoration;
+import io.reactorraft.internal.apply.SnapshotRestore;
 import io.reactorraft.internal.state.AppliedView;
 import io.reactorraft.internal.state.ReplicatedState;
 import io.reactorraft.internal.threads.SerialQueue;
@@ -19,7 +19,7 @@ import reactor.core.publisher.Mono;
 /**
  * Serializes the group's state for the store, and loads a saved state back into the state machines. Members have only
  * temporary files, so the saved state is the only copy that outlasts all instances. {@link StateSaver} and
- * {@link LastWrite} decide when to save, and {@code Takeover} decides when to load.
+ * {@link ShutdownSave} decide when to save, and {@code Takeover} decides when to load.
  *
  * <p><b>Threads.</b> The state machines are called on the apply thread. Results are emitted on the control queue.
  */
@@ -83,7 +83,7 @@ public final class SavedStates {
                                 Blobs.recordOf(Blobs.STATE, name, 0),
                                 "it is missing, while the store has another state"))))
                 .publishOn(applyThread)
-                .map(bytes -> Envelope.parse(Blobs.recordOf(Blobs.STATE, name, 0), StoredState.parser(), bytes))
+                .map(bytes -> RecordEnvelope.parse(Blobs.recordOf(Blobs.STATE, name, 0), StoredState.parser(), bytes))
                 .publishOn(context.control());
     }
 
@@ -94,7 +94,7 @@ public final class SavedStates {
     public Mono<AppliedView> load(StoredState saved) {
         ReplicatedState state = new ReplicatedState(context.machines());
         Flux<ByteBuffer> content = Flux.fromIterable(saved.getBuffersList()).map(ByteString::asReadOnlyByteBuffer);
-        return Restoration.load(state, saved.getMetadata(), content, applyThread)
+        return SnapshotRestore.load(state, saved.getMetadata(), content, applyThread)
                 .then(Mono.fromSupplier(state::view))
                 .onErrorMap(error -> new UnreadableException(
                         "this program cannot load the saved state (" + StoreContext.reason(error)

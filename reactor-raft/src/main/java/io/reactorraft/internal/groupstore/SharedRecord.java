@@ -63,7 +63,7 @@ public final class SharedRecord {
             return calls.read(NAME)
                     .map(row -> see(
                             row.version(),
-                            Envelope.parse(NAME, GroupRecord.parser(), Envelope.open(NAME, row.value()))))
+                            RecordEnvelope.parse(NAME, GroupRecord.parser(), RecordEnvelope.open(NAME, row.value()))))
                     .switchIfEmpty(Mono.fromSupplier(() -> see(GroupStore.ABSENT, GroupRecord.getDefaultInstance())))
                     .doOnNext(seen -> health.readSucceeded())
                     .doOnError(error -> failed(error, false));

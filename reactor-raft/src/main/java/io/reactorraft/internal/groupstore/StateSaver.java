@@ -18,7 +18,7 @@ import reactor.core.publisher.Mono;
 
 /**
  * Saves the leader's state to the store periodically, if the state has changed. That limits how many writes are lost
- * when all instances crash. {@link Renewals} owns one saver for its term, and calls it after each renewal.
+ * when all instances crash. {@link LeaseRenewals} owns one saver for its term, and calls it after each renewal.
  *
  * <p>A large state takes many calls, for which the lease cannot wait. So the blob is written in the background, and the
  * next renewal <i>publishes</i> the blob by naming it in the group's record.
@@ -56,7 +56,7 @@ final class StateSaver {
     /** The position of the state that this saver last tried to save while the member was halted, or null. */
     private @Nullable StatePosition triedWhileHalted;
 
-    /** A written blob, the fingerprint of its state from the {@link Inventory}, and the time when the save began. */
+    /** A written blob, the fingerprint of its state from the {@link ClaimInventory}, and the time when the save began. */
     private record Save(BlobName name, List<Object> changes, long nanos) {}
 
     StateSaver(StoreAccess store, LocalNode<?, ?> member) {
@@ -88,7 +88,7 @@ final class StateSaver {
     /**
      * Starts a save if the state has changed and the pause is over. The record is the renewal that has just succeeded.
      */
-    void renewed(GroupRecord record, Inventory now) {
+    void renewed(GroupRecord record, ClaimInventory now) {
         Save saved = latest;
         boolean isPublished = saved != null
                 && !StatePositions.isNewer(
@@ -150,7 +150,7 @@ final class StateSaver {
         List<Peer> others = member.status().peers().stream()
                 .filter(peer -> !peer.member().learner() && !peer.member().id().equals(member.id()))
                 .toList();
-        return !others.isEmpty() && others.stream().allMatch(LastWrite::hasHalted);
+        return !others.isEmpty() && others.stream().allMatch(ShutdownSave::hasHalted);
     }
 
     /**

@@ -20,7 +20,7 @@ public final class StoreAccess {
     private final Blobs blobs;
     private final SavedStates states;
     private final ClaimReader claims;
-    private final Secrets secrets;
+    private final JoinSecrets secrets;
 
     /** Creates the objects without calling the store. The callback {@code fatal} ends the node with an error. */
     public StoreAccess(StoreContext context, GroupStore store, String clusterId, Consumer<Throwable> fatal) {
@@ -31,7 +31,7 @@ public final class StoreAccess {
         this.blobs = new Blobs(calls);
         this.states = new SavedStates(context, blobs, fatal);
         this.claims = new ClaimReader(context, blobs);
-        this.secrets = new Secrets(context);
+        this.secrets = new JoinSecrets(context);
     }
 
     public StoreHealth health() {
@@ -71,7 +71,7 @@ public final class StoreAccess {
         return blobs;
     }
 
-    Secrets secrets() {
+    JoinSecrets secrets() {
         return secrets;
     }
 }

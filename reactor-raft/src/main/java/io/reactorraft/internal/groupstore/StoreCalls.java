@@ -14,7 +14,7 @@ import reactor.util.context.Context;
  * Makes all calls to the {@link GroupStore} for one group. The store may be the application's own code, so this class
  * shields the engine from it. Each call has a timeout, stays off the timer threads, and signals on the control queue.
  * The timeout begins when the call gets its turn in the {@link CallQueue}.
- * This class also records the metrics of calls, and wraps each written value in its {@link Envelope}.
+ * This class also records the metrics of calls, and wraps each written value in its {@link RecordEnvelope}.
  *
  * @param group the group's name in the store, which consists of the cluster id and the group id
  */
@@ -30,7 +30,7 @@ record StoreCalls(StoreContext context, GroupStore store, String group, CallQueu
 
     Mono<Boolean> replace(String name, long expected, long version, ByteString body) {
         return call(() -> store.replace(
-                        group, name, expected, new GroupStore.Versioned(version, Envelope.seal(name, body)))
+                        group, name, expected, new GroupStore.Versioned(version, RecordEnvelope.seal(name, body)))
                 .single());
     }
 

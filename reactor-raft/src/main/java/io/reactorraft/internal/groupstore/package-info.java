@@ -26,23 +26,23 @@
  * <pre>
  *                                   the group's record    blobs
  *   MemberLease ─┬─▶ Renewals ────▶ SharedRecord          ClaimWriter, StateSaver
- *                └─▶ TieWrite ────▶ SharedRecord
- *   a stop ────────▶ LastWrite ───▶ SharedRecord          ClaimWriter, SavedStates
+ *                └─▶ TieBreakWrite ────▶ SharedRecord
+ *   a stop ────────▶ ShutdownSave ───▶ SharedRecord          ClaimWriter, SavedStates
  *   a takeover ───────────────────▶ SharedRecord          ClaimReader, SavedStates
  *                                        │                     │
  *                                        ▼                     ▼
  *                    GroupStore ◀── StoreCalls ◀──────────── Blobs
  * </pre>
  *
- * <p>Read {@code LeaseTimes}, {@code RecordVersion} and {@code SharedRecord} first. Go on with {@code Renewals} and
+ * <p>Read {@code LeaseTimes}, {@code RecordVersion} and {@code SharedRecord} first. Go on with {@code LeaseRenewals} and
  * {@code MemberLease} for the lease, and then with {@code Blobs}, {@code ClaimWriter}, {@code StateSaver} and
- * {@code LastWrite} for the data.
+ * {@code ShutdownSave} for the data.
  *
  * <p><b>Threads.</b> The package runs on the instance's control queue, which runs one task at a time. State machines
  * are called on the apply thread.
  *
  * <p><b>Shows.</b> The discovery sees the record, the lease and the saved state, through {@code StoreAccess},
- * {@code MemberLease} and {@code LastWrite}.
+ * {@code MemberLease} and {@code ShutdownSave}.
  */
 @NullMarked
 package io.reactorraft.internal.groupstore;

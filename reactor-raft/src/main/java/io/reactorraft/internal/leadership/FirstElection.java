@@ -3,8 +3,8 @@ package io.reactorraft.internal.leadership;
 import io.reactorraft.core.RawNode;
 import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.directory.Genesis;
+import io.reactorraft.internal.directory.HandshakeRules;
 import io.reactorraft.internal.directory.MemberDirectory;
-import io.reactorraft.internal.directory.PeerVerdict;
 import io.reactorraft.internal.loop.RunLoop;
 import io.reactorraft.proto.Member;
 import io.reactorraft.proto.Standing;
@@ -48,7 +48,7 @@ public final class FirstElection implements RunLoop.Turn {
 
     private final NodeContext node;
     private final MemberDirectory members;
-    private final NodeFitness health;
+    private final StallDetector health;
     private final Map<String, Standing> told = new ConcurrentHashMap<>();
     private final Sinks.Empty<Void> knowsMembers = Sinks.empty();
     private final Sinks.Empty<Void> elected = Sinks.empty();
@@ -61,7 +61,7 @@ public final class FirstElection implements RunLoop.Turn {
     private int repeats;
     private boolean isRepeatPlanned;
 
-    public FirstElection(NodeContext node, MemberDirectory members, NodeFitness health) {
+    public FirstElection(NodeContext node, MemberDirectory members, StallDetector health) {
         this.node = node;
         this.members = members;
         this.health = health;
@@ -87,7 +87,7 @@ public final class FirstElection implements RunLoop.Turn {
     /** A handshake with the peer has succeeded. */
     public void met(Member peer) {
         if (!isOver && (told.size() < MAX_PEERS || told.containsKey(peer.getId()))) {
-            told.put(peer.getId(), PeerVerdict.shownBy(peer, node.groupId()));
+            told.put(peer.getId(), HandshakeRules.shownBy(peer, node.groupId()));
             isDue = true;
             node.loop().wake();
         }

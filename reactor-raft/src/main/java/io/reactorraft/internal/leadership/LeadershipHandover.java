@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * Decides when this leader hands leadership over, and to which voter (thesis §3.10). A leader hands over
  *
  * <ul>
- *   <li>because it is not fit to lead ({@link NodeFitness}), as decided here once a tick;
+ *   <li>because it is not fit to lead ({@link StallDetector}), as decided here once a tick;
  *   <li>because it has won an election with a state that is far behind, and a voter's state is not;
  *   <li>because it cannot commit its first entry, and another voter may reach the voters that it does not reach;
  *   <li>because it has lost its vote. If all voters are new, none could take over before;
@@ -50,7 +50,7 @@ public final class LeadershipHandover {
 
     private final NodeContext node;
     private final MemberDirectory members;
-    private final NodeFitness health;
+    private final StallDetector health;
     private final HandoverDrains drains;
     private final Successors successors;
     private final FirstElection firstElection;
@@ -68,7 +68,7 @@ public final class LeadershipHandover {
     private long nominatedNanos;
     private long nominatedIndex;
 
-    public LeadershipHandover(NodeContext node, MemberDirectory members, NodeFitness health) {
+    public LeadershipHandover(NodeContext node, MemberDirectory members, StallDetector health) {
         this.node = node;
         this.members = members;
         this.health = health;
@@ -88,7 +88,7 @@ public final class LeadershipHandover {
     }
 
     /** Any thread. */
-    public NodeFitness health() {
+    public StallDetector health() {
         return health;
     }
 
@@ -138,8 +138,8 @@ public final class LeadershipHandover {
         return otherVoters(core)
                 .filter(LeadershipHandover::isActive)
                 .map(voter -> successors.obstacle(core, voter.getKey(), voter.getValue()))
-                .anyMatch(obstacle ->
-                        !health.mayCampaign() || (obstacle != Obstacle.RESTORES && obstacle != Obstacle.BEHIND));
+                .anyMatch(obstacle -> !health.mayCampaign()
+                        || (obstacle != SuccessorObstacle.RESTORES && obstacle != SuccessorObstacle.BEHIND));
     }
 
     /** A voter counts only once it has applied more than this leader could. Until then it may halt at the same entry. */
@@ -171,15 +171,15 @@ public final class LeadershipHandover {
      * heartbeats. So the leader keeps its quorum, and its followers refuse to elect a leader that would reach more voters.
      */
     private boolean lacksWritingMajority(RawNode core) {
-        List<Obstacle> lacking = otherVoters(core)
-                .<Obstacle>mapMulti((voter, found) -> {
-                    Obstacle obstacle = successors.obstacle(core, voter.getKey(), voter.getValue());
+        List<SuccessorObstacle> lacking = otherVoters(core)
+                .<SuccessorObstacle>mapMulti((voter, found) -> {
+                    SuccessorObstacle obstacle = successors.obstacle(core, voter.getKey(), voter.getValue());
                     if (obstacle != null && obstacle.stopsAppends()) {
                         found.accept(obstacle);
                     }
                 })
                 .toList();
-        return lacking.contains(Obstacle.AWAY)
+        return lacking.contains(SuccessorObstacle.AWAY)
                 && 2L * lacking.size() > otherVoters(core).count();
     }
 
@@ -252,7 +252,7 @@ public final class LeadershipHandover {
     }
 
     /**
-     * Hands leadership to the best voter, if this node leads and there is one. A voter with an {@link Obstacle} is taken only if all
+     * Hands leadership to the best voter, if this node leads and there is one. A voter with an {@link SuccessorObstacle} is taken only if all
      * have one. Otherwise voters have their turns: one that was handed leadership before would not, or could not, keep it.
      */
     public void toAnyVoter(RawNode core) {
@@ -260,7 +260,7 @@ public final class LeadershipHandover {
             return;
         }
         otherVoters(core)
-                .max(Comparator.<Map.Entry<String, Status.PeerProgress>, @Nullable Obstacle>comparing(
+                .max(Comparator.<Map.Entry<String, Status.PeerProgress>, @Nullable SuccessorObstacle>comparing(
                                 voter -> successors.obstacle(core, voter.getKey(), voter.getValue()),
                                 Comparator.nullsLast(Comparator.reverseOrder()))
                         .thenComparing(voter -> isActive(voter) || successors.hasAnswered(core, voter.getKey()))
@@ -338,8 +338,8 @@ public final class LeadershipHandover {
             return new RaftException.Rejected("'" + id + "' is a learner and cannot lead: promote it first");
         }
         // A transfer stops writes, for an election timeout if it fails, and for longer if it succeeds too early.
-        Obstacle obstacle = id.equals(node.settings().id()) ? null : successors.obstacle(core, id, successor);
-        boolean isShared = obstacle == Obstacle.HALTED && health.fitness() == Fitness.HALTED;
+        SuccessorObstacle obstacle = id.equals(node.settings().id()) ? null : successors.obstacle(core, id, successor);
+        boolean isShared = obstacle == SuccessorObstacle.HALTED && health.fitness() == Fitness.HALTED;
         return obstacle == null || isShared
                 ? null
                 : new RaftException.Rejected("'" + id + "' cannot take the leadership now: " + obstacle.words());

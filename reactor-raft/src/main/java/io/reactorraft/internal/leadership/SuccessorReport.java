@@ -92,9 +92,9 @@ final class SuccessorReport {
         return fitness == Fitness.RESTORES || !hasApplied(caughtUpIndex);
     }
 
-    synchronized @Nullable Obstacle obstacle(long caughtUpIndex) {
-        Obstacle told = Obstacle.of(fitness);
-        return told == null && isBehind(caughtUpIndex) ? Obstacle.BEHIND : told;
+    synchronized @Nullable SuccessorObstacle obstacle(long caughtUpIndex) {
+        SuccessorObstacle told = SuccessorObstacle.of(fitness);
+        return told == null && isBehind(caughtUpIndex) ? SuccessorObstacle.BEHIND : told;
     }
 
     synchronized long fitForNanos(long nowNanos) {

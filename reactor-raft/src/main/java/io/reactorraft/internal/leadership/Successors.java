@@ -38,7 +38,7 @@ public final class Successors {
 
     private final NodeContext node;
     private final MemberDirectory members;
-    private final NodeFitness health;
+    private final StallDetector health;
     private final long timeoutNanos;
     private final Map<String, SuccessorReport> reports = new ConcurrentHashMap<>(); // of members, which bounds it
     private volatile long caughtUpIndex;
@@ -49,7 +49,7 @@ public final class Successors {
     private long ledFromIndex;
     private boolean isAnyPreferred;
 
-    Successors(NodeContext node, MemberDirectory members, NodeFitness health) {
+    Successors(NodeContext node, MemberDirectory members, StallDetector health) {
         this.node = node;
         this.members = members;
         this.health = health;
@@ -136,18 +136,19 @@ public final class Successors {
 
     /** Why this member could not take over from this leader now; null: nothing speaks against it. */
     @Nullable
-    Obstacle obstacle(RawNode core, String id, PeerProgress progress) {
+    SuccessorObstacle obstacle(RawNode core, String id, PeerProgress progress) {
         return obstacle(core, id, progress, node.peerStatus(id));
     }
 
     /** The same, for a caller that has asked the transport. */
-    public @Nullable Obstacle obstacle(RawNode core, String id, PeerProgress progress, @Nullable PeerStatus contact) {
+    public @Nullable SuccessorObstacle obstacle(
+            RawNode core, String id, PeerProgress progress, @Nullable PeerStatus contact) {
         SuccessorReport report = answerOf(core, id);
         if (isSilent(core, report, progress) || (contact != null && !contact.reachable())) {
-            return Obstacle.AWAY;
+            return SuccessorObstacle.AWAY;
         }
-        Obstacle told = report == null ? null : report.obstacle(caughtUpIndex);
-        return told == null && progress.state() == ProgressState.SNAPSHOT ? Obstacle.BEHIND : told;
+        SuccessorObstacle told = report == null ? null : report.obstacle(caughtUpIndex);
+        return told == null && progress.state() == ProgressState.SNAPSHOT ? SuccessorObstacle.BEHIND : told;
     }
 
     private @Nullable SuccessorReport answerOf(RawNode core, String id) {

@@ -37,7 +37,7 @@ public final class TieBreaker implements GroupLease.Voter {
     private static final int ATTEMPTS_PER_TIMEOUT = 4;
 
     private final NodeContext node;
-    private final NodeFitness health;
+    private final StallDetector health;
     private final LeadershipHandover handover;
     private final int electionTicks;
     private final int leaderPatienceTicks;
@@ -59,7 +59,7 @@ public final class TieBreaker implements GroupLease.Voter {
     /** A round of heartbeats that this leader has begun, and what to run once that round is answered. */
     private record Contact(TieBreak.Round round, Runnable confirmed) {}
 
-    public TieBreaker(NodeContext node, NodeFitness health, LeadershipHandover handover) {
+    public TieBreaker(NodeContext node, StallDetector health, LeadershipHandover handover) {
         this.node = node;
         this.health = health;
         this.handover = handover;

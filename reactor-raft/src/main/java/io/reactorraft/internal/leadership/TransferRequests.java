@@ -7,7 +7,7 @@ import io.reactorraft.RaftNode;
 import io.reactorraft.core.RawNode;
 import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.directory.MemberDirectory;
-import io.reactorraft.internal.proposal.Forwarding;
+import io.reactorraft.internal.proposal.ForwardingProtocol;
 import io.reactorraft.proto.ForwardRequest;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -165,7 +165,7 @@ public final class TransferRequests {
 
     private Mono<Void> ask(Member leader, String toId) {
         ForwardRequest.Builder request = ForwardRequest.newBuilder().setTransferTo(toId);
-        return Forwarding.askLeader(node, members, leader, request, "it may still hand over")
+        return ForwardingProtocol.askLeader(node, members, leader, request, "it may still hand over")
                 .then();
     }
 }

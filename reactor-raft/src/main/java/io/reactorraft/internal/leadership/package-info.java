@@ -2,11 +2,11 @@
  * Reports leadership to subscribers, runs leader-only work, and decides on handovers.
  *
  * <p>Begin with {@code LeadershipBroadcaster}, the hot stream of leadership, and with {@code LeadershipHandover}.
- * {@code LeaderWork} runs work while this node leads. {@code NodeFitness} decides whether this node is fit to lead, and
+ * {@code LeaderWork} runs work while this node leads. {@code StallDetector} decides whether this node is fit to lead, and
  * {@code PreferredLeader} follows the priorities. {@code TieBreaker} lets one of two voters go on alone. The design is
  * in {@code server/docs/internals/elections.md}.
  *
- * <p>When the leader's process is gone, {@code LostLeader} lets the followers campaign in their {@code CampaignOrder}.
+ * <p>When the leader's process is gone, {@code FastFailover} lets the followers campaign in their {@code CampaignOrder}.
  * When all voters have just started, {@code FirstElection} lets the first in that order campaign at once.
  *
  * <p><b>Threads.</b> The loop decides. Subscribers are signalled on the signal thread.

@@ -27,7 +27,7 @@ import reactor.core.publisher.Mono;
  * bounds.
  *
  * <p>A piece that replaces a part of the log is written alone: if a full disk refuses it, nothing after it may meet the log that it was
- * to replace. What a full disk refuses waits in {@link RefusedAppends}, with all that comes after it.
+ * to replace. What a full disk refuses waits in {@link DiskFullRetries}, with all that comes after it.
  *
  * <p><b>Threads.</b> Loop only. The log answers on its own thread.
  */
@@ -47,8 +47,8 @@ public final class LogQueue {
     private final LogStore log;
     private final RunLoop loop;
     private final ArrayDeque<LogPiece> waiting = new ArrayDeque<>();
-    private final RefusedAppends refused;
-    private final CommitNotices notices;
+    private final DiskFullRetries refused;
+    private final CommitIndexWrites notices;
     private int outstanding;
     private boolean replacing; // what is outstanding replaces a part of the log
     private long quietSinceNanos;
@@ -69,9 +69,9 @@ public final class LogQueue {
         this.groupId = node.groupId();
         this.log = node.services().log();
         this.loop = node.loop();
-        this.refused = new RefusedAppends(groupId, log);
+        this.refused = new DiskFullRetries(groupId, log);
         this.handedTo = log.view(groupId).lastIndex();
-        this.notices = new CommitNotices(
+        this.notices = new CommitIndexWrites(
                 log.hardState(groupId), handedTo, node.config().heartbeatInterval());
     }
 

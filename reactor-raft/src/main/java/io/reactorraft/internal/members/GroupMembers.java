@@ -7,12 +7,12 @@ import io.reactorraft.core.RaftRole;
 import io.reactorraft.core.RawNode;
 import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.context.NodeSettings;
+import io.reactorraft.internal.directory.HandshakeRules;
 import io.reactorraft.internal.directory.MemberDirectory;
-import io.reactorraft.internal.directory.PeerVerdict;
 import io.reactorraft.internal.leadership.LeadershipBroadcaster;
 import io.reactorraft.internal.leadership.LeadershipHandover;
-import io.reactorraft.internal.peers.Departure;
 import io.reactorraft.internal.peers.PeerWatch;
+import io.reactorraft.internal.peers.SelfRemoval;
 import io.reactorraft.internal.proposal.ProposalPipeline;
 import io.reactorraft.proto.Member;
 import io.reactorraft.proto.MemberRequest;
@@ -34,12 +34,12 @@ public final class GroupMembers {
     private final NodeContext node;
     private final NodeSettings settings;
     private final MemberDirectory directory;
-    private final Departure departure;
+    private final SelfRemoval departure;
     private final MembershipClient client;
     private final PeerWatch peers;
     private final LeadershipHandover handover;
     private final MemberChanges changes;
-    private final PlannedStop plannedStop;
+    private final GracefulLeave plannedStop;
     private final OwnAddress ownAddress;
     private final Disposable.Swap joining = Disposables.swap();
     private volatile boolean isToJoin;
@@ -60,7 +60,7 @@ public final class GroupMembers {
         this.client = new MembershipClient(node, directory, broadcaster, peerWatch, this::changeMembers);
         this.peers = peerWatch;
         this.handover = handover;
-        this.plannedStop = new PlannedStop(node, directory, broadcaster, peerWatch, handover.drains(), client);
+        this.plannedStop = new GracefulLeave(node, directory, broadcaster, peerWatch, handover.drains(), client);
         this.changes = settings.policy().choosesVoters()
                 ? new VoterReconciler(node, directory, peerWatch, plannedStop, handover)
                 : new MembershipChanges(
@@ -104,7 +104,7 @@ public final class GroupMembers {
     }
 
     /** How this node leaves its group when it stops; null: it stays a member. Any thread. */
-    public @Nullable PlannedStop plannedStop() {
+    public @Nullable GracefulLeave plannedStop() {
         return settings.policy().leavesAtStop() && !isAbandoned ? plannedStop : null;
     }
 
@@ -219,7 +219,7 @@ public final class GroupMembers {
     /** This node may have joined or left with this change. Loop only. */
     public void membersChanged(Roster roster) {
         Member here = roster.members().get(settings.id());
-        if (here != null && !PeerVerdict.isAnother(here.getDataId(), directory.ownDataId())) {
+        if (here != null && !HandshakeRules.isAnother(here.getDataId(), directory.ownDataId())) {
             isToJoin = false;
             joining.dispose(); // it is in, whatever becomes of the answer
         }

@@ -7,7 +7,7 @@ import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.context.NodeSettings;
 import io.reactorraft.internal.directory.MemberDirectory;
 import io.reactorraft.internal.peers.Refusals;
-import io.reactorraft.internal.proposal.Forwarding;
+import io.reactorraft.internal.proposal.ForwardingProtocol;
 import io.reactorraft.internal.request.PeerCalls;
 import io.reactorraft.proto.ForwardReply;
 import io.reactorraft.proto.HelloReply.Verdict;
@@ -131,7 +131,7 @@ final class Joining {
             taken |= !seed.equals(settings.self().address()); // where all are seeds it asks itself, too
             return Mono.error(new IllegalStateException(reply.getReason()));
         }
-        MembershipRefusal why = Forwarding.rejected(reply).membership();
+        MembershipRefusal why = ForwardingProtocol.rejected(reply).membership();
         StartRefusedException refused = Refusals.ending(kind(why), reply.getReason(), node, directory);
         boolean passes = why == MembershipRefusal.UNREACHABLE || why == MembershipRefusal.QUORUM_AT_RISK;
         if (!passes) {

@@ -8,9 +8,9 @@ import io.reactorraft.core.RawNode;
 import io.reactorraft.core.Status.ProgressState;
 import io.reactorraft.core.StepOutcome;
 import io.reactorraft.internal.context.NodeSettings;
+import io.reactorraft.internal.directory.HandshakeRules;
 import io.reactorraft.internal.directory.MemberDirectory;
 import io.reactorraft.internal.directory.MemberEntries;
-import io.reactorraft.internal.directory.PeerVerdict;
 import io.reactorraft.internal.leadership.LeadershipHandover;
 import io.reactorraft.internal.request.OwnEntries;
 import io.reactorraft.proto.ConfChangeSingle;
@@ -288,7 +288,7 @@ final class MembershipChanges implements MemberChanges {
         return now -> {
             Member known = now.members().get(asked.getId());
             return switch (request.getKind()) {
-                case REMOVE -> known == null || PeerVerdict.isAnother(named, known.getDataId());
+                case REMOVE -> known == null || HandshakeRules.isAnother(named, known.getDataId());
                 case REPLACE ->
                     known != null && (gone.isEmpty() || !known.getDataId().equals(gone));
                 default ->

@@ -12,7 +12,7 @@ import io.reactorraft.internal.context.NodeSettings;
 import io.reactorraft.internal.directory.MemberDirectory;
 import io.reactorraft.internal.leadership.LeadershipBroadcaster;
 import io.reactorraft.internal.peers.PeerWatch;
-import io.reactorraft.internal.proposal.Forwarding;
+import io.reactorraft.internal.proposal.ForwardingProtocol;
 import io.reactorraft.internal.request.PeerCalls;
 import io.reactorraft.proto.ForwardReply;
 import io.reactorraft.proto.ForwardRequest;
@@ -203,7 +203,7 @@ final class MembershipClient implements Membership {
 
     private Mono<List<Member>> ask(MemberRequest.Builder draft) {
         if (settings.policy().choosesVoters()) {
-            return Mono.error(SeatRequests::byHand);
+            return Mono.error(JoinAndLeaveRequests::byHand);
         }
         MemberRequest request = draft.build();
         return node.lifecycle().whileRunning(() -> untilAnswered(request)).publishOn(node.signals());
@@ -293,7 +293,7 @@ final class MembershipClient implements Membership {
     }
 
     private Mono<List<Member>> ask(Member leader, MemberRequest request, Duration limit) {
-        return Forwarding.askLeader(
+        return ForwardingProtocol.askLeader(
                         node, directory, leader, draft(request, limit), "the change may still be made: ask again")
                 .map(reply -> reply.getMembers().getMembersList().stream()
                         .map(MemberProtos::toApi)
@@ -322,7 +322,8 @@ final class MembershipClient implements Membership {
 
     /** The transport would take the call for one to the former owner of the address. */
     private boolean takesOverAnAddress(io.reactorraft.proto.Member asking) {
-        return settings.policy().leavesAtStop() && SeatRequests.ownerOfAddress(directory.roster(), asking) != null;
+        return settings.policy().leavesAtStop()
+                && JoinAndLeaveRequests.ownerOfAddress(directory.roster(), asking) != null;
     }
 
     /** A first member that missed the first entry asks for what it has. */

@@ -6,7 +6,7 @@ import io.reactorraft.internal.context.MemberProtos;
 import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.directory.MemberDirectory;
 import io.reactorraft.internal.loop.Ticker;
-import io.reactorraft.internal.proposal.Forwarding;
+import io.reactorraft.internal.proposal.ForwardingProtocol;
 import io.reactorraft.internal.request.PeerCalls;
 import io.reactorraft.proto.ForwardReply;
 import io.reactorraft.proto.ForwardRequest;
@@ -133,7 +133,7 @@ final class OwnAddress {
         return PeerCalls.ask(node, place, draft)
                 .onErrorComplete() // the next one may answer
                 .filter(reply -> reply.getOutcome() != ForwardReply.Outcome.APPLIED)
-                .flatMap(reply -> Mono.error(Forwarding.failure(reply, directory)));
+                .flatMap(reply -> Mono.error(ForwardingProtocol.failure(reply, directory)));
     }
 
     /** The pause before the next question is a part of this one. */

@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import io.reactorraft.MembershipRefusal;
 import io.reactorraft.RaftException;
 import io.reactorraft.internal.directory.Advice;
-import io.reactorraft.internal.directory.PeerVerdict;
+import io.reactorraft.internal.directory.HandshakeRules;
 import io.reactorraft.proto.Member;
 import io.reactorraft.proto.MemberList;
 import io.reactorraft.proto.MemberRequest;
@@ -245,7 +245,7 @@ public final class TargetMembers {
                 && request.getMembersList().stream().anyMatch(asked -> {
                     Member known = roster.members().get(asked.getId());
                     return known != null
-                            && !PeerVerdict.isAnother(known.getDataId(), asked.getDataId())
+                            && !HandshakeRules.isAnother(known.getDataId(), asked.getDataId())
                             && (!roster.isToCome(asked.getId()) || Roster.isReplaced(known, target));
                 });
     }

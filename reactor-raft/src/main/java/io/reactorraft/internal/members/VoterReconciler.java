@@ -40,7 +40,7 @@ import reactor.core.publisher.MonoSink;
  * <ul>
  *   <li>It changes the members: adds newcomers as learners, notes who leaves, and removes learners that stop or are gone.
  *   <li>It changes the votes to those of {@link VoterSelection}.
- *   <li>It hands leadership over, if it leaves itself or a learner is to lead ({@link Succession}).
+ *   <li>It hands leadership over, if it leaves itself or a learner is to lead ({@link HandoverBeforeLeaving}).
  * </ul>
  *
  * <p>One change serves all requests that wait, so fifty instances join or leave as fast as one. A voter becomes a learner before it is
@@ -57,11 +57,11 @@ final class VoterReconciler implements MemberChanges {
     private final GroupLease lease;
     private final MemberDirectory directory;
     private final PeerWatch peers;
-    private final PlannedStop plannedStop;
+    private final GracefulLeave plannedStop;
     private final LeadershipHandover handover;
-    private final Attendance attendance;
-    private final SeatRequests requests;
-    private final Succession succession;
+    private final MemberLiveness attendance;
+    private final JoinAndLeaveRequests requests;
+    private final HandoverBeforeLeaving succession;
     private long term;
     private long changeIndex; // of this leader's latest change; before the first, of an entry of its term
     private long signOfLifeIndex; // of the change that the other of two voters was to acknowledge before a promotion
@@ -72,7 +72,7 @@ final class VoterReconciler implements MemberChanges {
             NodeContext node,
             MemberDirectory directory,
             PeerWatch peers,
-            PlannedStop plannedStop,
+            GracefulLeave plannedStop,
             LeadershipHandover handover) {
         this.handover = handover;
         this.lease = node.lease();
@@ -80,9 +80,9 @@ final class VoterReconciler implements MemberChanges {
         this.directory = directory;
         this.peers = peers;
         this.plannedStop = plannedStop;
-        this.attendance = new Attendance(node, directory, peers, handover.successors());
-        this.requests = new SeatRequests(settings);
-        this.succession = new Succession(settings);
+        this.attendance = new MemberLiveness(node, directory, peers, handover.successors());
+        this.requests = new JoinAndLeaveRequests(settings);
+        this.succession = new HandoverBeforeLeaving(settings);
     }
 
     @Override

@@ -23,13 +23,13 @@
  *
  * <h2>Self-managing groups</h2>
  *
- * <p>{@code VoterSelection} is a pure function that chooses the voters. {@code Attendance} knows which members have
- * caught up, are silent or are gone. {@code SeatRequests} holds the requests to join or to leave, and
+ * <p>{@code VoterSelection} is a pure function that chooses the voters. {@code MemberLiveness} knows which members have
+ * caught up, are silent or are gone. {@code JoinAndLeaveRequests} holds the requests to join or to leave, and
  * {@code VoterReconciler} makes the next change.
  *
  * <h2>A planned stop</h2>
  *
- * <p>{@code PlannedStop} lets a member leave a self-managing group, with {@code Succession} if the member leads. Each
+ * <p>{@code GracefulLeave} lets a member leave a self-managing group, with {@code HandoverBeforeLeaving} if the member leads. Each
  * member has a stage in the log, so that no later leader gives a vote to a member that leaves. The member tells the
  * leader its stage by the request {@code LEAVE}.
  *

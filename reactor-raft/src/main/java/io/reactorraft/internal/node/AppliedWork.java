@@ -19,11 +19,11 @@ import reactor.core.publisher.Mono;
 final class AppliedWork implements ApplyListener {
     private final NodeComponents<?, ?> parts;
     private final LeaseKeeping leases;
-    private final HeldMessages messages;
+    private final DelayedMessages messages;
     private long awaitedIndex;
     private @Nullable Roster followed; // on the loop
 
-    AppliedWork(NodeComponents<?, ?> parts, LeaseKeeping leases, HeldMessages messages) {
+    AppliedWork(NodeComponents<?, ?> parts, LeaseKeeping leases, DelayedMessages messages) {
         this.messages = messages;
         this.parts = parts;
         this.leases = leases;

@@ -20,7 +20,7 @@ import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.context.NodeServices;
 import io.reactorraft.internal.context.NodeSettings;
 import io.reactorraft.internal.members.GroupMembers;
-import io.reactorraft.internal.proposal.Forwarding;
+import io.reactorraft.internal.proposal.ForwardingProtocol;
 import io.reactorraft.internal.snapshot.Backups;
 import io.reactorraft.internal.state.Machines;
 import io.reactorraft.internal.threads.NodeThreads;
@@ -259,7 +259,7 @@ public final class LocalNode<C, R> extends PartBackedNode<C, R> {
                 .find(Objects.requireNonNullElse(parts.leadership().latest().leaderId(), ""));
         return leader == null || leader.id().equals(id())
                 ? Mono.error(new RaftException.NotLeader("no other member is known to lead", null))
-                : Forwarding.askLeader(
+                : ForwardingProtocol.askLeader(
                                 node,
                                 parts.directory(),
                                 leader,

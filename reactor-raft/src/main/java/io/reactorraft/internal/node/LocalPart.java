@@ -6,8 +6,8 @@ import io.reactorraft.Consistency;
 import io.reactorraft.RaftPart;
 import io.reactorraft.Session;
 import io.reactorraft.StateMachine;
+import io.reactorraft.internal.context.BeforeStopHooks;
 import io.reactorraft.internal.context.GroupClock;
-import io.reactorraft.internal.context.LastWork;
 import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.proposal.CommandStream;
 import io.reactorraft.internal.proposal.DryRun;
@@ -18,7 +18,7 @@ import io.reactorraft.internal.read.Reader;
 import io.reactorraft.internal.rollout.MemberVersions;
 import io.reactorraft.internal.state.Machine;
 import io.reactorraft.internal.stream.CommitStreams;
-import io.reactorraft.internal.stream.Updates;
+import io.reactorraft.internal.stream.FollowStream;
 import io.reactorraft.stream.Position;
 import io.reactorraft.stream.Positioned;
 import io.reactorraft.stream.Update;
@@ -37,7 +37,7 @@ import reactor.core.publisher.Mono;
 final class LocalPart<S extends StateMachine<C, R>, C, R> implements RaftPart<S, C, R> {
     private final NodeContext node;
     private final Reader reader;
-    private final LastWork lastWork;
+    private final BeforeStopHooks lastWork;
     private final CommitStreams streams;
     private final Machine<C, R> machine;
     private final S state;
@@ -116,7 +116,7 @@ final class LocalPart<S extends StateMachine<C, R>, C, R> implements RaftPart<S,
     @Override
     public <T extends @Nullable Object> Flux<Update<T, C>> follow(
             @Nullable Position after, Function<? super S, ? extends T> query) {
-        return new Updates(node.threads().timers()).follow(this, after, query);
+        return new FollowStream(node.threads().timers()).follow(this, after, query);
     }
 
     @Override

@@ -3,7 +3,7 @@ package io.reactorraft.internal.node;
 import io.reactorraft.core.RawNode;
 import io.reactorraft.internal.bootstrap.NodeRecovery;
 import io.reactorraft.internal.context.NodeContext;
-import io.reactorraft.internal.leadership.LostLeader;
+import io.reactorraft.internal.leadership.FastFailover;
 import io.reactorraft.internal.leadership.TieBreaker;
 import io.reactorraft.internal.log.Eviction;
 import io.reactorraft.internal.log.LogQueue;
@@ -37,7 +37,7 @@ final class LoopStart {
         LeaseKeeping leases = new LeaseKeeping(node, parts.applier(), core);
         MessageFilter filter = new MessageFilter(parts);
         LogQueue log = new LogQueue(node, filter::maySend, parts.applier());
-        HeldMessages messages = new HeldMessages(parts, filter, log);
+        DelayedMessages messages = new DelayedMessages(parts, filter, log);
         AppliedWork applied = new AppliedWork(parts, leases, messages);
         parts.applier().begin(applied);
         if (parts.applier().view().index() > 0) {
@@ -51,12 +51,12 @@ final class LoopStart {
         parts.handover().firstElection().begin(core);
         parts.members().begin(recovery.isToJoin());
 
-        LostLeader lostLeader = new LostLeader(node, parts.directory(), parts.health());
+        FastFailover lostLeader = new FastFailover(node, parts.directory(), parts.health());
         TieBreaker tieBreaker = new TieBreaker(node, parts.health(), parts.handover());
         PeerSurvey survey = new PeerSurvey(parts);
-        GroupSleep sleep = Idleness.sleepOf(parts, lostLeader);
+        GroupSleep sleep = SleepConditions.sleepOf(parts, lostLeader);
         TickWork ticks = new TickWork(parts, ticker, leases, log, lostLeader, tieBreaker, survey, sleep);
-        HostedMemory memory = new HostedMemory(node.share(), node.loop());
+        EntryMemoryLimit memory = new EntryMemoryLimit(node.share(), node.loop());
         node.loop()
                 .begin(
                         core,
@@ -77,7 +77,7 @@ final class LoopStart {
         running.add(() -> messages.release(core));
         running.add(log::writeNotice);
         running.add(sleep::end);
-        join(new PeerGate(parts, filter, lostLeader, tieBreaker, memory, sleep, recovery));
+        join(new PeerReceiver(parts, filter, lostLeader, tieBreaker, memory, sleep, recovery));
         if (node.settings().policy().isFoundedByOne()) {
             node.loop()
                     .post(parts.configurations()::leadAlone); // its first snapshot comes with no change of the members
@@ -86,7 +86,7 @@ final class LoopStart {
     }
 
     /** Nobody is dialled before the group has joined the transport: its handshakes tell a cloned disk from the original. */
-    private void join(PeerGate gate) {
+    private void join(PeerReceiver gate) {
         running.add(node.services().transport().join(node.groupId(), gate));
         if (parts.applier().view().index() > 0) {
             parts.configurations().dial();

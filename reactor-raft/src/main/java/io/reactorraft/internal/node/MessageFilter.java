@@ -3,7 +3,7 @@ package io.reactorraft.internal.node;
 import io.reactorraft.internal.directory.Genesis;
 import io.reactorraft.internal.directory.MemberDirectory;
 import io.reactorraft.internal.leadership.LeadershipHandover;
-import io.reactorraft.internal.leadership.NodeFitness;
+import io.reactorraft.internal.leadership.StallDetector;
 import io.reactorraft.internal.peers.PeerWatch;
 import io.reactorraft.internal.status.NodeStatus;
 import io.reactorraft.proto.Message;
@@ -12,7 +12,7 @@ import io.reactorraft.proto.Message;
 final class MessageFilter {
     private final String selfId;
     private final NodeStatus status;
-    private final NodeFitness health;
+    private final StallDetector health;
     private final LeadershipHandover handover;
     private final PeerWatch peers;
     private final MemberDirectory members;

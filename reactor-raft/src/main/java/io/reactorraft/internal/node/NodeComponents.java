@@ -1,15 +1,15 @@
 package io.reactorraft.internal.node;
 
 import io.reactorraft.internal.apply.Applier;
+import io.reactorraft.internal.context.BeforeStopHooks;
 import io.reactorraft.internal.context.GroupClock;
-import io.reactorraft.internal.context.LastWork;
 import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.directory.Configurations;
 import io.reactorraft.internal.directory.MemberDirectory;
 import io.reactorraft.internal.leadership.LeaderWork;
 import io.reactorraft.internal.leadership.LeadershipBroadcaster;
 import io.reactorraft.internal.leadership.LeadershipHandover;
-import io.reactorraft.internal.leadership.NodeFitness;
+import io.reactorraft.internal.leadership.StallDetector;
 import io.reactorraft.internal.leadership.TransferRequests;
 import io.reactorraft.internal.members.GroupMembers;
 import io.reactorraft.internal.peers.PeerWatch;
@@ -38,13 +38,13 @@ record NodeComponents<C, R>(
         PendingReads reads,
         Reader reader,
         CommitStreams streams,
-        NodeFitness health,
+        StallDetector health,
         LeadershipHandover handover,
         TransferRequests transfer,
         NodeStatus status,
         PeerWatch peers,
         GroupMembers members,
-        LastWork lastWork) {
+        BeforeStopHooks lastWork) {
 
     static <C, R> NodeComponents<C, R> of(NodeContext node, Machines<C, R> machines) {
         MemberDirectory directory = new MemberDirectory(node.settings().self());
@@ -60,7 +60,7 @@ record NodeComponents<C, R>(
         CommitStreams streams = new CommitStreams(node, applier, reader);
         SnapshotTaker snapshots = new SnapshotTaker(node, applier, streams, directory::knowsItself);
         ProposalPipeline<R> proposals = new ProposalPipeline<>(node, directory, applier, clock, snapshots::logBound);
-        NodeFitness health = new NodeFitness(node, () -> applier.view().index());
+        StallDetector health = new StallDetector(node, () -> applier.view().index());
         LeaderWork leaderWork = new LeaderWork(leadership, directory);
         LeadershipHandover handover = new LeadershipHandover(node, directory, health);
         NodeStatus status = new NodeStatus(node, directory, leadership, applier, handover, clock);
@@ -84,6 +84,6 @@ record NodeComponents<C, R>(
                 status,
                 peers,
                 new GroupMembers(node, directory, leadership, peers, proposals, handover),
-                new LastWork(node));
+                new BeforeStopHooks(node));
     }
 }

@@ -1,6 +1,6 @@
 package io.reactorraft.internal.node;
 
-import io.reactorraft.internal.bootstrap.FirstMembers;
+import io.reactorraft.internal.bootstrap.InitialBootstrap;
 import io.reactorraft.internal.bootstrap.NodeRecovery;
 import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.context.NodeSettings;
@@ -17,7 +17,7 @@ import reactor.core.publisher.Mono;
  * <pre>
  *        {@link NodeRecovery}: open the log and the store of a {@code DiskStateMachine}, bind the port
  *      ▶ {@code FirstStates}: bring each state machine to a known state, or save the state that it begins with
- *      ▶ {@link FirstMembers}: find the group, if this is one of its first members and has never been in it
+ *      ▶ {@link InitialBootstrap}: find the group, if this is one of its first members and has never been in it
  *      ▶ {@code SnapshotTaker.recover}: bring the state to the newest snapshot, or to the store's note
  *      ▶ {@link LoopStart}: begin the loop
  * </pre>
@@ -63,8 +63,8 @@ final class NodeStart<C, R> implements Disposable {
 
     private Mono<Void> findGroup() {
         FirstElection election = parts.handover().firstElection();
-        FirstMembers others =
-                new FirstMembers(node, recovery, parts.applier().machines().program(), peer -> {
+        InitialBootstrap others =
+                new InitialBootstrap(node, recovery, parts.applier().machines().program(), peer -> {
                     parts.peers().met(peer);
                     parts.directory().metAtBootstrap(peer, node.groupId());
                     election.met(peer);

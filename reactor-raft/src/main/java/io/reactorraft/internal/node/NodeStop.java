@@ -7,7 +7,7 @@ import io.reactorraft.internal.apply.HaltedState;
 import io.reactorraft.internal.context.Lifecycle;
 import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.context.NodeServices;
-import io.reactorraft.internal.members.PlannedStop;
+import io.reactorraft.internal.members.GracefulLeave;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
@@ -22,7 +22,7 @@ import reactor.core.publisher.Sinks;
  * work, hand leadership over, wait for proposals that are under way, stop the loop and tell everyone who waits, close
  * the port, the snapshots and the log.
  *
- * <p>A member of a self-managing group also gives its vote away, and has itself removed ({@link PlannedStop}).
+ * <p>A member of a self-managing group also gives its vote away, and has itself removed ({@link GracefulLeave}).
  *
  * <p>The state machines may finish their work while the loop stops. After that no call to them begins, and the stop waits for the running
  * call while it closes the rest. These last steps may use the grace that earlier steps have left.
@@ -159,7 +159,7 @@ final class NodeStop {
             parts.leadership().endLeaderWork(done::tryEmitEmpty);
             return done.asMono();
         });
-        PlannedStop planned = parts.members().plannedStop();
+        GracefulLeave planned = parts.members().plannedStop();
         if (planned != null) {
             return leaveGroup(within(1, cancelled), planned);
         }
@@ -186,14 +186,14 @@ final class NodeStop {
     }
 
     /** Proposals learn their outcome from this node's replica, so the removal comes last. */
-    private Mono<Void> leaveGroup(Mono<Void> cancelled, PlannedStop planned) {
+    private Mono<Void> leaveGroup(Mono<Void> cancelled, GracefulLeave planned) {
         Mono<Void> steps = cancelled
                 .then(Mono.fromRunnable(planned::leaveNow))
                 .then(until(parts.proposals()::drained, share(1)))
                 .then(Mono.defer(planned::stop));
         return Mono.defer(() -> {
             long inTimeUntil = node.nanoTime() + share(SHARES_TO_LEAVE).toNanos();
-            return within(PlannedStop.SHARES_OF_GRACE, steps)
+            return within(GracefulLeave.SHARES_OF_GRACE, steps)
                     .doOnTerminate(() -> isShortOfTime = node.nanoTime() - inTimeUntil > 0);
         });
     }

@@ -7,7 +7,7 @@ import io.reactorraft.internal.bootstrap.NodeRecovery;
 import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.members.TargetMembers;
 import io.reactorraft.internal.proposal.ForwardedProposals;
-import io.reactorraft.internal.proposal.Forwarding;
+import io.reactorraft.internal.proposal.ForwardingProtocol;
 import io.reactorraft.internal.rollout.MemberVersions;
 import io.reactorraft.internal.rollout.TrialDecoding;
 import io.reactorraft.proto.ForwardReply;
@@ -33,7 +33,7 @@ final class PeerRequests<R> {
     PeerRequests(NodeComponents<?, R> parts, NodeRecovery recovery) {
         this.node = parts.node();
         this.parts = parts;
-        this.proposals = new ForwardedProposals<>(node, parts.proposals());
+        this.proposals = new ForwardedProposals<>(node, parts.applier().machines(), parts.proposals());
         this.recovery = recovery;
         this.trials = new TrialDecoding(parts.applier().machines());
     }
@@ -97,7 +97,7 @@ final class PeerRequests<R> {
     }
 
     private static Mono<ForwardReply> answerOf(Mono<ForwardReply> work) {
-        return work.onErrorResume(RaftException.class, refused -> Mono.just(Forwarding.failedReply(refused)));
+        return work.onErrorResume(RaftException.class, refused -> Mono.just(ForwardingProtocol.failedReply(refused)));
     }
 
     /**

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Takes in what the other members say of themselves: their clocks ({@code GroupClock}), the entries that their logs can hold
- * ({@code EntryLimit}), their priorities ({@code Successors}) and their disks ({@code PeerWatch}). That happens once in an election timeout, when leadership changes, and
+ * ({@code EntrySizeLimit}), their priorities ({@code Successors}) and their disks ({@code PeerWatch}). That happens once in an election timeout, when leadership changes, and
  * before a new leader appends its first command. At every tick it was a quarter of what an idle cluster cost. Loop only.
  */
 final class PeerSurvey implements RunLoop.Turn {

@@ -7,7 +7,7 @@ import io.reactorraft.core.Write;
 import io.reactorraft.internal.apply.Applier;
 import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.directory.MemberDirectory;
-import io.reactorraft.internal.leadership.NodeFitness;
+import io.reactorraft.internal.leadership.StallDetector;
 import io.reactorraft.internal.log.LogQueue;
 import io.reactorraft.internal.read.PendingReads;
 import io.reactorraft.internal.sleep.GroupSleep;
@@ -37,18 +37,18 @@ import reactor.core.publisher.BaseSubscriber;
  */
 final class ReadyPipeline extends BaseSubscriber<Ready> {
     private final NodeContext node;
-    private final HeldMessages messages;
+    private final DelayedMessages messages;
     private final LogQueue log;
     private final Applier<?, ?> applier;
     private final SnapshotTaker snapshots;
     private final PendingReads reads;
     private final CommitStreams streams;
-    private final NodeFitness health;
+    private final StallDetector health;
     private final MemberDirectory directory;
     private final GroupSleep sleep;
     private long handedOut;
 
-    ReadyPipeline(NodeComponents<?, ?> parts, HeldMessages messages, LogQueue log, GroupSleep sleep) {
+    ReadyPipeline(NodeComponents<?, ?> parts, DelayedMessages messages, LogQueue log, GroupSleep sleep) {
         this.sleep = sleep;
         this.node = parts.node();
         this.applier = parts.applier();

@@ -15,7 +15,7 @@ final class SleepingTicks {
     private final Ticker ticker;
     private final PeerSurvey survey;
 
-    /** For each component, the nanoseconds until it needs a tick. Those that are missing keep the node awake, see {@link Idleness}. */
+    /** For each component, the nanoseconds until it needs a tick. Those that are missing keep the node awake, see {@link SleepConditions}. */
     private final List<LongSupplier> deadlines;
 
     private final long tickNanos;

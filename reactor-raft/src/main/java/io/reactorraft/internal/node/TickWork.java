@@ -1,7 +1,7 @@
 package io.reactorraft.internal.node;
 
 import io.reactorraft.core.RawNode;
-import io.reactorraft.internal.leadership.LostLeader;
+import io.reactorraft.internal.leadership.FastFailover;
 import io.reactorraft.internal.leadership.TieBreaker;
 import io.reactorraft.internal.log.LogQueue;
 import io.reactorraft.internal.loop.RunLoop;
@@ -24,7 +24,7 @@ final class TickWork implements RunLoop.Turn {
     private final Ticker ticker;
     private final LeaseKeeping leases;
     private final LogQueue log;
-    private final LostLeader lostLeader;
+    private final FastFailover lostLeader;
     private final TieBreaker tieBreaker;
     private final PeerSurvey survey;
     private final SettingsAgreement agreement;
@@ -38,7 +38,7 @@ final class TickWork implements RunLoop.Turn {
             Ticker ticker,
             LeaseKeeping leases,
             LogQueue log,
-            LostLeader lostLeader,
+            FastFailover lostLeader,
             TieBreaker tieBreaker,
             PeerSurvey survey,
             GroupSleep sleep) {

@@ -7,11 +7,11 @@
  * which has a share of {@code stopGrace}.
  *
  * <pre>
- * message:  Transport ─▶ PeerGate ─▶ MessageFilter ─▶ RunLoop ─▶ core ─▶ ReadyPipeline ─▶ LogQueue ─▶ the answer
+ * message:  Transport ─▶ PeerReceiver ─▶ MessageFilter ─▶ RunLoop ─▶ core ─▶ ReadyPipeline ─▶ LogQueue ─▶ the answer
  *
  * start:    LocalNode ─▶ Lifecycle ─▶ NodeStart ─┬─▶ NodeRecovery    opens the log, a store on disk and the port
  *                                                ├─▶ FirstStates     brings each state machine to a known state
- *                                                ├─▶ FirstMembers    finds the group, if this member was never in it
+ *                                                ├─▶ InitialBootstrap    finds the group, if this member was never in it
  *                                                ├─▶ SnapshotTaker   loads the newest snapshot, or the store's note
  *                                                └─▶ LoopStart       makes the core and begins the loop
  * </pre>

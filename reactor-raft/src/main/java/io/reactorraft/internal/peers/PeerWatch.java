@@ -9,8 +9,8 @@ import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.context.NodeSettings;
 import io.reactorraft.internal.directory.Configurations;
 import io.reactorraft.internal.directory.Genesis;
+import io.reactorraft.internal.directory.HandshakeRules;
 import io.reactorraft.internal.directory.MemberDirectory;
-import io.reactorraft.internal.directory.PeerVerdict;
 import io.reactorraft.internal.leadership.LeadershipHandover;
 import io.reactorraft.internal.loop.Ticker;
 import io.reactorraft.internal.status.Broadcaster;
@@ -47,12 +47,12 @@ public final class PeerWatch {
     private final NodeStatus status;
     private final LeadershipHandover handover;
     private final Refusals refusals;
-    private final SeenDisks disks;
+    private final DiskRollbackDetector disks;
     private final OtherGroups otherGroups;
-    private final Departure departure;
-    private final TwoHistories histories;
-    private final LostMajority lostMajority;
-    private final WithoutLeader withoutLeader;
+    private final SelfRemoval departure;
+    private final DivergentLogAlarm histories;
+    private final LostMajorityAlarm lostMajority;
+    private final NoLeaderAlarm withoutLeader;
     private final GoneMembers goneMembers;
     private final MissingVoters missingVoters;
     private final Broadcaster<List<Peer>> broadcaster;
@@ -75,15 +75,15 @@ public final class PeerWatch {
         this.status = status;
         this.handover = handover;
         this.refusals = new Refusals(Ticker.electionTicks(settings.config()));
-        this.disks = new SeenDisks(
+        this.disks = new DiskRollbackDetector(
                 node.threads().nanoTime(),
                 node.config().electionTimeout().multipliedBy(2).dividedBy(3));
         this.otherGroups = new OtherGroups(settings.id(), node.threads().nanoTime());
-        this.departure = new Departure(node, members, refusals, otherGroups);
-        this.histories = new TwoHistories(
+        this.departure = new SelfRemoval(node, members, refusals, otherGroups);
+        this.histories = new DivergentLogAlarm(
                 settings, node.lease().breaksTies(), node.threads().nanoTime());
-        this.lostMajority = new LostMajority(settings);
-        this.withoutLeader = new WithoutLeader(node.config().electionTimeout());
+        this.lostMajority = new LostMajorityAlarm(settings);
+        this.withoutLeader = new NoLeaderAlarm(node.config().electionTimeout());
         this.goneMembers = new GoneMembers(members);
         this.missingVoters = new MissingVoters(settings, goneMembers);
         this.broadcaster = new Broadcaster<>(node.signals());
@@ -141,18 +141,18 @@ public final class PeerWatch {
     public void met(Member peer) {
         members.met(peer);
         goneMembers.heard(peer.getId());
-        SeenDisks.Finding found = disks.met(peer, shownBy(peer));
+        DiskRollbackDetector.Finding found = disks.met(peer, shownBy(peer));
         node.loop().post(core -> {
             found(core, found);
             refusals.welcomed(peer.getId());
         });
     }
 
-    private void found(RawNode core, SeenDisks.Finding found) {
-        if (found == SeenDisks.Finding.CLONED) {
+    private void found(RawNode core, DiskRollbackDetector.Finding found) {
+        if (found == DiskRollbackDetector.Finding.CLONED) {
             configurations.dial(); // each is judged again, and the later process is let go of
         }
-        if (found != SeenDisks.Finding.NOTHING) {
+        if (found != DiskRollbackDetector.Finding.NOTHING) {
             // The peer may hold less than it has acknowledged. Only the next leader finds out, and sends it the rest.
             handover.toAnyVoter(core);
         }
@@ -170,7 +170,7 @@ public final class PeerWatch {
     private @Nullable Refusal refusalOf(Member peer) {
         if (status.isBehind()) {
             // A peer whose disk the log has not named so far waits while the log is read back, for a bounded time.
-            boolean isWelcomeByNow = !status.isReplaying() && PeerVerdict.judge(members.roster(), peer) == null;
+            boolean isWelcomeByNow = !status.isReplaying() && HandshakeRules.judge(members.roster(), peer) == null;
             return members.notes(peer) || isWelcomeByNow
                     ? null
                     : new Refusal(
@@ -186,7 +186,7 @@ public final class PeerWatch {
         }
         if (settings.policy().leavesAtStop()
                 && members.knowsItself()
-                && PeerVerdict.wasRemoved(members.roster(), knownIndex, peer, shown)) {
+                && HandshakeRules.wasRemoved(members.roster(), knownIndex, peer, shown)) {
             return new Refusal(
                     Verdict.REMOVED,
                     "the group has removed '" + peer.getId() + "', which had left or was silent",
@@ -224,7 +224,7 @@ public final class PeerWatch {
     }
 
     private Standing shownBy(Member peer) {
-        return PeerVerdict.shownBy(peer, settings.groupId());
+        return HandshakeRules.shownBy(peer, settings.groupId());
     }
 
     /** Whether the peer has said that its state machine has halted. Loop only. */
@@ -240,7 +240,7 @@ public final class PeerWatch {
                 found(core, disks.says(peer.peerId(), standing));
             }
         });
-        fullVoters = FullVoters.alarms(told, members.roster().confState(), core.leaderId());
+        fullVoters = FullDiskVoters.alarms(told, members.roster().confState(), core.leaderId());
         appliedTerm =
                 Math.max(appliedTerm, node.services().log().view(node.groupId()).term(core.appliedIndex()));
         halted = told.stream()
@@ -282,7 +282,7 @@ public final class PeerWatch {
     }
 
     /** Whether this node must end. */
-    public Departure departure() {
+    public SelfRemoval departure() {
         return departure;
     }
 
@@ -344,7 +344,7 @@ public final class PeerWatch {
         if (!now.isEmpty() && !now.equals(alarms)) {
             now.stream()
                     .filter(alarm ->
-                            alarm.kind() != Alarm.Kind.NO_LEADER || WithoutLeader.mayLog(settings, node.nanoTime()))
+                            alarm.kind() != Alarm.Kind.NO_LEADER || NoLeaderAlarm.mayLog(settings, node.nanoTime()))
                     .forEach(alarm -> LOG.error("{} {}", settings.logPrefix(), alarm.message()));
         }
         alarms = List.copyOf(now);

@@ -13,7 +13,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps which peers refuse this node, and tells {@link Departure} which refusal counts.
+ * Keeps which peers refuse this node, and tells {@link SelfRemoval} which refusal counts.
  *
  * <ul>
  *   <li>A leader that leads this node outweighs all refusals: a peer that lags may refuse a member that was just added.

@@ -5,14 +5,14 @@
  * earlier generation. The design is in {@code server/docs/internals/membership.md}.
  *
  * <ul>
- * <li>{@code PeerVerdict} says whether the log rules out the peer's id or data directory.
- * <li>{@code SeenDisks} recognises older copies and clones of a data directory, and {@code OtherGroups} recognises
+ * <li>{@code HandshakeRules} says whether the log rules out the peer's id or data directory.
+ * <li>{@code DiskRollbackDetector} recognises older copies and clones of a data directory, and {@code OtherGroups} recognises
  *     another group with the same name.
- * <li>{@code Departure} ends a member that does not belong to the group. {@code Refusals} decides which refusal of a
+ * <li>{@code SelfRemoval} ends a member that does not belong to the group. {@code Refusals} decides which refusal of a
  *     peer counts.
  * <li>{@code GoneMembers} and {@code MissingVoters} decide whether a self-managing group without a leader waits, or is
  *     lost.
- * <li>{@code TwoHistories} and {@code LostMajority} report to the operator.
+ * <li>{@code DivergentLogAlarm} and {@code LostMajorityAlarm} report to the operator.
  * </ul>
  *
  * <p><b>Threads.</b> The transport's threads ask for verdicts. Everything else runs on the loop.

@@ -5,9 +5,9 @@ import io.reactorraft.core.RaftRole;
 import io.reactorraft.core.RawNode;
 import io.reactorraft.core.StepOutcome;
 import io.reactorraft.internal.apply.Applier;
-import io.reactorraft.internal.check.Checks;
+import io.reactorraft.internal.check.OutcomeChecks;
 import io.reactorraft.internal.context.NodeContext;
-import io.reactorraft.internal.rollout.EntryLimit;
+import io.reactorraft.internal.rollout.EntrySizeLimit;
 import io.reactorraft.internal.state.AppliedView;
 import io.reactorraft.proto.Check;
 import io.reactorraft.proto.Payload;
@@ -17,7 +17,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Has a leader append what its state machines have decided, for the members to compare. See {@link Checks}.
+ * Has a leader append what its state machines have decided, for the members to compare. See {@link OutcomeChecks}.
  *
  * <p>A check goes straight to the core. Nobody waits for it, and it must not take the room of a proposal. It has no time stamp, so it
  * moves no time and ends no session.
@@ -31,8 +31,8 @@ public final class CheckWriter {
 
     private final NodeContext node;
     private final Applier<?, ?> applier;
-    private final Checks checks;
-    private final EntryLimit limit;
+    private final OutcomeChecks checks;
+    private final EntrySizeLimit limit;
     private final Supplier<Leadership> shown;
     private @Nullable Written latest;
 
@@ -41,7 +41,7 @@ public final class CheckWriter {
 
     private record Written(long term, long index, boolean isCutShort) {}
 
-    public CheckWriter(NodeContext node, Applier<?, ?> applier, EntryLimit limit, Supplier<Leadership> shown) {
+    public CheckWriter(NodeContext node, Applier<?, ?> applier, EntrySizeLimit limit, Supplier<Leadership> shown) {
         this.node = node;
         this.applier = applier;
         this.checks = applier.application().checks();
@@ -92,7 +92,7 @@ public final class CheckWriter {
                 || core.propose(List.of(entry.toByteString())) != StepOutcome.TAKEN) {
             return;
         }
-        boolean isCutShort = check.getLast() - check.getAfter() == Checks.MAX_CHECKED_ENTRIES;
+        boolean isCutShort = check.getLast() - check.getAfter() == OutcomeChecks.MAX_CHECKED_ENTRIES;
         latest = new Written(core.term(), core.lastIndex(), isCutShort);
         waitingNanos = null;
     }

@@ -6,7 +6,7 @@ import io.reactorraft.RaftException;
 import io.reactorraft.RaftNode;
 import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.request.PendingProposal;
-import io.reactorraft.internal.rollout.EntryLimit;
+import io.reactorraft.internal.rollout.EntrySizeLimit;
 import io.reactorraft.proto.Payload;
 import io.reactorraft.replicated.RuntimeState;
 import java.time.Duration;
@@ -285,7 +285,7 @@ public final class CommandStream<C, R> extends Flux<Applied<R>> {
             pieceBytes = 0;
             Payload head;
             while (next.size() < limit && (head = waiting.peek()) != null) {
-                long grown = pieceBytes + EntryLimit.bytes(head);
+                long grown = pieceBytes + EntrySizeLimit.bytes(head);
                 if (!next.isEmpty() && grown > size.bytes()) {
                     break;
                 }

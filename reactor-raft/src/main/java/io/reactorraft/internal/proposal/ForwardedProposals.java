@@ -1,9 +1,11 @@
 package io.reactorraft.internal.proposal;
 
+import com.google.protobuf.ByteString;
 import io.reactorraft.RaftException;
 import io.reactorraft.internal.context.HostShare;
 import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.request.PendingProposal;
+import io.reactorraft.internal.state.Machines;
 import io.reactorraft.proto.ForwardReply;
 import io.reactorraft.proto.Payload;
 import io.reactorraft.spi.Tracing;
@@ -18,9 +20,11 @@ import reactor.core.publisher.MonoSink;
 public final class ForwardedProposals<R> {
     private final NodeContext node;
     private final ProposalPipeline<R> proposals;
+    private final Machines<?, ?> machines;
     private final ProposalBudget budget;
 
-    public ForwardedProposals(NodeContext node, ProposalPipeline<R> proposals) {
+    public ForwardedProposals(NodeContext node, Machines<?, ?> machines, ProposalPipeline<R> proposals) {
+        this.machines = machines;
         this.node = node;
         this.proposals = proposals;
         HostShare share = node.share();
@@ -53,7 +57,7 @@ public final class ForwardedProposals<R> {
         RaftException.Overloaded full = budget.reserve(drafts.size(), bytes);
         if (full != null) {
             span.failed(full);
-            sink.success(Forwarding.failedReply(full));
+            sink.success(ForwardingProtocol.failedReply(full));
             return;
         }
         long limit = Math.min(node.config().requestTimeout().toNanos(), limitNanos);
@@ -83,7 +87,7 @@ public final class ForwardedProposals<R> {
             if (hasLeft) {
                 appliedLate(index);
             }
-            ForwardReply reply = proposals.forwarding().appliedReply(drafts.get(0), term, index, result);
+            ForwardReply reply = appliedReply(drafts.get(0), term, index, result);
             if (drafts.size() == 1) {
                 span.applied(term, index);
                 end(reply);
@@ -112,7 +116,7 @@ public final class ForwardedProposals<R> {
         @Override
         public void failed(RaftException failure) {
             span.failed(failure);
-            end(all(Forwarding.failedReply(failure).toBuilder()));
+            end(all(ForwardingProtocol.failedReply(failure).toBuilder()));
         }
 
         @Override
@@ -133,6 +137,26 @@ public final class ForwardedProposals<R> {
         }
     }
 
+    /** The answer to a member that handed over one command, which was applied. Apply thread; never throws. */
+    private ForwardReply appliedReply(Payload draft, long term, long index, @Nullable R result) {
+        try {
+            ForwardReply.Builder reply = ForwardReply.newBuilder()
+                    .setOutcome(ForwardReply.Outcome.APPLIED)
+                    .setTerm(term)
+                    .setIndex(index);
+            return result == null
+                    ? reply.build()
+                    : reply.setHasResult(true)
+                            .setResult(ByteString.copyFrom(
+                                    machines.<R>of(draft).results().encode(result)))
+                            .build();
+        } catch (RuntimeException
+                | VirtualMachineError unwritable) { // the state has the command, whatever its result is
+            return ForwardingProtocol.failedReply(new RaftException.OutcomeUnknown(
+                    "applied at index " + index + ", but its result could not be encoded: " + unwritable));
+        }
+    }
+
     /** Marks each command of a stream with the number of those after it, which are not applied if it is rejected. */
     static List<Payload> asStream(List<Payload> drafts) {
         List<Payload> stream = new ArrayList<>(drafts.size());
@@ -146,6 +170,6 @@ public final class ForwardedProposals<R> {
 
     /** The answer to a request that is refused before anything is appended. */
     public static Mono<ForwardReply> rejected(String reason) {
-        return Mono.just(Forwarding.failedReply(RaftException.Rejected.notAppended(reason)));
+        return Mono.just(ForwardingProtocol.failedReply(RaftException.Rejected.notAppended(reason)));
     }
 }

@@ -29,8 +29,8 @@ final class LeaderAdmission {
     private final Applier<?, ?> applier;
     private final ProposalBudget budget;
     private final SkipCheck skips;
-    private final Repairs repairs;
-    private final @Nullable LogPace pace; // of a temporary log
+    private final StateRepairs repairs;
+    private final @Nullable LogBackpressure pace; // of a temporary log
     private @Nullable ApplierHalt halt;
     private ApplierHalt.@Nullable UndoCheck undoCheck;
     private long haltedNanos;
@@ -46,9 +46,9 @@ final class LeaderAdmission {
         this.applier = applier;
         this.budget = budget;
         this.skips = new SkipCheck(node, members);
-        this.repairs = new Repairs(node, applier, clock);
+        this.repairs = new StateRepairs(node, applier, clock);
         this.pace = node.services().log().isTemporary()
-                ? new LogPace(logBound, node::nanoTime, node.config().electionTimeout())
+                ? new LogBackpressure(logBound, node::nanoTime, node.config().electionTimeout())
                 : null;
     }
 

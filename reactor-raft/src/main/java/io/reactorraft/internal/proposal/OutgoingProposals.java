@@ -29,7 +29,7 @@ import reactor.core.Disposables;
  */
 final class OutgoingProposals<R> {
     private final NodeContext node;
-    private final Forwarding<R> forwarding;
+    private final ForwardingProtocol<R> forwarding;
     private final Consumer<PendingProposal<R>> notTaken;
     private final ArrayDeque<Call> calls = new ArrayDeque<>();
     private volatile Recipient followed = new Recipient("", 0);
@@ -48,7 +48,7 @@ final class OutgoingProposals<R> {
     }
 
     /** {@code notTaken} gets a proposal back, on the loop, if the leader certainly did not append it. */
-    OutgoingProposals(NodeContext node, Forwarding<R> forwarding, Consumer<PendingProposal<R>> notTaken) {
+    OutgoingProposals(NodeContext node, ForwardingProtocol<R> forwarding, Consumer<PendingProposal<R>> notTaken) {
         this.node = node;
         this.forwarding = forwarding;
         this.notTaken = notTaken;

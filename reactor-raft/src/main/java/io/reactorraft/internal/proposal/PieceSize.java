@@ -43,7 +43,7 @@ final class PieceSize {
      * The size of a stream's first piece.
      *
      * @param maxMessageBytes the transport's limit, which holds for a forwarded piece and for its answer
-     * @param isLogTemporary whether {@link LogPace} guards the log, which it cannot do within a piece
+     * @param isLogTemporary whether {@link LogBackpressure} guards the log, which it cannot do within a piece
      */
     PieceSize(
             RaftConfig config,

@@ -63,7 +63,6 @@ public final class ProposalPipeline<R> implements RunLoop.Turn {
     private final MemberSupport support;
     private final LeaderAdmission admission;
     private final ArrayDeque<PendingProposal<R>> parked = new ArrayDeque<>();
-    private final Forwarding<R> forwarding;
     private final OutgoingProposals<R> outgoing;
     private final AppendedProposals<R> appended;
     private int due; // so many of the parked proposals are to be tried again
@@ -72,7 +71,7 @@ public final class ProposalPipeline<R> implements RunLoop.Turn {
     private volatile @Nullable RaftException refusal;
     private volatile boolean hasEnded;
 
-    /** {@code logBound}: see {@link LogPace}. */
+    /** {@code logBound}: see {@link LogBackpressure}. */
     public ProposalPipeline(
             NodeContext node, MemberDirectory members, Applier<?, R> applier, GroupClock clock, LongSupplier logBound) {
         this.node = node;
@@ -84,8 +83,8 @@ public final class ProposalPipeline<R> implements RunLoop.Turn {
         this.commands = new CommandQueue(node, budget);
         this.support = new MemberSupport(node, members, applier, commands::post);
         this.admission = new LeaderAdmission(node, members, applier, clock, budget, logBound);
-        this.forwarding = new Forwarding<>(node, members, applier.machines());
-        this.outgoing = new OutgoingProposals<>(node, forwarding, this::awaitLeader);
+        this.outgoing = new OutgoingProposals<>(
+                node, new ForwardingProtocol<>(node, members, applier.machines()), this::awaitLeader);
         this.appended = applier.appended();
     }
 
@@ -96,10 +95,6 @@ public final class ProposalPipeline<R> implements RunLoop.Turn {
 
     CommandQueue commands() {
         return commands;
-    }
-
-    Forwarding<R> forwarding() {
-        return forwarding;
     }
 
     public MemberSupport support() {

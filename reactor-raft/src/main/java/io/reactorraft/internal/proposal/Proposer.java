@@ -8,7 +8,7 @@ import io.reactorraft.internal.apply.Applier;
 import io.reactorraft.internal.context.Lifecycle;
 import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.request.PendingProposal;
-import io.reactorraft.internal.rollout.EntryLimit;
+import io.reactorraft.internal.rollout.EntrySizeLimit;
 import io.reactorraft.internal.rollout.MemberVersions;
 import io.reactorraft.internal.state.Machine;
 import io.reactorraft.proto.Payload;
@@ -65,7 +65,7 @@ public final class Proposer<C, R> {
      */
     Payload draft(C command) {
         ByteString encoded = encode(command);
-        if (encoded.size() + EntryLimit.OVERHEAD_BYTES > largestEntryBytes) {
+        if (encoded.size() + EntrySizeLimit.OVERHEAD_BYTES > largestEntryBytes) {
             throw new RaftException.Rejected("the command has " + encoded.size()
                     + " bytes, and the log of this node holds entries of at most " + largestEntryBytes + " bytes");
         }

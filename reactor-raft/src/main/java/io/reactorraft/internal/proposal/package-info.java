@@ -8,14 +8,14 @@
  *
  * <p><b>Forwarding.</b> A follower forwards a proposal by request and response. The follower tries again only if the
  * request certainly was not carried out. Otherwise the outcome is unknown. A proposal waits while the connection is
- * full. See {@code OutgoingProposals} and {@code Forwarding}, and {@code ForwardedProposals} on the leader.
+ * full. See {@code OutgoingProposals} and {@code ForwardingProtocol}, and {@code ForwardedProposals} on the leader.
  *
  * <p><b>A stream is appended in pieces,</b> each as a whole or not at all. The next piece follows when the last piece is
  * applied. Otherwise a later command could be applied although an earlier command was refused. The price is a round trip
  * for each piece, and two on a follower, so pieces are filled, and grow. See {@code CommandStream} and {@code PieceSize}.
  *
  * <p><b>A state that cannot be saved takes only its repair.</b> The leader decides, because with a store it is the first
- * member that notices. See {@code Repairs}.
+ * member that notices. See {@code StateRepairs}.
  *
  * <p><b>A skip waits for all voters.</b> A voter that has applied the entry may have acknowledged the write. So each
  * member tells its peers where it has halted, and whether it has a state from before that entry. The leader appends

@@ -21,9 +21,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class MemberSupport {
     private final String id;
-    private final FirstCommands firstCommands;
-    private final EntryLimit entryLimit;
-    private final EarlyCommands earlyCommands;
+    private final FirstCommandCheck firstCommands;
+    private final EntrySizeLimit entryLimit;
+    private final RequiredVersionCheck earlyCommands;
     private final MemberCodecs codecs;
     private final CodecSurvey survey;
 
@@ -34,9 +34,10 @@ public final class MemberSupport {
             Applier<?, ?> applier,
             BiConsumer<Runnable, Consumer<RaftException>> offTheLoop) {
         this.id = node.settings().id();
-        this.firstCommands = new FirstCommands(node, members, applier::view);
-        this.entryLimit = new EntryLimit(node.settings(), node.services());
-        this.earlyCommands = new EarlyCommands(node, applier::view, new MemberVersions(node, members, applier::view));
+        this.firstCommands = new FirstCommandCheck(node, members, applier::view);
+        this.entryLimit = new EntrySizeLimit(node.settings(), node.services());
+        this.earlyCommands =
+                new RequiredVersionCheck(node, applier::view, new MemberVersions(node, members, applier::view));
         this.survey = new CodecSurvey(node, members, applier::view);
         this.codecs = new MemberCodecs(node, applier.machines(), applier::view, offTheLoop);
     }
@@ -75,7 +76,7 @@ public final class MemberSupport {
         firstCommands.listen();
     }
 
-    public EntryLimit entryLimit() {
+    public EntrySizeLimit entryLimit() {
         return entryLimit;
     }
 

@@ -32,7 +32,7 @@ public final class SettingsAgreement {
     private final OwnEntries proposals;
     private final SharedSettings own;
     private final MemberVersions rules;
-    private final FirstCommands commands;
+    private final FirstCommandCheck commands;
     private boolean underWay;
 
     public SettingsAgreement(
@@ -49,7 +49,7 @@ public final class SettingsAgreement {
         this.proposals = proposals;
         this.own = SharedSettings.of(node.config());
         this.rules = new MemberVersions(node, directory, applier::view);
-        this.commands = new FirstCommands(node, directory, applier::view);
+        this.commands = new FirstCommandCheck(node, directory, applier::view);
     }
 
     /** Whether the next tick may begin a part whose first commands set deadlines. A new log has no time that would expose a wrong clock. */

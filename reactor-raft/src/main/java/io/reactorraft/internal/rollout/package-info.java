@@ -10,7 +10,7 @@
  * take a snapshot without the command's effect. The group's first entry says whether all first members have a state
  * machine. Otherwise the leader refuses commands until every member says that it has a state machine. Then a
  * {@code SETTING} entry records that fact, and a member without a state machine halts at the next command.
- * See {@code FirstCommands}.
+ * See {@code FirstCommandCheck}.
  *
  * <p><b>The log records what each member can read.</b> The leader asks a member for the descriptions of its codecs after each
  * handshake, since every start brings one. A member that is down keeps its last description, and so stays protected. The proposer

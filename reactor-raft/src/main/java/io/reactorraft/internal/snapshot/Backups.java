@@ -5,8 +5,8 @@ import io.reactorraft.RaftException;
 import io.reactorraft.internal.apply.Applier;
 import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.read.Reader;
+import io.reactorraft.internal.state.BackupFile;
 import io.reactorraft.internal.state.BufferLimits;
-import io.reactorraft.internal.state.StateArchive;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -51,7 +51,7 @@ public final class Backups {
 
     private Mono<Void> writeCurrent(Path file) {
         return reader.read(Consistency.LINEARIZABLE, index -> index)
-                .then(StateArchive.writeTo(
+                .then(BackupFile.writeTo(
                         file,
                         applier.capture()
                                 .ofMachines()
@@ -59,11 +59,11 @@ public final class Backups {
                                 .switchIfEmpty(Mono.error(() -> later("there is no state to back up just now")))));
     }
 
-    private StateArchive.Backup withPatience(StateArchive.Backup backup) {
+    private BackupFile.Backup withPatience(BackupFile.Backup backup) {
         SortedMap<String, Flux<ByteBuffer>> limited = new TreeMap<>(backup.states());
         limited.replaceAll((part, buffers) -> withPatience(
                 BufferLimits.ofBackup(part, buffers), node.threads().timers()));
-        return new StateArchive.Backup(limited, backup.versions());
+        return new BackupFile.Backup(limited, backup.versions());
     }
 
     static Flux<ByteBuffer> withPatience(Flux<ByteBuffer> buffers, Scheduler timers) {

@@ -1,6 +1,6 @@
 package io.reactorraft.internal.snapshot;
 
-import io.reactorraft.internal.catchup.HeldLog;
+import io.reactorraft.internal.catchup.LogRetention;
 import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.state.AppliedView;
 import io.reactorraft.internal.stream.CommitStreams;
@@ -26,7 +26,7 @@ final class LogCompaction {
     private final LogHolds holds;
     private final boolean isTemporary;
     private final boolean hasStore;
-    private final HeldLog forMembers;
+    private final LogRetention forMembers;
     private final LogTail tail = new LogTail();
     private volatile @Nullable Cut latest;
     private volatile long doneUpTo;
@@ -39,7 +39,7 @@ final class LogCompaction {
     LogCompaction(
             NodeContext node,
             SharedLog shared,
-            HeldLog forMembers,
+            LogRetention forMembers,
             CommitStreams streams,
             LongSupplier dueBytes,
             boolean hasStore) {

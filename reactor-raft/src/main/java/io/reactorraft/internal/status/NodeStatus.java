@@ -14,7 +14,7 @@ import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.directory.MemberDirectory;
 import io.reactorraft.internal.leadership.LeadershipBroadcaster;
 import io.reactorraft.internal.leadership.LeadershipHandover;
-import io.reactorraft.internal.leadership.NodeFitness;
+import io.reactorraft.internal.leadership.StallDetector;
 import io.reactorraft.internal.loop.RunLoop;
 import io.reactorraft.internal.rollout.MemberVersions;
 import io.reactorraft.proto.Fitness;
@@ -46,7 +46,7 @@ public final class NodeStatus implements RunLoop.Turn {
     private final MemberDirectory members;
     private final LeadershipBroadcaster leadership;
     private final Applier<?, ?> applier;
-    private final NodeFitness health;
+    private final StallDetector health;
     private final GroupClock clock;
     private final PeerView view;
     private final MemberVersions rules;

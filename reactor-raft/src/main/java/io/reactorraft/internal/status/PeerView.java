@@ -7,8 +7,8 @@ import io.reactorraft.core.RawNode;
 import io.reactorraft.core.Status;
 import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.directory.MemberDirectory;
-import io.reactorraft.internal.leadership.NodeFitness;
-import io.reactorraft.internal.leadership.Obstacle;
+import io.reactorraft.internal.leadership.StallDetector;
+import io.reactorraft.internal.leadership.SuccessorObstacle;
 import io.reactorraft.internal.leadership.Successors;
 import io.reactorraft.spi.PeerStatus;
 import java.time.Duration;
@@ -30,11 +30,11 @@ final class PeerView {
 
     private final NodeContext node;
     private final MemberDirectory members;
-    private final NodeFitness health;
+    private final StallDetector health;
     private final Successors successors;
     private final Map<String, Long> heardNanos = new ConcurrentHashMap<>();
 
-    PeerView(NodeContext node, MemberDirectory members, NodeFitness health, Successors successors) {
+    PeerView(NodeContext node, MemberDirectory members, StallDetector health, Successors successors) {
         this.health = health;
         this.successors = successors;
         this.node = node;
@@ -59,7 +59,7 @@ final class PeerView {
                     String id = member.id();
                     if (id.equals(node.settings().id())) {
                         Peer.Succession asItIs =
-                                succession(node.settings().leaderPriority(), Obstacle.of(health.fitness()));
+                                succession(node.settings().leaderPriority(), SuccessorObstacle.of(health.fitness()));
                         return new Peer(member, true, progress(progress.get(id)), null, null, own, asItIs);
                     }
                     Status.PeerProgress followed = progress.get(id);
@@ -84,10 +84,10 @@ final class PeerView {
             int priority = told == null ? successors.priority(id) : told.getLeaderPriority();
             return succession(priority, successors.obstacle(core, id, followed, status));
         }
-        return told == null ? null : succession(told.getLeaderPriority(), Obstacle.of(told.getFitness()));
+        return told == null ? null : succession(told.getLeaderPriority(), SuccessorObstacle.of(told.getFitness()));
     }
 
-    private static Peer.Succession succession(int priority, @Nullable Obstacle obstacle) {
+    private static Peer.Succession succession(int priority, @Nullable SuccessorObstacle obstacle) {
         return new Peer.Succession(priority, obstacle == null ? null : obstacle.words());
     }
 

@@ -37,7 +37,7 @@ public final class CommitStreams {
     private final Applier<?, ?> applier;
     private final Reader reader;
     private final Positions positions;
-    private final Turns turns;
+    private final StreamScheduler turns;
     private final Pieces pieces;
     private final Watches watches;
     private final Cursor.Source source = new Source();
@@ -55,7 +55,7 @@ public final class CommitStreams {
         this.applier = applier;
         this.reader = reader;
         this.positions = new Positions(node.groupId(), applier, reader, () -> isReady);
-        this.turns = new Turns(node.signals());
+        this.turns = new StreamScheduler(node.signals());
         this.pieces = new Pieces(node, turns, applier::view);
         this.watches = new Watches(node, positions, () -> applier.view().index(), this::refusal);
         node.lifecycle().ready().subscribe(nothing -> {}, ended -> {}, () -> {
@@ -202,7 +202,7 @@ public final class CommitStreams {
 
     private final class Source implements Cursor.Source {
         @Override
-        public Turns turns() {
+        public StreamScheduler turns() {
             return turns;
         }
 

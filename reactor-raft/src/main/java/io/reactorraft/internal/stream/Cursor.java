@@ -32,7 +32,7 @@ final class Cursor<C> implements Subscription {
 
     /** The services of the node that a cursor uses. */
     interface Source {
-        Turns turns();
+        StreamScheduler turns();
 
         AppliedView view();
 
@@ -160,7 +160,7 @@ final class Cursor<C> implements Subscription {
     }
 
     private int emit(List<Committed<C>> commands, int from) {
-        int most = Math.min(commands.size() - from, Turns.MAX_PER_TURN);
+        int most = Math.min(commands.size() - from, StreamScheduler.MAX_PER_TURN);
         int emitted = 0;
         try {
             while (emitted < most && emitted < demand.get() && !isOver) {

@@ -34,7 +34,7 @@ final class Pieces {
     private static final int MAX_KEPT = 128;
 
     private final NodeContext node;
-    private final Turns turns;
+    private final StreamScheduler turns;
     private final Supplier<AppliedView> applied;
     private final ArrayDeque<Piece<?>> kept = new ArrayDeque<>(); // the newest first
     private final RecentEntries recent = new RecentEntries();
@@ -44,7 +44,7 @@ final class Pieces {
     private boolean isReading;
     private boolean wasUsed;
 
-    Pieces(NodeContext node, Turns turns, Supplier<AppliedView> applied) {
+    Pieces(NodeContext node, StreamScheduler turns, Supplier<AppliedView> applied) {
         this.node = node;
         this.turns = turns;
         this.applied = applied;

@@ -52,7 +52,7 @@ final class Watches {
 
     private final NodeContext node;
     private final Positions positions;
-    private final Updates updates;
+    private final FollowStream updates;
     private final LongSupplier appliedIndex;
     private final Supplier<@Nullable RaftException> refusal;
     private final AtomicBoolean wakeWaits = new AtomicBoolean();
@@ -77,7 +77,7 @@ final class Watches {
             Supplier<@Nullable RaftException> refusal) {
         this.node = node;
         this.positions = positions;
-        this.updates = new Updates(node.threads().timers());
+        this.updates = new FollowStream(node.threads().timers());
         this.appliedIndex = appliedIndex;
         this.refusal = refusal;
         this.restedAtNanos = node.nanoTime() - MAX_PAUSE.toNanos();

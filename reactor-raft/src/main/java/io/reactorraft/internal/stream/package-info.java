@@ -1,6 +1,6 @@
 /**
  * Streams of committed commands, and positions in the log. Begin with {@code CommitStreams}. {@code Positions} makes
- * and checks positions. {@code Watches} runs queries after changes, and {@code Updates} joins reads and commands.
+ * and checks positions. {@code Watches} runs queries after changes, and {@code FollowStream} joins reads and commands.
  *
  * <pre>
  * Applier ─ records ─▶ Effects ─ which entries ─▶ Pieces ─ reads and decodes ─▶ Cursor ─▶ subscriber
@@ -16,7 +16,7 @@
  * <p><b>A subscriber is a cursor on the log,</b> whether it replays or follows. It always asks for the command at an
  * index, so there is no switch at which a command could be lost. The latest batches are cached, which spares most
  * reads. A node has one read under way for all its streams, and cursors at the same place share the decoded commands.
- * All cursors wait in one line ({@code Turns}), so that a crowd that replays does not delay the node's other signals.
+ * All cursors wait in one line ({@code StreamScheduler}), so that a crowd that replays does not delay the node's other signals.
  *
  * <p><b>A position has a history and an index.</b> Term and index alone would not do, because a restored group uses
  * them again. The first ten digits of the history are a hash of the group's id, its first data directory and its

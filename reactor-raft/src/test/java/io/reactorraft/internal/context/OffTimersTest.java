@@ -63,7 +63,7 @@ class OffTimersTest {
 
     @Test
     void lastWorkThatTimesOutIsNotCancelledOnATimerThread() throws Exception {
-        LastWork work = new LastWork(started(Schedulers.immediate()), SHORT, RaftSchedulers.timers());
+        BeforeStopHooks work = new BeforeStopHooks(started(Schedulers.immediate()), SHORT, RaftSchedulers.timers());
         work.add(() -> Mono.never().doOnCancel(this::note));
         work.thenStop().subscribe();
         assertOffTimers();

@@ -176,6 +176,6 @@ class MemberDirectoryTest {
     }
 
     private @Nullable Refusal judge(Member peer) {
-        return PeerVerdict.judge(directory.roster(), peer);
+        return HandshakeRules.judge(directory.roster(), peer);
     }
 }

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 class ProbationTest {
 
-    private final Probation probation = new Probation();
+    private final UnstableVoterDelay probation = new UnstableVoterDelay();
     private long second = -1_000;
 
     /** The member loses its vote. Returns the seconds until it may vote again. */
@@ -31,7 +31,7 @@ class ProbationTest {
         loseVote("a");
         assertThat(loseVote("b")).isZero();
 
-        second += Probation.FORGOTTEN_AFTER.toSeconds();
+        second += UnstableVoterDelay.FORGOTTEN_AFTER.toSeconds();
         assertThat(loseVote("b")).isZero();
     }
 }

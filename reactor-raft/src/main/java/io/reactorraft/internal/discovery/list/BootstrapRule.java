@@ -1,7 +1,7 @@
 package io.reactorraft.internal.discovery.list;
 
 import io.reactorraft.internal.discovery.Answer;
-import io.reactorraft.internal.discovery.Listing;
+import io.reactorraft.internal.discovery.InstanceList;
 import io.reactorraft.proto.SearchNote;
 import io.reactorraft.proto.SearchRank;
 import java.time.Duration;
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  *       list has dropped that instance, this instance does not bootstrap for the settle time.
  * </ol>
  *
- * <p>Each membership has its own object, which {@link ListSearch} consults in each round. The class does no I/O and
+ * <p>Each membership has its own object, which {@link JoinOrBootstrap} consults in each round. The class does no I/O and
  * reads no clock. See also {@code server/docs/internals/discovery.md}.
  *
  * <p><b>Threads.</b> The control queue, so that no answer is given between the last check and the decision.
@@ -54,7 +54,7 @@ final class BootstrapRule {
     BootstrapRule(long settledNanos, Duration settle) {
         this.settledNanos = settledNanos;
         this.settle = settle;
-        this.maxRoundNanos = Math.min(Listing.MAX_ROUND.toNanos(), settle.toNanos());
+        this.maxRoundNanos = Math.min(InstanceList.MAX_ROUND.toNanos(), settle.toNanos());
     }
 
     boolean hasSettled(long nowNanos) {

@@ -1,11 +1,11 @@
 package io.reactorraft.internal.discovery.list;
 
 import io.reactorraft.internal.discovery.Decision;
+import io.reactorraft.internal.discovery.DiscoveryRequests;
 import io.reactorraft.internal.discovery.EndOfMembership;
 import io.reactorraft.internal.discovery.GroupSource;
 import io.reactorraft.internal.discovery.Instance;
 import io.reactorraft.internal.discovery.InstanceState;
-import io.reactorraft.internal.discovery.Questions;
 import io.reactorraft.internal.node.LocalNode;
 import io.reactorraft.proto.SearchNote;
 import java.util.List;
@@ -15,7 +15,7 @@ import reactor.core.publisher.Mono;
 /**
  * The {@link GroupSource} for a discovery that lists all running instances, such as DNS. It connects one membership to
  * the three steps of that discovery: waiting until the list shows the instance's own address, finding a group with
- * {@link ListSearch}, and watching that group with {@link ListWatch}. It also passes incoming questions to the
+ * {@link JoinOrBootstrap}, and watching that group with {@link ListWatch}. It also passes incoming questions to the
  * {@link BootstrapRule}, the search and the waivers.
  *
  * <p><b>Threads.</b> The control queue. {@link #hasSettled} may be called on any thread.
@@ -27,7 +27,7 @@ public final class ListSource implements GroupSource {
     private final String id;
     private final Supplier<SearchNote> own;
     private final BootstrapRule rule;
-    private final ListSearch search;
+    private final JoinOrBootstrap search;
 
     /** Makes the source for a membership whose settle time ends at {@code settledNanos}. */
     public ListSource(
@@ -37,7 +37,7 @@ public final class ListSource implements GroupSource {
         this.id = id;
         this.own = own;
         this.rule = new BootstrapRule(settledNanos, instance.settings().settle());
-        this.search = new ListSearch(instance, instanceState, id, rule, own);
+        this.search = new JoinOrBootstrap(instance, instanceState, id, rule, own);
     }
 
     @Override
@@ -55,7 +55,7 @@ public final class ListSource implements GroupSource {
                             .waits(id, "It waits until the list names an address of this machine.", List.of(), true);
                     waits.run();
                 }));
-        return address.switchIfEmpty(instance.untilEmitted(lookedUp, ListSearch.PAUSE));
+        return address.switchIfEmpty(instance.untilEmitted(lookedUp, JoinOrBootstrap.PAUSE));
     }
 
     /**
@@ -68,7 +68,7 @@ public final class ListSource implements GroupSource {
     }
 
     @Override
-    public Mono<Decision> search(Questions questions) {
+    public Mono<Decision> search(DiscoveryRequests questions) {
         return search.run(questions);
     }
 
@@ -87,7 +87,7 @@ public final class ListSource implements GroupSource {
     }
 
     @Override
-    public Mono<EndOfMembership> watch(LocalNode<?, ?> member, Questions questions) {
+    public Mono<EndOfMembership> watch(LocalNode<?, ?> member, DiscoveryRequests questions) {
         return new ListWatch(instance, instanceState, member, own).run(questions);
     }
 }

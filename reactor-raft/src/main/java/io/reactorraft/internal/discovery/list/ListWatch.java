@@ -3,11 +3,11 @@ package io.reactorraft.internal.discovery.list;
 import io.reactorraft.RaftStatus;
 import io.reactorraft.internal.directory.Origins;
 import io.reactorraft.internal.discovery.Answer;
+import io.reactorraft.internal.discovery.DiscoveryRequests;
 import io.reactorraft.internal.discovery.EndOfMembership;
 import io.reactorraft.internal.discovery.GroupSource;
 import io.reactorraft.internal.discovery.Instance;
 import io.reactorraft.internal.discovery.InstanceState;
-import io.reactorraft.internal.discovery.Questions;
 import io.reactorraft.internal.node.LocalNode;
 import io.reactorraft.proto.GroupOrigin;
 import io.reactorraft.proto.SearchNote;
@@ -56,14 +56,14 @@ final class ListWatch {
     }
 
     /** Emits when the member must give its group up. The member's own state is checked even if a look-up fails. */
-    Mono<EndOfMembership> run(Questions questions) {
-        return instance.pause(ListSearch.PAUSE)
+    Mono<EndOfMembership> run(DiscoveryRequests questions) {
+        return instance.pause(JoinOrBootstrap.PAUSE)
                 .then(Mono.defer(() -> round(questions)))
                 .switchIfEmpty(Mono.fromSupplier(this::check))
                 .repeatWhenEmpty(Function.identity());
     }
 
-    private Mono<EndOfMembership> round(Questions questions) {
+    private Mono<EndOfMembership> round(DiscoveryRequests questions) {
         return instanceState
                 .listing()
                 .lookUp()

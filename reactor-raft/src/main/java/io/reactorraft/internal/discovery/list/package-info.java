@@ -4,16 +4,16 @@
  * run at once, provided that the list misses no running instance.
  *
  * <pre>
- *   ListSource ─┬─▶ ListSearch ─▶ BootstrapRule     without a group: join, bootstrap or wait
+ *   ListSource ─┬─▶ JoinOrBootstrap ─▶ BootstrapRule     without a group: join, bootstrap or wait
  *               └─▶ ListWatch                       as a member: stay, or give the group up
  * </pre>
  *
  * <p>A <i>round</i> is one look-up of the list, followed by questions to the listed addresses. "I search" is the answer
  * {@code SEARCHES}, by which an instance agrees to a bootstrap. An address is <i>silent</i> if no note comes back. An
  * instance is <i>barred</i> from bootstrapping if it has reason to distrust the list. The parent package explains the
- * other words, and has {@code Listing} and {@code Waivers}.
+ * other words, and has {@code InstanceList} and {@code WaivedAddresses}.
  *
- * <p>Read {@code BootstrapRule} first, then {@code ListSearch} and {@code ListWatch}. The algorithm is in
+ * <p>Read {@code BootstrapRule} first, then {@code JoinOrBootstrap} and {@code ListWatch}. The algorithm is in
  * {@code server/docs/internals/discovery.md}.
  *
  * <p><b>Threads.</b> The control queue.

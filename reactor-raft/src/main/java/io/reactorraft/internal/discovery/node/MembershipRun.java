@@ -7,14 +7,14 @@ import io.reactorraft.GroupBegan;
 import io.reactorraft.RaftException;
 import io.reactorraft.internal.directory.Origins;
 import io.reactorraft.internal.discovery.Decision;
+import io.reactorraft.internal.discovery.DiscoveryRequests;
 import io.reactorraft.internal.discovery.EndOfMembership;
 import io.reactorraft.internal.discovery.FirstSnapshot;
 import io.reactorraft.internal.discovery.GroupSource;
 import io.reactorraft.internal.discovery.Instance;
 import io.reactorraft.internal.discovery.InstanceState;
-import io.reactorraft.internal.discovery.Questions;
 import io.reactorraft.internal.discovery.list.ListSource;
-import io.reactorraft.internal.discovery.record.RecordSearch;
+import io.reactorraft.internal.discovery.record.JoinOrTakeover;
 import io.reactorraft.internal.discovery.record.RecordSource;
 import io.reactorraft.internal.groupstore.StoreAccess;
 import io.reactorraft.internal.node.LocalNode;
@@ -141,7 +141,7 @@ final class MembershipRun<C, R> {
                 })
                 .onErrorResume(
                         error -> isAddressRefusal(error) && made.givesPortUp(),
-                        taken -> instance.pause(RecordSearch.PAUSE).then(Mono.empty()));
+                        taken -> instance.pause(JoinOrTakeover.PAUSE).then(Mono.empty()));
     }
 
     private GroupSource source() {
@@ -164,7 +164,8 @@ final class MembershipRun<C, R> {
                     .flatMap(node -> node.closed().then(Mono.<Void>never()));
         }
 
-        Questions questions = new Questions(instance, opened.services().transport(), this::answer);
+        DiscoveryRequests questions =
+                new DiscoveryRequests(instance, opened.services().transport(), this::answer);
         answering.update(questions.open());
         owner.started();
         return source().search(questions)

@@ -15,8 +15,8 @@ import io.reactorraft.internal.directory.Origins;
 import io.reactorraft.internal.discovery.Instance;
 import io.reactorraft.internal.discovery.InstanceSettings;
 import io.reactorraft.internal.discovery.InstanceState;
-import io.reactorraft.internal.discovery.list.ListSearch;
-import io.reactorraft.internal.discovery.record.DueVote;
+import io.reactorraft.internal.discovery.list.JoinOrBootstrap;
+import io.reactorraft.internal.discovery.record.ReadinessAfterVote;
 import io.reactorraft.internal.groupstore.StoreAccess;
 import io.reactorraft.internal.leadership.HandoverDrains;
 import io.reactorraft.internal.node.LocalNode;
@@ -147,7 +147,7 @@ final class Memberships<C, R> implements SelfManagedGroup, MembershipRun.Owner<C
             return current.open(settledAfterGroup).onErrorResume(Exception.class, error -> {
                 String reason = "It cannot open a new directory or its port, and tries again: " + error.getMessage();
                 instanceState.reports().waits(current.id(), reason, List.of(), false);
-                return instance.pause(ListSearch.PAUSE).then(Mono.empty());
+                return instance.pause(JoinOrBootstrap.PAUSE).then(Mono.empty());
             });
         });
     }
@@ -259,7 +259,7 @@ final class Memberships<C, R> implements SelfManagedGroup, MembershipRun.Owner<C
         GroupBegan before = group;
         boolean isNew = before == null || !before.id().equals(now.id());
         StoreAccess store = instanceState.store();
-        Mono<Void> voted = store == null ? Mono.empty() : new DueVote(instance, store, member).await();
+        Mono<Void> voted = store == null ? Mono.empty() : new ReadinessAfterVote(instance, store, member).await();
         voted.subscribe(nothing -> {}, instance.lifecycle()::fail, instanceState.readiness()::caughtUp);
         instanceState.reachability().admitted();
         // The stop was announced while the member was joining. Without this call, it could still be made a voter.

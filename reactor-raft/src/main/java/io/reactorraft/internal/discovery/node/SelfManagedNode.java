@@ -10,7 +10,7 @@ import io.reactorraft.RaftStatus;
 import io.reactorraft.SelfManagedGroup;
 import io.reactorraft.SnapshotMeta;
 import io.reactorraft.StateMachine;
-import io.reactorraft.internal.context.LastWork;
+import io.reactorraft.internal.context.BeforeStopHooks;
 import io.reactorraft.internal.context.NodeSettings;
 import io.reactorraft.internal.directory.Advice;
 import io.reactorraft.internal.discovery.Instance;
@@ -50,7 +50,7 @@ public final class SelfManagedNode<C, R> extends PartBackedNode<C, R> {
     private final Instance instance;
     private final Memberships<C, R> memberships;
     private final Requests<C, R> requests;
-    private final LastWork lastWork;
+    private final BeforeStopHooks lastWork;
     private final RaftPart<StateMachine<C, R>, C, R> own;
     private final Membership membership;
 
@@ -63,8 +63,8 @@ public final class SelfManagedNode<C, R> extends PartBackedNode<C, R> {
         this.instance = Instance.of(settings, services, machines, threads);
         this.memberships = new Memberships<>(instance, machines);
         this.requests = new Requests<>(instance, memberships);
-        this.lastWork =
-                new LastWork(instance.lifecycle(), NodeSettings.shareOfGrace(settings.config(), 1), threads.timers());
+        this.lastWork = new BeforeStopHooks(
+                instance.lifecycle(), NodeSettings.shareOfGrace(settings.config(), 1), threads.timers());
         this.own = new SelfManagedPart<>(requests, lastWork, SelfManagedNode::ownPartOf);
         this.membership = new ManagedMembership<>(memberships);
         instance.lifecycle().connect(Mono.defer(memberships::start), Mono.defer(memberships::stop));

@@ -6,9 +6,9 @@ import io.reactorraft.Consistency;
 import io.reactorraft.RaftPart;
 import io.reactorraft.Session;
 import io.reactorraft.StateMachine;
-import io.reactorraft.internal.context.LastWork;
+import io.reactorraft.internal.context.BeforeStopHooks;
 import io.reactorraft.internal.node.LocalNode;
-import io.reactorraft.internal.stream.Updates;
+import io.reactorraft.internal.stream.FollowStream;
 import io.reactorraft.stream.Position;
 import io.reactorraft.stream.Positioned;
 import io.reactorraft.stream.Update;
@@ -33,7 +33,7 @@ import reactor.core.publisher.Mono;
 final class SelfManagedPart<S extends StateMachine<C, R>, C, R> implements RaftPart<S, C, R> {
 
     private final Requests<?, ?> requests;
-    private final LastWork lastWork;
+    private final BeforeStopHooks lastWork;
     private final Function<LocalNode<?, ?>, RaftPart<S, C, R>> find;
 
     /** Caches the part of the member that was used last, so that not every request has to look the part up. */
@@ -41,7 +41,8 @@ final class SelfManagedPart<S extends StateMachine<C, R>, C, R> implements RaftP
 
     private record Found<S extends StateMachine<C, R>, C, R>(LocalNode<?, ?> member, RaftPart<S, C, R> part) {}
 
-    SelfManagedPart(Requests<?, ?> requests, LastWork lastWork, Function<LocalNode<?, ?>, RaftPart<S, C, R>> find) {
+    SelfManagedPart(
+            Requests<?, ?> requests, BeforeStopHooks lastWork, Function<LocalNode<?, ?>, RaftPart<S, C, R>> find) {
         this.requests = requests;
         this.lastWork = lastWork;
         this.find = find;
@@ -91,7 +92,7 @@ final class SelfManagedPart<S extends StateMachine<C, R>, C, R> implements RaftP
     @Override
     public <T extends @Nullable Object> Flux<Update<T, C>> follow(
             @Nullable Position after, Function<? super S, ? extends T> query) {
-        return new Updates(requests.timers()).follow(this, after, query);
+        return new FollowStream(requests.timers()).follow(this, after, query);
     }
 
     @Override

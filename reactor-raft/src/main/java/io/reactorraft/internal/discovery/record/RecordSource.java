@@ -4,13 +4,13 @@ import io.reactorraft.StoreDiscovery;
 import io.reactorraft.internal.context.GroupLease;
 import io.reactorraft.internal.discovery.ChosenAddress;
 import io.reactorraft.internal.discovery.Decision;
+import io.reactorraft.internal.discovery.DiscoveryRequests;
 import io.reactorraft.internal.discovery.EndOfMembership;
 import io.reactorraft.internal.discovery.GroupSource;
 import io.reactorraft.internal.discovery.Instance;
 import io.reactorraft.internal.discovery.InstanceState;
-import io.reactorraft.internal.discovery.Questions;
-import io.reactorraft.internal.groupstore.LastWrite;
 import io.reactorraft.internal.groupstore.MemberLease;
+import io.reactorraft.internal.groupstore.ShutdownSave;
 import io.reactorraft.internal.groupstore.StoreAccess;
 import io.reactorraft.internal.node.LocalNode;
 import io.reactorraft.internal.state.AppliedView;
@@ -23,8 +23,8 @@ import reactor.core.publisher.Mono;
 /**
  * The {@link GroupSource} for discovery in a store. {@code MembershipRun} creates one source for each membership, and
  * runs the same steps whether the group is found by a list or by a record. This class chooses the instance's address,
- * and delegates the other steps: {@link RecordSearch} finds the group, {@link MemberLease} and {@link RecordWatch}
- * accompany the running member, and {@link LastWrite} saves the state at a stop.
+ * and delegates the other steps: {@link JoinOrTakeover} finds the group, {@link MemberLease} and {@link RecordWatch}
+ * accompany the running member, and {@link ShutdownSave} saves the state at a stop.
  *
  * <p><b>Threads.</b> The rules of {@link GroupSource} apply.
  */
@@ -34,7 +34,7 @@ public final class RecordSource implements GroupSource {
     private final InstanceState instanceState;
     private final StoreAccess store;
     private final String id;
-    private final RecordSearch search;
+    private final JoinOrTakeover search;
     private final MemberLease lease;
 
     public RecordSource(
@@ -43,7 +43,7 @@ public final class RecordSource implements GroupSource {
         this.instanceState = instanceState;
         this.store = store;
         this.id = id;
-        this.search = new RecordSearch(instance, instanceState, store, id, own);
+        this.search = new JoinOrTakeover(instance, instanceState, store, id, own);
         this.lease = new MemberLease(store, id);
     }
 
@@ -66,7 +66,7 @@ public final class RecordSource implements GroupSource {
                 .flatMap(host -> ChosenAddress.towards(host, instance.settings().listen(), fixedPort()))
                 .publishOn(instance.control());
         return Mono.fromSupplier(instanceState.listing()::address)
-                .switchIfEmpty(instance.untilEmitted(chosen, RecordSearch.PAUSE))
+                .switchIfEmpty(instance.untilEmitted(chosen, JoinOrTakeover.PAUSE))
                 .doOnNext(instanceState.listing()::chose);
     }
 
@@ -96,7 +96,7 @@ public final class RecordSource implements GroupSource {
     }
 
     @Override
-    public Mono<Decision> search(Questions questions) {
+    public Mono<Decision> search(DiscoveryRequests questions) {
         return search.run(questions);
     }
 
@@ -116,7 +116,7 @@ public final class RecordSource implements GroupSource {
     }
 
     @Override
-    public Mono<EndOfMembership> watch(LocalNode<?, ?> member, Questions questions) {
+    public Mono<EndOfMembership> watch(LocalNode<?, ?> member, DiscoveryRequests questions) {
         return new RecordWatch(instance, instanceState, store, member, lease, Objects.requireNonNull(search.group()))
                 .run();
     }
@@ -130,7 +130,7 @@ public final class RecordSource implements GroupSource {
     public Mono<Void> leave(@Nullable LocalNode<?, ?> member) {
         // If no member has applied anything, the state machines still hold the state from before this membership.
         Mono<AppliedView> kept = Mono.justOrEmpty(instanceState.machines().held());
-        LastWrite last = new LastWrite(store, id, lease, member);
+        ShutdownSave last = new ShutdownSave(store, id, lease, member);
         return member == null
                 ? last.run(kept, 0)
                 : last.run(

@@ -86,7 +86,7 @@ public final class RecordWatch {
 
     /** Runs rounds, and emits the reason as soon as the member must give its group up. */
     Mono<EndOfMembership> run() {
-        return Mono.defer(() -> instance.pause(isHealthy() ? LeaseTimes.RENEWAL : RecordSearch.PAUSE))
+        return Mono.defer(() -> instance.pause(isHealthy() ? LeaseTimes.RENEWAL : JoinOrTakeover.PAUSE))
                 .then(Mono.defer(() -> lease.refresh(readsInARow >= READS_BEFORE_OFFER)))
                 .then(Mono.defer(this::readIfInDoubt))
                 .then(Mono.fromSupplier(this::check)

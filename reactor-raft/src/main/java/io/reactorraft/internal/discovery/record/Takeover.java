@@ -4,9 +4,9 @@ import io.reactorraft.internal.directory.Origins;
 import io.reactorraft.internal.discovery.Answer;
 import io.reactorraft.internal.discovery.Decision;
 import io.reactorraft.internal.discovery.FirstSnapshot;
-import io.reactorraft.internal.discovery.Inheritance;
 import io.reactorraft.internal.discovery.Instance;
-import io.reactorraft.internal.discovery.KeptMachines;
+import io.reactorraft.internal.discovery.StateBetweenGroups;
+import io.reactorraft.internal.discovery.TakeoverValues;
 import io.reactorraft.internal.groupstore.LeaseTimes;
 import io.reactorraft.internal.groupstore.RecordVersion;
 import io.reactorraft.internal.groupstore.StatePositions;
@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Mono;
 
 /**
- * Makes this instance the founder of the next group, after {@link RecordSearch} has decided that the recorded group is
+ * Makes this instance the founder of the next group, after {@link JoinOrTakeover} has decided that the recorded group is
  * over or that there is no record. The takeover is a single compare-and-set of the record, so only one of several
  * competing instances wins.
  *
@@ -36,7 +36,7 @@ import reactor.core.publisher.Mono;
  *
  * <p><b>Threads.</b> Runs on the control queue.
  */
-record Takeover(Instance instance, KeptMachines machines, StoreAccess store, Supplier<SearchNote> own) {
+record Takeover(Instance instance, StateBetweenGroups machines, StoreAccess store, Supplier<SearchNote> own) {
 
     private static final Logger LOG = LoggerFactory.getLogger(Takeover.class);
 
@@ -124,7 +124,7 @@ record Takeover(Instance instance, KeptMachines machines, StoreAccess store, Sup
         List<SearchNote> others =
                 answers.stream().flatMap(each -> Stream.ofNullable(each.note())).toList();
         FirstSnapshot first =
-                new FirstSnapshot(instance, machines.held(), self, others, new Inheritance(record.build(), claims));
+                new FirstSnapshot(instance, machines.held(), self, others, new TakeoverValues(record.build(), claims));
         record.setOrigin(first.origin())
                 .setTerm(first.origin().getFirstTerm())
                 .setTermCeiling(first.origin().getFirstTerm() + 1)

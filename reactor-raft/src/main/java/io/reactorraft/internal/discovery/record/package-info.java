@@ -15,12 +15,12 @@
  * </ul>
  *
  * <pre>
- *   RecordSearch ─┬─ the group lives ───▶ join ─────┬─▶ RecordWatch
+ *   JoinOrTakeover ─┬─ the group lives ───▶ join ─────┬─▶ RecordWatch
  *        ▲        └─ the group is over ─▶ Takeover ─┘        │
  *        └─────────── the member gives its group up ─────────┘
  * </pre>
  *
- * <p>Read {@code RecordSource} first, which is the entry point. Go on with {@code RecordSearch}, {@code Takeover} and
+ * <p>Read {@code RecordSource} first, which is the entry point. Go on with {@code JoinOrTakeover}, {@code Takeover} and
  * {@code RecordWatch}.
  *
  * <p><b>Threads.</b> The package runs on the instance's control queue, which runs one task at a time.

@@ -217,6 +217,6 @@ class ForcedNewClusterTest {
             }
         }
         assertThat(expected).hasSizeGreaterThan(3);
-        assertThat(ForcedStart.firstsOfTerms(log)).isEqualTo(expected);
+        assertThat(ForcedNewCluster.firstsOfTerms(log)).isEqualTo(expected);
     }
 }

@@ -333,7 +333,7 @@ class OtherOutcomeTest {
         group.restart(changed, new Box(2));
         group.write(1);
         group.cluster.pass(Duration.ofMillis(300));
-        int commands = Checks.MAX_CHECKED_ENTRIES + 100;
+        int commands = OutcomeChecks.MAX_CHECKED_ENTRIES + 100;
 
         long index = group.await(Flux.range(1, commands)
                         .flatMap(n -> group.node(group.leader()).propose(n == commands ? 3L : 1L), 8_192)

@@ -10,7 +10,7 @@ import io.reactorraft.GroupBegan;
 import io.reactorraft.Member;
 import io.reactorraft.RaftException;
 import io.reactorraft.internal.discovery.Deployment.Pod;
-import io.reactorraft.internal.discovery.list.ListSearch;
+import io.reactorraft.internal.discovery.list.JoinOrBootstrap;
 import io.reactorraft.spi.Metric;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -111,17 +111,18 @@ class BootstrapTest {
 
     @Test
     void anInstanceAsksALimitedNumberOfAddressesAtATimeAndTheRestInTurn() {
-        IntStream.rangeClosed(0, Questions.MAX_AT_ONCE).forEach(host -> pods.listed.add("10.9.9." + host + ":7001"));
+        IntStream.rangeClosed(0, DiscoveryRequests.MAX_AT_ONCE)
+                .forEach(host -> pods.listed.add("10.9.9." + host + ":7001"));
         pods.hanging.addAll(pods.listed);
         Pod pod = pods.start();
 
         pods.until(() -> pod.hangingRequests > 0);
-        assertThat(pod.hangingRequests).isEqualTo(Questions.MAX_AT_ONCE);
-        pods.pass(Questions.TIMEOUT);
+        assertThat(pod.hangingRequests).isEqualTo(DiscoveryRequests.MAX_AT_ONCE);
+        pods.pass(DiscoveryRequests.TIMEOUT);
         assertThat(pod.hangingRequests).isOne();
-        pods.pass(Questions.TIMEOUT);
+        pods.pass(DiscoveryRequests.TIMEOUT);
 
-        assertThat(pod.group().status().waitsFor()).hasSize(Questions.MAX_AT_ONCE + 1);
+        assertThat(pod.group().status().waitsFor()).hasSize(DiscoveryRequests.MAX_AT_ONCE + 1);
     }
 
     @Test
@@ -148,7 +149,7 @@ class BootstrapTest {
         List<Pod> all = List.of(pods.start(), pods.start());
         pods.await(all.get(0).group().bootstrapWithout("10.9.9.9"));
 
-        pods.pass(Waivers.LIFE.plus(Deployment.SETTLE));
+        pods.pass(WaivedAddresses.LIFE.plus(Deployment.SETTLE));
         pods.listed.remove("10.9.9.8:7001");
         pods.pass(Deployment.SETTLE);
 
@@ -198,7 +199,7 @@ class BootstrapTest {
         Discovery sound = survivor.list;
         pods.listed.remove(founder.address);
         pods.start(survivor);
-        pods.pass(ListSearch.PAUSE);
+        pods.pass(JoinOrBootstrap.PAUSE);
         survivor.list = () -> Mono.error(new IllegalStateException("server failure"));
         pods.listed.add(founder.address);
         pods.start(founder);
@@ -207,7 +208,7 @@ class BootstrapTest {
         founder.delete();
         survivor.list = sound;
 
-        pods.pass(Deployment.SETTLE.minus(ListSearch.PAUSE));
+        pods.pass(Deployment.SETTLE.minus(JoinOrBootstrap.PAUSE));
         assertThat(survivor.groups).isEmpty();
         assertThat(survivor.alarm(Alarm.Kind.NOT_FOUNDED))
                 .contains("answered an instance with a better rank, and waits for its settle time of 10 s again");
@@ -221,13 +222,13 @@ class BootstrapTest {
         Discovery sound = byRank.get(1).list;
         byRank.get(1).list = () -> sound.addresses().delayElement(Duration.ofMillis(lookUpMillis), pods.time);
         byRank.forEach(pods::start);
-        pods.pass(ListSearch.PAUSE);
+        pods.pass(JoinOrBootstrap.PAUSE);
         pods.listed.add("10.9.9.9:7001");
         pods.listed.remove(byRank.get(0).address);
         pods.pass(Deployment.SETTLE.multipliedBy(2));
 
         pods.listed.remove("10.9.9.9:7001");
-        pods.pass(Deployment.SETTLE.minus(ListSearch.PAUSE));
+        pods.pass(Deployment.SETTLE.minus(JoinOrBootstrap.PAUSE));
 
         assertThat(byRank.get(1).groups).extracting(GroupBegan::byThisInstance).containsExactly(true);
     }
@@ -293,7 +294,7 @@ class BootstrapTest {
 
     /** Before the instance is ready, and long after. */
     @ParameterizedTest
-    @ValueSource(ints = {2, RolloutReadiness.PATIENCE_IN_SETTLE_TIMES + Listing.SETTLE_TIMES_AFTER_READINESS + 1})
+    @ValueSource(ints = {2, RolloutReadiness.PATIENCE_IN_SETTLE_TIMES + InstanceList.SETTLE_TIMES_AFTER_READINESS + 1})
     void instancesWhoseListComesLateSettleAnew(int settleTimes) {
         Pod pod = pods.add(1);
         pods.listed.clear();
@@ -333,7 +334,7 @@ class BootstrapTest {
         Pod pod = pods.add(1);
         Discovery sound = pod.list;
         pods.start(pod);
-        Set<String> tooMany = IntStream.rangeClosed(0, Listing.MAX_ADDRESSES)
+        Set<String> tooMany = IntStream.rangeClosed(0, InstanceList.MAX_ADDRESSES)
                 .mapToObj(port -> "host:" + port)
                 .collect(Collectors.toSet());
         Map<String, Discovery> broken = Map.of(

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.reactorraft.Alarm;
 import io.reactorraft.GroupBegan;
 import io.reactorraft.internal.discovery.Deployment.Pod;
-import io.reactorraft.internal.discovery.record.RecordSearch;
+import io.reactorraft.internal.discovery.record.JoinOrTakeover;
 import io.reactorraft.internal.discovery.record.RecordWatch;
 import io.reactorraft.internal.groupstore.LeaseTimes;
 import io.reactorraft.testkit.internal.memory.InMemoryGroupStore;
@@ -144,7 +144,7 @@ class GroupLeaseTest {
         three.get(2).kill();
         Pod newcomer = pods.start();
 
-        pods.pass(LeaseTimes.LEASE.plus(RecordSearch.MAX_YIELD).minusSeconds(1));
+        pods.pass(LeaseTimes.LEASE.plus(JoinOrTakeover.MAX_YIELD).minusSeconds(1));
         assertThat(newcomer.alarm(Alarm.Kind.NOT_FOUNDED)).contains(three.get(1).address);
         pass(3);
 
@@ -225,7 +225,7 @@ class GroupLeaseTest {
         Pod laptop = pods.startUnreachable();
         pass(30);
         pods.await(pod.node.stop());
-        pods.pass(RecordSearch.UNREACHABLE_YIELD.minusSeconds(10));
+        pods.pass(JoinOrTakeover.UNREACHABLE_YIELD.minusSeconds(10));
         assertThat(laptop.leads()).isFalse();
         assertThat(laptop.alarm(Alarm.Kind.NOT_FOUNDED)).contains(laptop.address + ", could not reach each other");
         return laptop;

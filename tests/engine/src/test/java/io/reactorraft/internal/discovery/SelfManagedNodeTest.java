@@ -234,7 +234,7 @@ class SelfManagedNodeTest {
     void aNodeNamesOnlyTheLatestSavedStates() {
         Pod first = pods.bootstrap(1).get(0);
         pods.await(first.node.propose("of the older"));
-        for (int yielded = 0; yielded <= KeptMachines.MAX_NAMED_FILES; yielded++) {
+        for (int yielded = 0; yielded <= StateBetweenGroups.MAX_NAMED_FILES; yielded++) {
             Pod younger = meetYoungerGroup();
             pods.awaitGroup(List.of(first, younger));
             pods.await(younger.node.stop());
@@ -242,8 +242,8 @@ class SelfManagedNodeTest {
             pods.awaitGroup(List.of(first));
         }
 
-        assertThat(pods.savedFiles).hasSize(KeptMachines.MAX_NAMED_FILES + 1);
-        assertThat(first.group().status().savedStates()).hasSize(KeptMachines.MAX_NAMED_FILES);
+        assertThat(pods.savedFiles).hasSize(StateBetweenGroups.MAX_NAMED_FILES + 1);
+        assertThat(first.group().status().savedStates()).hasSize(StateBetweenGroups.MAX_NAMED_FILES);
     }
 
     /** An instance whose list lies bootstraps a second group, writes to it, and then sees the others. */

@@ -7,7 +7,7 @@ import io.reactorraft.Alarm;
 import io.reactorraft.GroupBegan;
 import io.reactorraft.LogLines;
 import io.reactorraft.internal.discovery.Deployment.Pod;
-import io.reactorraft.internal.discovery.record.DueVote;
+import io.reactorraft.internal.discovery.record.ReadinessAfterVote;
 import io.reactorraft.internal.leadership.TieBreaker;
 import io.reactorraft.spi.GroupStore;
 import io.reactorraft.testkit.internal.memory.InMemoryGroupStore;
@@ -213,7 +213,7 @@ class TwoReplicasTest {
         Pod newcomer = pods.start();
         pods.await(newcomer.node.ready());
 
-        pods.pass(DueVote.MAX_WAIT.minusMillis(200));
+        pods.pass(ReadinessAfterVote.MAX_WAIT.minusMillis(200));
         assertThat(newcomer.isReady()).isFalse();
         pass(400);
         assertThat(newcomer.isReady()).isTrue();

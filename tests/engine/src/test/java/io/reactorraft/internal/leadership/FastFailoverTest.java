@@ -120,7 +120,7 @@ class FastFailoverTest {
         cluster.network.isolate(alone);
         cluster.network.tellGone(alone, leader);
         cluster.pass(Duration.ofMillis(990));
-        assertThat(cluster.network.preVotesAskedBy(alone) - before).isEqualTo(2 * LostLeader.MAX_ATTEMPTS);
+        assertThat(cluster.network.preVotesAskedBy(alone) - before).isEqualTo(2 * FastFailover.MAX_ATTEMPTS);
         assertThat(cluster.node(alone).status().leadership().term())
                 .isEqualTo(cluster.node(leader).status().leadership().term());
     }

@@ -28,7 +28,7 @@ class UnfitLeaderTest {
     private static final Duration SECOND = Duration.ofSeconds(1);
 
     private final NodeContext node = TestContext.of(VirtualTimeScheduler.create());
-    private final NodeFitness health = new NodeFitness(node, () -> 0);
+    private final StallDetector health = new StallDetector(node, () -> 0);
     private final LeadershipHandover handover =
             new LeadershipHandover(node, new MemberDirectory(node.settings().self()), health);
 

@@ -188,7 +188,7 @@ class FullDiskTest {
         String leader = cluster.leader();
         String full = cluster.follower();
         cluster.log(full).fill(true);
-        String large = "x".repeat(RefusedAppends.MAX_PIECE_BYTES);
+        String large = "x".repeat(DiskFullRetries.MAX_PIECE_BYTES);
         List<Long> indexes = IntStream.range(0, 6)
                 .mapToObj(i -> Told.of(cluster.node(leader).propose(i + large))
                         .after(cluster)

@@ -20,7 +20,7 @@ import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.directory.Genesis;
 import io.reactorraft.internal.directory.MemberDirectory;
 import io.reactorraft.internal.leadership.LeadershipHandover;
-import io.reactorraft.internal.leadership.NodeFitness;
+import io.reactorraft.internal.leadership.StallDetector;
 import io.reactorraft.proto.ConfChangeSingle;
 import io.reactorraft.proto.ConfChangeType;
 import io.reactorraft.proto.ConfChangeV2;
@@ -71,7 +71,7 @@ class MembershipChangesTest {
             TestContext.settings(MEMBERS.get(0), MEMBERS, CONFIG),
             this::propose,
             directory,
-            new LeadershipHandover(node, directory, new NodeFitness(node, () -> 0)),
+            new LeadershipHandover(node, directory, new StallDetector(node, () -> 0)),
             InstantSource.system());
 
     private void propose(Payload entry, long limitNanos, BiConsumer<Long, @Nullable RaftException> then) {

@@ -6,7 +6,7 @@ import io.reactorraft.RaftConfig;
 import io.reactorraft.RaftException;
 import io.reactorraft.Told;
 import io.reactorraft.VirtualCluster;
-import io.reactorraft.internal.rollout.EntryLimit;
+import io.reactorraft.internal.rollout.EntrySizeLimit;
 import io.reactorraft.proto.Payload;
 import io.reactorraft.proto.Standing;
 import io.reactorraft.spi.PeerStatus;
@@ -75,7 +75,7 @@ class LargeEntryTest {
                 .setData(stamped.toByteString())
                 .build()
                 .getSerializedSize();
-        assertThat(EntryLimit.bytes(draft)).isGreaterThanOrEqualTo(entry);
+        assertThat(EntrySizeLimit.bytes(draft)).isGreaterThanOrEqualTo(entry);
     }
 
     private static void says(VirtualCluster cluster, String id, long maxEntryBytes) {

@@ -16,7 +16,7 @@ import io.reactorraft.RaftNode;
 import io.reactorraft.StateMachine;
 import io.reactorraft.Told;
 import io.reactorraft.VirtualNode;
-import io.reactorraft.internal.bootstrap.Founding;
+import io.reactorraft.internal.bootstrap.BootstrapFromBackup;
 import io.reactorraft.internal.context.NodeSettings;
 import io.reactorraft.proto.ForwardReply;
 import io.reactorraft.proto.ForwardRequest;
@@ -137,7 +137,7 @@ final class Rollout {
                 0,
                 0);
         Flux<ByteBuffer> state = Flux.just(command).map(Codec.utf8()::encode);
-        Founding founding = new Founding(settings, version, Map.of("hall", state));
+        BootstrapFromBackup founding = new BootstrapFromBackup(settings, version, Map.of("hall", state));
         assertThat(await(founding.write(log(id), true, snapshots(id), true, state))
                         .failed())
                 .isFalse();

@@ -272,7 +272,7 @@ class CommitStreamsTest {
         cluster.pass(SECOND);
 
         assertThat(order).hasSize(6_000);
-        assertThat(order.indexOf("second")).isEqualTo(Turns.MAX_PER_TURN);
+        assertThat(order.indexOf("second")).isEqualTo(StreamScheduler.MAX_PER_TURN);
         assertThat(reads).hasValue(1 + 3_000 / Pieces.MAX_READ_ENTRIES);
     }
 
@@ -293,9 +293,10 @@ class CommitStreamsTest {
     void aCrowdOfStreamsLetsOtherSignalsPass() {
         List<Runnable> tasks = new ArrayList<>();
         SerialQueue signals = new SerialQueue(Schedulers.fromExecutor(tasks::add));
-        Turns turns = new Turns(signals);
+        StreamScheduler turns = new StreamScheduler(signals);
         List<String> order = new ArrayList<>();
-        IntStream.range(0, 100).forEach(each -> turns.add(() -> order.add("turn") ? Turns.MAX_PER_TURN / 2 : 0));
+        IntStream.range(0, 100)
+                .forEach(each -> turns.add(() -> order.add("turn") ? StreamScheduler.MAX_PER_TURN / 2 : 0));
         signals.post(() -> order.add("leadership"));
         tasks.get(0).run();
 

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import io.reactorraft.LogLines;
-import io.reactorraft.internal.leadership.NodeFitness;
+import io.reactorraft.internal.leadership.StallDetector;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,14 +18,14 @@ import reactor.core.scheduler.Schedulers;
 
 class TaskWatchdogTest {
 
-    private static final long LIMIT = NodeFitness.SUBSCRIBER_LIMIT.toNanos();
+    private static final long LIMIT = StallDetector.SUBSCRIBER_LIMIT.toNanos();
 
     @Test
     void aSubscriberThatBlocksIsNoticedAndOneThatIsOnlyBusyIsNot() throws InterruptedException {
         Scheduler scheduler = Schedulers.newSingle("watched", true);
         SerialQueue signals = new SerialQueue(scheduler);
         TaskWatchdog watchdog =
-                new TaskWatchdog(signals, NodeFitness.SUBSCRIBER_LIMIT, () -> "default/n1: a subscriber");
+                new TaskWatchdog(signals, StallDetector.SUBSCRIBER_LIMIT, () -> "default/n1: a subscriber");
         CountDownLatch blocked = new CountDownLatch(1);
         CountDownLatch release = new CountDownLatch(1);
         CountDownLatch released = new CountDownLatch(1);

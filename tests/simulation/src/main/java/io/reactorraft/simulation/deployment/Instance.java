@@ -10,7 +10,7 @@ import io.reactorraft.ReadinessConfig;
 import io.reactorraft.SelfManagedGroup;
 import io.reactorraft.coordination.Coordination;
 import io.reactorraft.coordination.VirtualCoordination;
-import io.reactorraft.internal.check.Checks.Compared;
+import io.reactorraft.internal.check.OutcomeChecks.Compared;
 import io.reactorraft.internal.discovery.node.SelfManagedNode;
 import io.reactorraft.internal.node.LocalNode;
 import io.reactorraft.spi.LogStore;

@@ -2,7 +2,7 @@ package io.reactorraft.simulation.hosts;
 
 import com.google.protobuf.ByteString;
 import io.reactorraft.Alarm;
-import io.reactorraft.internal.directory.PeerVerdict;
+import io.reactorraft.internal.directory.HandshakeRules;
 import io.reactorraft.proto.Message;
 import io.reactorraft.proto.MessageType;
 import io.reactorraft.proto.SnapshotMetadata;
@@ -208,9 +208,9 @@ final class Rules {
         if (shard == null || !former.contains(shard.node.membership().dataId(peer.getId()))) {
             return;
         }
-        ByteString dataId = PeerVerdict.inGroup(peer, group.id).getDataId();
+        ByteString dataId = HandshakeRules.inGroup(peer, group.id).getDataId();
         boolean isNewcomer = !former.contains(HexFormat.of().formatHex(dataId.toByteArray()));
-        if (isNewcomer && PeerVerdict.shownBy(peer, group.id).getHeldIndex() == 0) {
+        if (isNewcomer && HandshakeRules.shownBy(peer, group.id).getHeldIndex() == 0) {
             shard.violation("welcomes " + peer.getId() + " as its former self");
         }
     }

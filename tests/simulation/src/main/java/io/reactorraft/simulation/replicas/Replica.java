@@ -7,7 +7,7 @@ import io.reactorraft.RaftNode;
 import io.reactorraft.SnapshotMeta;
 import io.reactorraft.StateMachine;
 import io.reactorraft.VirtualNode;
-import io.reactorraft.internal.check.Checks;
+import io.reactorraft.internal.check.OutcomeChecks;
 import io.reactorraft.internal.node.LocalNode;
 import io.reactorraft.spi.StartRefusedException;
 import io.reactorraft.testkit.internal.processes.SimulatedHost;
@@ -191,7 +191,7 @@ final class Replica {
                 : checks().alarms(((LocalNode<?, ?>) node()).applier().view());
     }
 
-    private Checks checks() {
+    private OutcomeChecks checks() {
         return ((LocalNode<?, ?>) node()).applier().application().checks();
     }
 

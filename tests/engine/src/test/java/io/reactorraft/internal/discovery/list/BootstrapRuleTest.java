@@ -3,7 +3,7 @@ package io.reactorraft.internal.discovery.list;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.internal.discovery.Answer;
-import io.reactorraft.internal.discovery.Listing;
+import io.reactorraft.internal.discovery.InstanceList;
 import io.reactorraft.proto.SearchNote;
 import io.reactorraft.proto.SearchRank;
 import java.time.Duration;
@@ -97,7 +97,7 @@ class BootstrapRuleTest {
 
     @Test
     void aBootstrapIsRefusedIfTheRoundIsLateOrTheInstanceIsUnlistedOrHadNotSettled() {
-        assertThat(rule.allows(OWN, true, List.of(), Listing.MAX_ROUND.toNanos() + 1))
+        assertThat(rule.allows(OWN, true, List.of(), InstanceList.MAX_ROUND.toNanos() + 1))
                 .isFalse();
         assertThat(rule.allows(OWN, false, List.of(), 0)).isFalse();
 

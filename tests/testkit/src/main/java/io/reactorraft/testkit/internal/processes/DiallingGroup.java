@@ -1,7 +1,7 @@
 package io.reactorraft.testkit.internal.processes;
 
 import com.google.protobuf.ByteString;
-import io.reactorraft.internal.directory.PeerVerdict;
+import io.reactorraft.internal.directory.HandshakeRules;
 import io.reactorraft.proto.HelloReply.Verdict;
 import io.reactorraft.proto.Member;
 import io.reactorraft.proto.Message;
@@ -171,7 +171,7 @@ final class DiallingGroup {
     void receive(Message message, Identity sender) {
         if (receiver != null) {
             receiver.receive(
-                    message, PeerVerdict.inGroup(sender.self(), groupId).getDataId());
+                    message, HandshakeRules.inGroup(sender.self(), groupId).getDataId());
         }
     }
 

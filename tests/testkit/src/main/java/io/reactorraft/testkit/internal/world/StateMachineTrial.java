@@ -2,8 +2,8 @@ package io.reactorraft.testkit.internal.world;
 
 import io.reactorraft.DiskStateMachine;
 import io.reactorraft.StateMachine;
-import io.reactorraft.internal.apply.Restoration;
 import io.reactorraft.internal.apply.SnapshotDelivery;
+import io.reactorraft.internal.apply.SnapshotRestore;
 import io.reactorraft.internal.state.Machines;
 import io.reactorraft.internal.state.ReplicatedState;
 import io.reactorraft.internal.state.StateMachineUse;
@@ -65,7 +65,7 @@ public final class StateMachineTrial {
                         metadata,
                         Flux.fromIterable(snapshot)
                                 .map(ReplicatedState::copy)
-                                .publishOn(delivery, Restoration.BUFFERS_AHEAD),
+                                .publishOn(delivery, SnapshotRestore.BUFFERS_AHEAD),
                         delivery)
                 .subscribeOn(delivery)
                 .doOnError(failure::set)

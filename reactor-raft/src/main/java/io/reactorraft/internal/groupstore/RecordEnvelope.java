@@ -1,0 +1,70 @@
+package io.reactorraft.internal.groupstore;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Parser;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.zip.CRC32C;
+
+/**
+ * Wraps every value in the store in a header, so that a damaged record or a record of a later format is refused instead
+ * of being misread. A value consists of the format version, a CRC-32C and the body. Both numbers have four bytes and
+ * are big-endian.
+ *
+ * <p>The checksum covers the format version, the record's name and the body, so it also detects a value that was copied
+ * to another name. This class has no state, and any thread may call it.
+ */
+final class RecordEnvelope {
+
+    static final int FORMAT = 1;
+    static final int HEAD_BYTES = 2 * Integer.BYTES;
+
+    private RecordEnvelope() {}
+
+    static ByteBuffer seal(String name, ByteString body) {
+        ByteBuffer sealed =
+                ByteBuffer.allocate(HEAD_BYTES + body.size()).putInt(FORMAT).putInt(checksum(FORMAT, name, body));
+        body.copyTo(sealed);
+        return sealed.flip();
+    }
+
+    /**
+     * Checks the header and returns the body, or throws an {@link UnreadableException}. Later formats must keep the
+     * header, so that the checksum can distinguish damage from a record of a later release.
+     */
+    static ByteString open(String name, ByteBuffer sealed) {
+        if (sealed.remaining() < HEAD_BYTES) {
+            throw UnreadableException.damaged(name, "it has " + sealed.remaining() + " bytes");
+        }
+        int format = sealed.getInt();
+        int checksum = sealed.getInt();
+        ByteString body = ByteString.copyFrom(sealed);
+        if (checksum != checksum(format, name, body)) {
+            throw UnreadableException.damaged(name, "its checksum is wrong");
+        }
+        if (format != FORMAT) {
+            throw new UnreadableException(
+                    "the record '" + name + "' has format " + format + ", and this release knows format " + FORMAT
+                            + ". Run the release that wrote it, or " + UnreadableException.reset(name),
+                    null);
+        }
+        return body;
+    }
+
+    static <T> T parse(String name, Parser<T> parser, ByteString body) {
+        try {
+            return parser.parseFrom(body);
+        } catch (InvalidProtocolBufferException garbled) {
+            throw UnreadableException.damaged(name, StoreContext.reason(garbled));
+        }
+    }
+
+    static int checksum(int format, String name, ByteString body) {
+        CRC32C sum = new CRC32C();
+        sum.update(ByteBuffer.allocate(Integer.BYTES).putInt(format).flip());
+        sum.update(name.getBytes(StandardCharsets.UTF_8));
+        body.asReadOnlyByteBufferList().forEach(sum::update);
+        return (int) sum.getValue();
+    }
+}

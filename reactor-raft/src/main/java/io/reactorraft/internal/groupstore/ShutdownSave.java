@@ -1,0 +1,253 @@
+package io.reactorraft.internal.groupstore;
+
+import io.reactorraft.Peer;
+import io.reactorraft.internal.directory.Origins;
+import io.reactorraft.internal.leadership.SuccessorObstacle;
+import io.reactorraft.internal.node.LocalNode;
+import io.reactorraft.internal.state.AppliedView;
+import io.reactorraft.proto.BlobName;
+import io.reactorraft.proto.GroupOrigin;
+import io.reactorraft.proto.GroupRecord;
+import io.reactorraft.proto.Member;
+import io.reactorraft.proto.Member.Stage;
+import io.reactorraft.proto.StatePosition;
+import io.reactorraft.replicated.Roster;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import reactor.core.publisher.Mono;
+import reactor.util.retry.Retry;
+
+/**
+ * Makes an instance's final writes to the store when the instance stops in order. {@code RecordSource} runs it.
+ *
+ * <p>The instance saves its state, because the changes since the last periodic save would be lost if all instances
+ * stop. If the instance is the leader and the other members cannot go on, it also marks the group as ended. The next
+ * group then need not wait for the lease to run out.
+ *
+ * <p><b>Threads.</b> Runs on the control queue, after the member has stopped.
+ */
+public final class ShutdownSave {
+
+    /** How long the final writes may take, in addition to the grace period of the stop. */
+    static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+    /**
+     * If the save takes longer than this, the end of the group is marked while the save goes on. Otherwise a slow save
+     * could use up {@link #TIMEOUT}, and the end would never be marked.
+     */
+    static final Duration MARK_AFTER = Duration.ofSeconds(3);
+
+    private static final Logger LOG = LoggerFactory.getLogger(ShutdownSave.class);
+    private static final Duration RETRY_PAUSE = Duration.ofMillis(100);
+
+    private final StoreAccess store;
+    private final StoreContext context;
+    private final String id;
+
+    /** The term in which the member led when it stopped, or 0 if it did not lead. */
+    private final long ledTerm;
+
+    /** A halted leader must not mark the end: its claims may be older than those that an earlier leader has stored. */
+    private final boolean isHalted;
+
+    /**
+     * Whether another member leads, and has renewed the lease a moment ago. It is false if a voter has halted, because
+     * that voter may lack writes which this member has acknowledged.
+     */
+    private final boolean hasOtherLeader;
+
+    private final boolean isQuarantined;
+    private final @Nullable LeaseRenewals renewals;
+
+    /** Notes the member's role, and then ends its lease, so that no further renewal competes with the final writes. */
+    public ShutdownSave(StoreAccess store, String id, MemberLease lease, @Nullable LocalNode<?, ?> member) {
+        this.store = store;
+        this.context = store.context();
+        this.id = id;
+        this.ledTerm = lease.electedTerm();
+        this.isHalted = member != null && member.applier().halt() != null;
+        this.hasOtherLeader =
+                lease.electedTerm() == 0 && store.health().isRenewed() && (member == null || !knowsHaltedVoter(member));
+        this.isQuarantined = member != null && member.isQuarantined();
+        this.renewals = lease.renewals();
+        lease.end();
+    }
+
+    private static boolean knowsHaltedVoter(LocalNode<?, ?> member) {
+        return member.status().peers().stream().anyMatch(peer -> !peer.member().learner() && hasHalted(peer));
+    }
+
+    static boolean hasHalted(Peer peer) {
+        Peer.Succession succession = peer.succession();
+        return succession != null && SuccessorObstacle.HALTED.words().equals(succession.obstacle());
+    }
+
+    /**
+     * Makes the final writes. The result never fails: an error is logged, and the stop goes on.
+     *
+     * @param remains the state that the state machines hold, or empty if they hold no usable state
+     * @param lastIndex the last index of the member's log
+     */
+    public Mono<Void> run(Mono<AppliedView> remains, long lastIndex) {
+        // A member that has no vote need not save while another member leads: the group goes on with the state.
+        Mono<Void> steps = remains.publishOn(context.control())
+                .filter(state -> !hasOtherLeader || state.roster().voters().contains(id))
+                .flatMap(state -> leave(state, lastIndex))
+                .then(Mono.defer(this::giveUnusedRecordBack));
+        return context.within(TIMEOUT, steps)
+                .doOnError(error -> notSaved(
+                        store.health().failure().isEmpty()
+                                ? StoreContext.reason(error)
+                                : store.health().failure()))
+                .onErrorComplete();
+    }
+
+    private void notSaved(String why) {
+        LOG.error(
+                "{}/{} stops, and cannot save its state in the store: {}. Unless another instance has the state, the next group begins"
+                        + " with the one that was saved before",
+                context.groupId(),
+                id,
+                why);
+    }
+
+    /**
+     * Marks the group as ended if this instance has taken the record over, but stops before the first renewal. That
+     * group has never served, so the next instance need not wait for its lease.
+     */
+    private Mono<Void> giveUnusedRecordBack() {
+        return store.record().latest().isUnusedBy(id)
+                ? change(seen -> Mono.justOrEmpty(
+                        seen.isUnusedBy(id)
+                                ? seen.record().toBuilder().setRenewals(1).setLeaseMillis(0)
+                                : null))
+                : Mono.empty();
+    }
+
+    /** Saves the state and has the record name it. The last leader marks the end of the group in the same write. */
+    private Mono<Void> leave(AppliedView state, long lastIndex) {
+        GroupOrigin group = Origins.of(state.roster());
+        boolean isLast = ledTerm != 0 && !isHalted && !canOthersGoOn(state.roster());
+        Function<Optional<BlobName>, Mono<Void>> write = saved -> change(seen -> {
+            if (isQuarantined || seen.namesWinnerOver(state.roster(), ledTerm, id)) {
+                // The index of this state may be higher, and would then replace the history that the group continues.
+                notSaved("its group continues with another history, because the store has lost a write");
+                return Mono.empty();
+            }
+            GroupRecord.Builder record = seen.record().toBuilder();
+            saved.ifPresent(name -> StateSaver.publish(record, name));
+            if (isLast && seen.mayBeRenewedBy(group, ledTerm, id)) {
+                return ended(seen, record.build(), state, lastIndex);
+            }
+            // If the early mark has ended the group already, the record only has to learn that the state is final.
+            return Mono.just(
+                    isLast && seen.wasEndedBy(group, ledTerm)
+                            ? record.setStateIsFinal(isFinal(record.getState(), state, lastIndex))
+                            : record);
+        });
+        // The mark allows the next group to begin, but does not lose the state: the next instance yields to this
+        // instance, whose port answers until the save is over.
+        Mono<Void> earlyMark = context.pause(MARK_AFTER)
+                .filter(due -> isLast)
+                .flatMap(due -> write.apply(Optional.empty()))
+                .onErrorComplete();
+        return Mono.firstWithSignal(save(state).singleOptional(), earlyMark.then(Mono.<Optional<BlobName>>never()))
+                .filter(saved -> saved.isPresent() || isLast)
+                .flatMap(write);
+    }
+
+    /** Returns whether the saved state covers the leader's whole log, so that no member can have a newer state. */
+    private static boolean isFinal(BlobName saved, AppliedView state, long lastIndex) {
+        return state.index() >= lastIndex && saved.getPosition().equals(StatePositions.of(state));
+    }
+
+    /**
+     * Returns whether the group survives this stop. It does if the voters that stay are a majority, or if the record
+     * allows the other of two voters to go on alone.
+     */
+    private boolean canOthersGoOn(Roster roster) {
+        List<String> staying = roster.all().stream()
+                .filter(each -> !each.getLearner()
+                        && each.getStage() == Stage.STAYS
+                        && !each.getId().equals(id))
+                .map(Member::getId)
+                .toList();
+        boolean breaksTheTie = roster.voters().size() == 2
+                && staying.stream()
+                        .anyMatch(store.record().latest().record().getWhole().getIdsList()::contains);
+        return staying.size() > roster.voters().size() / 2 || breaksTheTie;
+    }
+
+    /**
+     * Writes the state to a blob, and emits the blob's name. The result is empty if the store has a state that is at
+     * least as new, or if the state cannot be captured.
+     */
+    private Mono<BlobName> save(AppliedView state) {
+        StatePosition position = StatePositions.of(state);
+        if (!StatePositions.isNewer(
+                position, store.record().latest().record().getState().getPosition())) {
+            return Mono.empty();
+        }
+        return onApplyThread(() -> store.states().capture(state))
+                .flatMap(bytes -> bytes)
+                .doOnError(error -> notSaved(StoreContext.reason(error)))
+                .onErrorComplete()
+                .flatMap(bytes -> withRetries(
+                        store.blobs().write(Blobs.STATE, position, id, bytes).doOnError(store.health()::failed)));
+    }
+
+    /** Builds the record of an ended group, with the final claims and a lease of zero. */
+    private Mono<GroupRecord.Builder> ended(RecordVersion seen, GroupRecord before, AppliedView state, long lastIndex) {
+        return onApplyThread(() -> ClaimInventory.of(context.machines(), state)).flatMap(inventory -> {
+            GroupRecord.Builder record = inventory
+                    .boundsInto(LeaseRenewals.continued(before, ledTerm, id))
+                    .setLeaseMillis(0)
+                    .setStateIsFinal(isFinal(before.getState(), state, lastIndex));
+            ClaimWriter claims = renewals == null ? new ClaimWriter(store.blobs(), id) : renewals.claimsAfter(seen);
+            // The next group may begin at once only if no process holds a lock. An entry that is not applied here may
+            // have granted a lock on another member.
+            boolean mayBeHeld = inventory.isHeld() || state.index() < lastIndex;
+            return claims.intoLast(mayBeHeld ? record : record.setHoldMillis(0), inventory);
+        });
+    }
+
+    /**
+     * Reads, edits and replaces the record, and starts again if another write came first. Nothing is written if the
+     * edit is empty or changes nothing.
+     */
+    private Mono<Void> change(Function<RecordVersion, Mono<GroupRecord.Builder>> edit) {
+        return withRetries(store.record()
+                        .read()
+                        .flatMap(seen -> edit.apply(seen)
+                                .map(GroupRecord.Builder::build)
+                                .filter(next -> !next.equals(seen.record()))
+                                .flatMap(next ->
+                                        store.record().replace(seen, next).single())))
+                .doOnNext(after -> LOG.info(
+                        "{}/{} has {}",
+                        context.groupId(),
+                        id,
+                        after.record().getLeaseMillis() == 0
+                                ? "recorded in the store that its group has ended"
+                                : "saved its state in the store"))
+                .then();
+    }
+
+    /** Retries the step until {@link #TIMEOUT} cancels it. An unreadable record fails at once: no retry repairs it. */
+    private <T> Mono<T> withRetries(Mono<T> step) {
+        return step.retryWhen(
+                Retry.from(failures -> failures.concatMap(each -> each.failure() instanceof UnreadableException
+                        ? Mono.<Long>error(each.failure())
+                        : context.pause(RETRY_PAUSE))));
+    }
+
+    private <T> Mono<T> onApplyThread(Supplier<T> work) {
+        return Mono.fromSupplier(work).subscribeOn(context.threads().apply()).publishOn(context.control());
+    }
+}
