@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
  * The data directories that a configuration means by its ids. Raft counts on a member to remember its votes and entries, so a node with
  * another directory is a stranger, whatever its id.
  *
- * @param members as the same entry or snapshot has them that has the configuration
+ * @param members from the same entry or snapshot as the configuration
  * @param used the data ids of present and former members
  */
 public record Disks(Map<String, Member> members, Set<ByteString> used) {

@@ -225,16 +225,16 @@ public final class InitialBootstrap {
 
     private Mono<Optional<Entry>> round() {
         news = Sinks.empty();
-        Flux<BootstrapReply> ofSeeds =
+        Flux<InitialMembersCheck> ofSeeds =
                 Flux.fromIterable(settings.seeds()).flatMap(seed -> ask(seedName(seed), "", seed));
-        Flux<BootstrapReply> ofOthers =
+        Flux<InitialMembersCheck> ofOthers =
                 Flux.fromIterable(others).flatMap(other -> ask(other.id(), other.id(), other.address()));
         return Mono.zip(ofSeeds.collectList(), ofOthers.collectList())
                 .flatMap(answers -> decide(answers.getT1(), answers.getT2()));
     }
 
     /** @param id of the member that is meant; empty: whoever answers */
-    private Mono<BootstrapReply> ask(String name, String id, String address) {
+    private Mono<InitialMembersCheck> ask(String name, String id, String address) {
         return PeerCalls.ping(node, address)
                 .timeout(
                         // A host that starts many groups answers late.
@@ -244,23 +244,23 @@ public final class InitialBootstrap {
                                 .minus(PAUSE),
                         Mono.error(() -> new NotSentException("no answer")),
                         timers)
-                .map(reply -> BootstrapReply.read(name, id, reply))
-                .onErrorResume(error -> Mono.just(BootstrapReply.failed(name, error)));
+                .map(reply -> InitialMembersCheck.read(name, id, reply))
+                .onErrorResume(error -> Mono.just(InitialMembersCheck.failed(name, error)));
     }
 
     /** Empty: not yet. */
-    private Mono<Optional<Entry>> decide(List<BootstrapReply> ofSeeds, List<BootstrapReply> ofOthers) {
+    private Mono<Optional<Entry>> decide(List<InitialMembersCheck> ofSeeds, List<InitialMembersCheck> ofOthers) {
         rounds.incrementAndGet();
-        for (BootstrapReply answer : ofOthers) {
+        for (InitialMembersCheck answer : ofOthers) {
             Entry first = answer.beginning().getFirst();
             if (first.getIndex() == start.firstIndex() && first.getTerm() == Genesis.TERM && isNamedBy(first)) {
                 LOG.info("{} takes the group's first entry over from {}", settings.logPrefix(), answer.name());
                 return found(first);
             }
         }
-        List<BootstrapReply> all =
+        List<InitialMembersCheck> all =
                 Stream.concat(ofOthers.stream(), ofSeeds.stream()).toList();
-        for (BootstrapReply answer : all) {
+        for (InitialMembersCheck answer : all) {
             String objection = own.hasState() ? answer.objectionToRestored(settings, start.self()) : "";
             if (!objection.isEmpty()) {
                 return Mono.error(new StartRefusedException(StartRefusedException.Kind.WIPED, objection));
@@ -269,9 +269,9 @@ public final class InitialBootstrap {
         if (isCalledByItsGroup || all.stream().anyMatch(each -> each.hasGroupFor(own))) {
             return found(null);
         }
-        Predicate<BootstrapReply> isLost = each -> settings.foundWithout().contains(each.name());
-        List<BootstrapReply> waiting = ofOthers.stream()
-                .filter(BootstrapReply::waits)
+        Predicate<InitialMembersCheck> isLost = each -> settings.foundWithout().contains(each.name());
+        List<InitialMembersCheck> waiting = ofOthers.stream()
+                .filter(InitialMembersCheck::waits)
                 .filter(isLost.negate())
                 .toList();
         List<String> reasons = new ArrayList<>();
@@ -285,7 +285,7 @@ public final class InitialBootstrap {
                 .filter(each -> each.waits() && !rivalry(each, ofOthers).isEmpty())
                 .forEach(each -> reasons.add(each.name() + ", " + rivalry(each, ofOthers)));
         if (reasons.isEmpty()) {
-            isWriter = isToWrite(waiting.stream().map(BootstrapReply::name));
+            isWriter = isToWrite(waiting.stream().map(InitialMembersCheck::name));
             return isWriter ? found(first(waiting)) : Mono.empty();
         }
         tellWhoIsMissing(reasons);
@@ -293,7 +293,7 @@ public final class InitialBootstrap {
     }
 
     /** Why the node that waits at an address of {@code join} could bootstrap a second group; empty: it is one of the first members. */
-    private String rivalry(BootstrapReply seed, List<BootstrapReply> ofOthers) {
+    private String rivalry(InitialMembersCheck seed, List<InitialMembersCheck> ofOthers) {
         Member there = seed.self();
         if (settings.foundWithout().contains(there.getId())) {
             return "";
@@ -304,7 +304,7 @@ public final class InitialBootstrap {
         }
         boolean isAnotherNode = Stream.concat(
                         Stream.of(start.self()),
-                        ofOthers.stream().filter(BootstrapReply::waits).map(BootstrapReply::self))
+                        ofOthers.stream().filter(InitialMembersCheck::waits).map(InitialMembersCheck::self))
                 .anyMatch(each -> each.getId().equals(there.getId())
                         && HandshakeRules.isAnother(each.getDataId(), there.getDataId()));
         if (isAnotherNode) {
@@ -341,7 +341,7 @@ public final class InitialBootstrap {
     }
 
     /** Each member is where it says itself; the lists may differ in that. */
-    private Entry first(List<BootstrapReply> answers) {
+    private Entry first(List<InitialMembersCheck> answers) {
         Map<String, Member> said = new HashMap<>(Map.of(settings.id(), start.self()));
         answers.forEach(each -> said.put(each.name(), each.self()));
         List<Member> members = new ArrayList<>();
@@ -354,7 +354,7 @@ public final class InitialBootstrap {
                 members.add(there.toBuilder().setLearner(each.getLearner()).build());
             }
         }
-        int stateMachines = Stream.concat(Stream.of(own), answers.stream().map(BootstrapReply::beginning))
+        int stateMachines = Stream.concat(Stream.of(own), answers.stream().map(InitialMembersCheck::beginning))
                 .mapToInt(Beginning::getStateMachine)
                 .min()
                 .orElse(0);

@@ -4,7 +4,7 @@ import io.reactorraft.Alarm;
 import io.reactorraft.internal.context.HostShare;
 import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.room.CachedMeasurement;
-import io.reactorraft.internal.room.HostDiskSpace;
+import io.reactorraft.internal.room.FreeSpaceLimits;
 import io.reactorraft.internal.room.SnapshotSlots;
 import io.reactorraft.internal.state.StoreFolder;
 import io.reactorraft.spi.SnapshotStore.Space;
@@ -30,7 +30,7 @@ final class GroupDiskSpace {
     static final Duration SELDOM = Duration.ofSeconds(30);
 
     private final NodeContext node;
-    private final HostDiskSpace host;
+    private final FreeSpaceLimits host;
     private final boolean hasStore;
     private final boolean isTemporary;
     private final Path folder;
@@ -45,13 +45,13 @@ final class GroupDiskSpace {
     GroupDiskSpace(NodeContext node, boolean hasStore) {
         HostShare share = node.share();
         this.node = node;
-        this.host = share == null ? new HostDiskSpace() : share.room();
+        this.host = share == null ? new FreeSpaceLimits() : share.room();
         this.hasStore = hasStore;
         this.isTemporary = node.services().log().isTemporary();
         this.folder = new StoreFolder(node.settings().dataDir(), node.groupId()).path();
     }
 
-    HostDiskSpace host() {
+    FreeSpaceLimits host() {
         return host;
     }
 

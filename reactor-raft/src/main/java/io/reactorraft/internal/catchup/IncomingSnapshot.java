@@ -1,7 +1,7 @@
 package io.reactorraft.internal.catchup;
 
 import io.reactorraft.RaftStatus.CatchUp;
-import io.reactorraft.internal.room.HostDiskSpace;
+import io.reactorraft.internal.room.FreeSpaceLimits;
 import io.reactorraft.internal.room.SnapshotSlots;
 import io.reactorraft.proto.SnapshotMetadata;
 import io.reactorraft.spi.SnapshotStore.Space;
@@ -29,7 +29,7 @@ final class IncomingSnapshot {
     final Sinks.Empty<Void> aborted = Sinks.empty();
 
     private final GroupDiskSpace room;
-    private final HostDiskSpace host;
+    private final FreeSpaceLimits host;
     private final SnapshotSlots.Ticket place;
     private final long index;
     private final long fileBytes;

@@ -50,7 +50,7 @@ final class OutgoingSnapshot {
     SnapshotSlots.@Nullable Ticket ticket;
 
     @Nullable
-    CatchUpDiskLimit claim;
+    DiskReservation claim;
 
     /** The member needs the entries after this index. */
     long heldAfter = Long.MAX_VALUE;

@@ -147,7 +147,7 @@ final class OutgoingSnapshots implements SnapshotTransfers.Listener {
             return false;
         }
         String obstacle =
-                log().isFull() ? "the leader's log is full" : CatchUpDiskLimit.obstacle(room, copy.isUrgent, now);
+                log().isFull() ? "the leader's log is full" : DiskReservation.obstacle(room, copy.isUrgent, now);
         if (obstacle != null && room.hasStore()) {
             giveUp(copy, obstacle);
             return false;
@@ -155,7 +155,7 @@ final class OutgoingSnapshots implements SnapshotTransfers.Listener {
         copy.step = Step.ADMITTED;
         copy.movedNanos = now;
         if (obstacle == null) { // the file of another state machine is there anyway, so it travels without a hold
-            copy.claim = new CatchUpDiskLimit(room, now);
+            copy.claim = new DiskReservation(room, now);
             copy.heldAfter = applier.view().index();
             publishHold();
         }
@@ -270,7 +270,7 @@ final class OutgoingSnapshots implements SnapshotTransfers.Listener {
         };
     }
 
-    private void watchRoom(OutgoingSnapshot copy, CatchUpDiskLimit claim, long now) {
+    private void watchRoom(OutgoingSnapshot copy, DiskReservation claim, long now) {
         LogStore.Kept kept = log().kept(node.groupId());
         String shortage = log().isFull()
                 ? "the leader's log is full"

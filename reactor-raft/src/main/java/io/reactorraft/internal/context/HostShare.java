@@ -1,6 +1,6 @@
 package io.reactorraft.internal.context;
 
-import io.reactorraft.internal.room.HostDiskSpace;
+import io.reactorraft.internal.room.FreeSpaceLimits;
 import io.reactorraft.internal.sleep.HostHeartbeat;
 import java.util.function.LongSupplier;
 
@@ -21,7 +21,7 @@ public record HostShare(
         SharedBudget.Account appends,
         LongSupplier applyingBytes,
         Searches searches,
-        HostDiskSpace room,
+        FreeSpaceLimits room,
         HostHeartbeat heartbeat) {
 
     /** The node has ended, and gives back whatever it still holds. */

@@ -22,7 +22,7 @@ import reactor.core.publisher.Mono;
  * hide other instances too. This class then delays a bootstrap ({@link #hasSettled}) or forbids it ({@link #bars}). It
  * also supplies the alarm {@code NOT_LISTED}.
  *
- * <p>{@code JoinOrBootstrap} and {@code ListWatch} look the list up in each round. With a store nothing is looked up, and
+ * <p>{@code JoinOrBootstrap} and {@code RivalGroupWatch} look the list up in each round. With a store nothing is looked up, and
  * this class only holds the chosen address and the addresses of the members.
  *
  * <p><b>Threads.</b> The control queue. The getters that read only volatile fields may be called on any thread.

@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A bootstrap needs the agreement of every listed address, so a dead machine that stays listed would prevent it for
  * ever. A waiver is the operator's word that no member runs there. {@code JoinOrBootstrap} then ignores the silence of that
- * address, and {@code ListWatch} treats the address as unlisted.
+ * address, and {@code RivalGroupWatch} treats the address as unlisted.
  *
  * <p>Instances without a leader pass the waivers on with every question and every answer, because the operator cannot
  * know which instance will bootstrap the group. A waiver ends when there is a leader, when its time is over, or when the

@@ -12,7 +12,7 @@
  *                      discovery.list                       discovery.record
  *     the source       ListSource                           RecordSource
  *     without a group  JoinOrBootstrap ─▶ BootstrapRule          JoinOrTakeover ─▶ Takeover
- *     as a member      ListWatch                            RecordWatch
+ *     as a member      RivalGroupWatch                            StaleGroupWatch
  *                            │                                    │
  *                            ▼                                    ▼
  *   discovery          GroupSource                          the contract of a source

@@ -65,7 +65,7 @@ final class LeaseRenewals {
     private Sinks.Empty<Void> nextTry = Sinks.empty();
 
     /** The record as the last successful renewal wrote it. */
-    private RecordVersion written = RecordVersion.NONE;
+    private RecordExpiry written = RecordExpiry.NONE;
 
     /** Whether the latest attempt has succeeded. */
     private boolean lastTrySucceeded;
@@ -166,7 +166,7 @@ final class LeaseRenewals {
         nextTry = Sinks.empty();
         // A write of this instance in an earlier term says nothing about the leaders in between.
         SharedRecord shared = store.record();
-        Mono<RecordVersion> known = (shared.latest().record().getTerm() == term
+        Mono<RecordExpiry> known = (shared.latest().record().getTerm() == term
                         ? shared.readUnlessJustWritten()
                         : shared.read())
                 .doOnNext(this::forgetBlobsIfTurnedBack);
@@ -195,7 +195,7 @@ final class LeaseRenewals {
     }
 
     /** Forgets this leader's blobs if the store has lost a confirmed renewal, since it may have lost the blobs too. */
-    private void forgetBlobsIfTurnedBack(RecordVersion seen) {
+    private void forgetBlobsIfTurnedBack(RecordExpiry seen) {
         if (seen.version() < written.version()
                 || seen.record().getRenewals() < written.record().getRenewals()) {
             claims.forgetBase();
@@ -203,7 +203,7 @@ final class LeaseRenewals {
         }
     }
 
-    private Mono<RecordVersion> write(RecordVersion before) {
+    private Mono<RecordExpiry> write(RecordExpiry before) {
         // The lease counts from before the write. Other instances may start to count as soon as the write lands, and
         // the store's answer may reach this leader much later.
         long sent = context.nanoTime();
@@ -259,7 +259,7 @@ final class LeaseRenewals {
     }
 
     /** Extends the lease after a successful write. The inventory is null if the write carried no new claims. */
-    private void confirmed(RecordVersion after, @Nullable ClaimInventory inventory, long sentNanos, long sentMillis) {
+    private void confirmed(RecordExpiry after, @Nullable ClaimInventory inventory, long sentNanos, long sentMillis) {
         GroupRecord record = after.record();
         boolean namesOtherBlobs = !record.getState().equals(written.record().getState())
                 || !record.getClaimsBase()
@@ -286,7 +286,7 @@ final class LeaseRenewals {
     }
 
     /** Returns the writer of claims for {@link ShutdownSave}, which can then build on the base that this leader wrote. */
-    ClaimWriter claimsAfter(RecordVersion seen) {
+    ClaimWriter claimsAfter(RecordExpiry seen) {
         forgetBlobsIfTurnedBack(seen);
         return claims;
     }

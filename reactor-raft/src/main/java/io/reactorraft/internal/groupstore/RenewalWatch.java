@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Measures how long the group's record has gone without a renewal. {@link SharedRecord} reports the outcome of each
- * call, and gets the three durations of a {@link RecordVersion} from this class.
+ * call, and gets the three durations of a {@link RecordExpiry} from this class.
  *
  * <p>A renewal restarts all three durations. They differ in how they treat failures of the store, so that an outage
  * does not get a living group replaced, and a single failed call does not restart the whole wait for a dead group.
@@ -14,10 +14,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>{@code unrenewedFor} decides whether the group's work is over, so that a takeover is safe
- *       ({@link RecordVersion#isOverFor}). Failed calls do not restart this duration.
+ *       ({@link RecordExpiry#isOverFor}). Failed calls do not restart this duration.
  *   <li>{@code undisturbedFor} decides whether the leader has had time to renew, before a member gives its group up or
- *       a searching instance takes over ({@link RecordVersion#hasExpired}). It restarts after any failed call.
- *   <li>{@code watchedFor} decides when a searching instance stops yielding ({@link RecordVersion#hasYieldedFor}). To
+ *       a searching instance takes over ({@link RecordExpiry#hasExpired}). It restarts after any failed call.
+ *   <li>{@code watchedFor} decides when a searching instance stops yielding ({@link RecordExpiry#hasYieldedFor}). To
  *       yield is to leave the takeover to other instances, such as surviving members that may have a newer state. This
  *       duration restarts after a failed write, or after a failed read if the record was unseen for more than a lease.
  * </ul>
@@ -39,10 +39,10 @@ final class RenewalWatch {
 
     private boolean lacksAge;
 
-    /** The start of {@link RecordVersion#watchedFor()}. */
+    /** The start of {@link RecordExpiry#watchedFor()}. */
     private long watchedNanos;
 
-    /** The start of {@link RecordVersion#undisturbedFor()}. */
+    /** The start of {@link RecordExpiry#undisturbedFor()}. */
     private long undisturbedNanos;
 
     /** Whether any call has failed since the record was last seen. */
@@ -99,8 +99,8 @@ final class RenewalWatch {
         return context.since(firstSeenNanos).plus(ageWhenFirstSeen);
     }
 
-    RecordVersion recordVersion(long version, GroupRecord record, Duration lasts) {
-        return new RecordVersion(
+    RecordExpiry recordVersion(long version, GroupRecord record, Duration lasts) {
+        return new RecordExpiry(
                 version, record, unrenewedFor(), context.since(watchedNanos), context.since(undisturbedNanos), lasts);
     }
 }

@@ -31,7 +31,7 @@ public final class SharedRecord {
     private final FailoverWindow window;
     private final StoreClock clock;
     private final RenewalWatch watch;
-    private volatile RecordVersion latest = RecordVersion.NONE;
+    private volatile RecordExpiry latest = RecordExpiry.NONE;
 
     /** When the latest write failed, or null if the store has answered that write. */
     private @Nullable Long writeFailedNanos;
@@ -52,12 +52,12 @@ public final class SharedRecord {
      * Returns the latest known version without calling the store. Its durations are those of the time of that read or
      * write.
      */
-    public RecordVersion latest() {
+    public RecordExpiry latest() {
         return latest;
     }
 
     /** Reads the record. If the store has no record, the result has the version {@link GroupStore#ABSENT}. */
-    public Mono<RecordVersion> read() {
+    public Mono<RecordExpiry> read() {
         return inTurn(() -> {
             clock.readIfDue();
             return calls.read(NAME)
@@ -71,7 +71,7 @@ public final class SharedRecord {
     }
 
     /** Skips the read if the latest known version is this instance's own write. A compare-and-set notices any change. */
-    Mono<RecordVersion> readUnlessJustWritten() {
+    Mono<RecordExpiry> readUnlessJustWritten() {
         return Mono.defer(() -> latest.version() == writtenVersion ? Mono.just(latest) : read());
     }
 
@@ -81,7 +81,7 @@ public final class SharedRecord {
     }
 
     /** A call and the handling of its answer take one turn, so the answers are seen in the order of the calls. */
-    private Mono<RecordVersion> inTurn(Supplier<Mono<RecordVersion>> call) {
+    private Mono<RecordExpiry> inTurn(Supplier<Mono<RecordExpiry>> call) {
         return calls.queue().inTurn(Mono.defer(call));
     }
 
@@ -90,7 +90,7 @@ public final class SharedRecord {
      * instance has seen, a second call reads the store's clock. An instance therefore need not wait a whole lease for a
      * group that died long ago.
      */
-    public Mono<RecordVersion> readWithAge() {
+    public Mono<RecordExpiry> readWithAge() {
         return read().flatMap(seen -> watch.lacksAge() && seen.isDated()
                 ? clock.read().map(storeMillis -> aged(seen, storeMillis)).defaultIfEmpty(seen)
                 : Mono.just(seen));
@@ -100,7 +100,7 @@ public final class SharedRecord {
      * Works out the record's age from the store's time. That time was read after the record, so a clock that was set
      * back in between only makes the record look younger, which is safe.
      */
-    private RecordVersion aged(RecordVersion seen, long storeMillis) {
+    private RecordExpiry aged(RecordExpiry seen, long storeMillis) {
         if (latest.version() == seen.version() && watch.lacksAge()) {
             watch.setAge(Duration.ofMillis(storeMillis)
                     .minusMillis(seen.record().getWritten().getStoreMillis()));
@@ -113,7 +113,7 @@ public final class SharedRecord {
      * Replaces the record if it still has the given version, and adds the time of this write. The result is empty if
      * the record has changed. After an error the write may have happened all the same, so the caller must read again.
      */
-    public Mono<RecordVersion> replace(RecordVersion before, GroupRecord content) {
+    public Mono<RecordExpiry> replace(RecordExpiry before, GroupRecord content) {
         return inTurn(() -> {
             if (latest.version() > before.version()) {
                 return Mono.empty(); // The record has changed while this write waited for its turn.
@@ -167,8 +167,8 @@ public final class SharedRecord {
     }
 
     /** Notes the version that a call has shown, and returns it. */
-    private RecordVersion see(long version, GroupRecord record) {
-        RecordVersion before = latest;
+    private RecordExpiry see(long version, GroupRecord record) {
+        RecordExpiry before = latest;
         boolean isTurnedBack = before.isLostIn(version, record);
         boolean isSameRenewal = record.getOrigin().equals(before.record().getOrigin())
                 && record.getRenewals() == before.record().getRenewals();

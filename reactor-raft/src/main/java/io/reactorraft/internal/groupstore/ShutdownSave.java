@@ -203,7 +203,7 @@ public final class ShutdownSave {
     }
 
     /** Builds the record of an ended group, with the final claims and a lease of zero. */
-    private Mono<GroupRecord.Builder> ended(RecordVersion seen, GroupRecord before, AppliedView state, long lastIndex) {
+    private Mono<GroupRecord.Builder> ended(RecordExpiry seen, GroupRecord before, AppliedView state, long lastIndex) {
         return onApplyThread(() -> ClaimInventory.of(context.machines(), state)).flatMap(inventory -> {
             GroupRecord.Builder record = inventory
                     .boundsInto(LeaseRenewals.continued(before, ledTerm, id))
@@ -221,7 +221,7 @@ public final class ShutdownSave {
      * Reads, edits and replaces the record, and starts again if another write came first. Nothing is written if the
      * edit is empty or changes nothing.
      */
-    private Mono<Void> change(Function<RecordVersion, Mono<GroupRecord.Builder>> edit) {
+    private Mono<Void> change(Function<RecordExpiry, Mono<GroupRecord.Builder>> edit) {
         return withRetries(store.record()
                         .read()
                         .flatMap(seen -> edit.apply(seen)

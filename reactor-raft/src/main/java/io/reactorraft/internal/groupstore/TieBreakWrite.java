@@ -48,7 +48,7 @@ record TieBreakWrite(StoreAccess store, GroupOrigin group, String id, GroupLease
     }
 
     /** Emits whether this voter continues alone. */
-    private Mono<Boolean> write(RecordVersion seen, TieBreak.Request request) {
+    private Mono<Boolean> write(RecordExpiry seen, TieBreak.Request request) {
         if (!seen.mayBeRenewedBy(group, request.term(), id)) {
             return refused("the record in the store names another leader");
         }

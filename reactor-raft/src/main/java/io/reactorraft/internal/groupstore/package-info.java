@@ -34,7 +34,7 @@
  *                    GroupStore ◀── StoreCalls ◀──────────── Blobs
  * </pre>
  *
- * <p>Read {@code LeaseTimes}, {@code RecordVersion} and {@code SharedRecord} first. Go on with {@code LeaseRenewals} and
+ * <p>Read {@code LeaseTimes}, {@code RecordExpiry} and {@code SharedRecord} first. Go on with {@code LeaseRenewals} and
  * {@code MemberLease} for the lease, and then with {@code Blobs}, {@code ClaimWriter}, {@code StateSaver} and
  * {@code ShutdownSave} for the data.
  *

@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
  *   <li>because it cannot commit its first entry, and another voter may reach the voters that it does not reach;
  *   <li>because it has lost its vote. If all voters are new, none could take over before;
  *   <li>because its node stops, or a follower's disk has lost entries: {@link #toAnyVoter};
- *   <li>because somebody names the next leader, or it is to lose its own vote ({@code MembershipPlan}), or for a priority
+ *   <li>because somebody names the next leader, or it is to lose its own vote ({@code NextMembershipStep}), or for a priority
  *       ({@link PreferredLeader}): {@link #to}.
  * </ul>
  *

@@ -40,7 +40,7 @@ public final class GroupMembers {
     private final LeadershipHandover handover;
     private final MemberChanges changes;
     private final GracefulLeave plannedStop;
-    private final OwnAddress ownAddress;
+    private final AddressUpdate ownAddress;
     private final Disposable.Swap joining = Disposables.swap();
     private volatile boolean isToJoin;
     private volatile boolean isAbandoned;
@@ -69,7 +69,7 @@ public final class GroupMembers {
                         directory,
                         handover,
                         node.threads().wallClock());
-        this.ownAddress = new OwnAddress(node, directory, client);
+        this.ownAddress = new AddressUpdate(node, directory, client);
     }
 
     /** What applications see of it. */

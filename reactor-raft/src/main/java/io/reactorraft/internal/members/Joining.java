@@ -6,7 +6,7 @@ import io.reactorraft.internal.context.MemberProtos;
 import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.context.NodeSettings;
 import io.reactorraft.internal.directory.MemberDirectory;
-import io.reactorraft.internal.peers.Refusals;
+import io.reactorraft.internal.peers.RefusalsByPeers;
 import io.reactorraft.internal.proposal.ForwardingProtocol;
 import io.reactorraft.internal.request.PeerCalls;
 import io.reactorraft.proto.ForwardReply;
@@ -132,7 +132,7 @@ final class Joining {
             return Mono.error(new IllegalStateException(reply.getReason()));
         }
         MembershipRefusal why = ForwardingProtocol.rejected(reply).membership();
-        StartRefusedException refused = Refusals.ending(kind(why), reply.getReason(), node, directory);
+        StartRefusedException refused = RefusalsByPeers.ending(kind(why), reply.getReason(), node, directory);
         boolean passes = why == MembershipRefusal.UNREACHABLE || why == MembershipRefusal.QUORUM_AT_RISK;
         if (!passes) {
             return Mono.error(refused);
@@ -155,7 +155,7 @@ final class Joining {
                 && !verdict.isNotYet()
                 && !verdict.isUnfounded();
         if (verdict != null && counts) {
-            refusal = Refusals.ending(Refusals.kind(verdict), verdict.reason(), node, directory);
+            refusal = RefusalsByPeers.ending(RefusalsByPeers.kind(verdict), verdict.reason(), node, directory);
         }
         String reason = seed + ": " + error.getMessage();
         // In a healthy start, too, a seed may be unconnected for a moment, have no verdict or no leader yet, or lag.

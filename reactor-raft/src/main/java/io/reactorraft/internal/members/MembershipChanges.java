@@ -41,7 +41,7 @@ import reactor.core.publisher.MonoSink;
  * Takes requests to change fixed members, where this node leads, and has the group carry them out.
  *
  * <pre>
- *   request ─▶ {@link TargetMembers} ─▶ an entry: the target ─▶ {@link MembershipPlan}, at every tick ─▶ changes, one at a time
+ *   request ─▶ {@link MemberRequestRules} ─▶ an entry: the target ─▶ {@link NextMembershipStep}, at every tick ─▶ changes, one at a time
  *                  └─ refused                                        └─ until the members are the target
  * </pre>
  *
@@ -185,7 +185,7 @@ final class MembershipChanges implements MemberChanges {
         return !heardNanos.containsKey(id);
     }
 
-    private MembershipPlan.View view(RawNode core) {
+    private NextMembershipStep.View view(RawNode core) {
         Set<String> voting = new HashSet<>(heardNanos.keySet());
         Set<String> caughtUp = new HashSet<>();
         core.progress().forEach((id, known) -> {
@@ -198,7 +198,7 @@ final class MembershipChanges implements MemberChanges {
                 caughtUp.add(id);
             }
         });
-        return new MembershipPlan.View(settings.id(), heardNanos.keySet(), voting, caughtUp, triedSuccessors);
+        return new NextMembershipStep.View(settings.id(), heardNanos.keySet(), voting, caughtUp, triedSuccessors);
     }
 
     // ------------------------------------------------------------------------------------------------- new targets
@@ -210,11 +210,11 @@ final class MembershipChanges implements MemberChanges {
                     settings.config().electionTimeout()));
             return;
         }
-        if (TargetMembers.isOvertaken(roster, asked.request)) {
+        if (MemberRequestRules.isOvertaken(roster, asked.request)) {
             asked.answer.error(overtaken());
             return;
         }
-        if (TargetMembers.isOfALeavingMember(roster, asked.request)) {
+        if (MemberRequestRules.isOfALeavingMember(roster, asked.request)) {
             asked.answer.error(new RaftException.Overloaded(
                     "'" + asked.request.getMembers(0).getId() + "' is to leave the group, and is a member until then",
                     settings.config().electionTimeout()));
@@ -222,7 +222,7 @@ final class MembershipChanges implements MemberChanges {
         }
         MemberList target;
         try {
-            target = TargetMembers.after(roster, asked.request, heardNanos::containsKey);
+            target = MemberRequestRules.after(roster, asked.request, heardNanos::containsKey);
         } catch (RaftException.Rejected refused) {
             asked.answer.error(refused);
             return;
@@ -347,7 +347,7 @@ final class MembershipChanges implements MemberChanges {
     /** Whether others have asked for something else since, so that it does not come true. */
     private static boolean isOvertaken(MemberChange each, Roster roster) {
         MemberList target = roster.target();
-        return target != null && target.getNumber() > each.target && !TargetMembers.isWanted(roster, each.request);
+        return target != null && target.getNumber() > each.target && !MemberRequestRules.isWanted(roster, each.request);
     }
 
     static RaftException overtaken() {
@@ -374,7 +374,7 @@ final class MembershipChanges implements MemberChanges {
         if (roster.target() == null || isProposing(core) || isHandingOver || isChanging(core)) {
             return;
         }
-        MembershipPlan.Step step = MembershipPlan.next(roster, view(core));
+        NextMembershipStep.Step step = NextMembershipStep.next(roster, view(core));
         if (step == null) {
             return;
         }

@@ -8,8 +8,8 @@
  *
  * <h2>Fixed members</h2>
  *
- * <p>Requests enter at {@code MembershipClient}, which finds the leader. {@code TargetMembers} works out the wanted
- * members, or refuses the request. {@code MembershipPlan} finds the next step. {@code MembershipChanges} decides which
+ * <p>Requests enter at {@code MembershipClient}, which finds the leader. {@code MemberRequestRules} works out the wanted
+ * members, or refuses the request. {@code NextMembershipStep} finds the next step. {@code MembershipChanges} decides which
  * members are reachable and have caught up, carries the change out, and answers the caller.
  *
  * <p>If the leader is lost, the request is sent to the next leader. {@code remove} and {@code replace} name the data
@@ -18,7 +18,7 @@
  *
  * <p>The log has an address for each member. The initial member list of a node names further addresses to try, and each
  * handshake tells where the caller is. A member that comes back at another address asks the leader to record that
- * address ({@code OwnAddress}). If the member hears from no leader, it asks the members that it knows. They forward the
+ * address ({@code AddressUpdate}). If the member hears from no leader, it asks the members that it knows. They forward the
  * request, because the leader may have joined while the member was away.
  *
  * <h2>Self-managing groups</h2>

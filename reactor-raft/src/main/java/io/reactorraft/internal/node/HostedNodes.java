@@ -9,7 +9,7 @@ import io.reactorraft.internal.context.NodeSettings;
 import io.reactorraft.internal.context.Searches;
 import io.reactorraft.internal.context.SharedBudget;
 import io.reactorraft.internal.directory.Advice;
-import io.reactorraft.internal.room.HostDiskSpace;
+import io.reactorraft.internal.room.FreeSpaceLimits;
 import io.reactorraft.internal.sleep.HostHeartbeat;
 import io.reactorraft.internal.state.Machines;
 import io.reactorraft.internal.threads.NodeThreads;
@@ -38,7 +38,7 @@ public final class HostedNodes implements NodeFactory.Maker {
     private final SharedBudget appends;
     private final Map<String, LocalNode<?, ?>> nodes = new ConcurrentHashMap<>();
     private final Searches searches = new Searches();
-    private final HostDiskSpace room = new HostDiskSpace();
+    private final FreeSpaceLimits room = new FreeSpaceLimits();
     private final HostHeartbeat heartbeat;
     private final Set<String> deleting = new HashSet<>();
     private boolean isStopped;

@@ -5,7 +5,7 @@ import io.reactorraft.RaftException;
 import io.reactorraft.internal.apply.ApplierHalt;
 import io.reactorraft.internal.bootstrap.NodeRecovery;
 import io.reactorraft.internal.context.NodeContext;
-import io.reactorraft.internal.members.TargetMembers;
+import io.reactorraft.internal.members.MemberRequestRules;
 import io.reactorraft.internal.proposal.ForwardedProposals;
 import io.reactorraft.internal.proposal.ForwardingProtocol;
 import io.reactorraft.internal.rollout.MemberVersions;
@@ -84,7 +84,7 @@ final class PeerRequests<R> {
     }
 
     private Mono<ForwardReply> changeMembers(MemberRequest request, long limitNanos) {
-        String objection = TargetMembers.objectionTo(request);
+        String objection = MemberRequestRules.objectionTo(request);
         if (objection != null) {
             return ForwardedProposals.rejected(objection);
         }

@@ -46,7 +46,7 @@ public final class PeerWatch {
     private final Configurations configurations;
     private final NodeStatus status;
     private final LeadershipHandover handover;
-    private final Refusals refusals;
+    private final RefusalsByPeers refusals;
     private final DiskRollbackDetector disks;
     private final OtherGroups otherGroups;
     private final SelfRemoval departure;
@@ -74,7 +74,7 @@ public final class PeerWatch {
         this.configurations = configurations;
         this.status = status;
         this.handover = handover;
-        this.refusals = new Refusals(Ticker.electionTicks(settings.config()));
+        this.refusals = new RefusalsByPeers(Ticker.electionTicks(settings.config()));
         this.disks = new DiskRollbackDetector(
                 node.threads().nanoTime(),
                 node.config().electionTimeout().multipliedBy(2).dividedBy(3));

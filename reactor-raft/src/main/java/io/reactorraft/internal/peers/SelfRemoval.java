@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  *
  * <ul>
  *   <li>Its own log says that it was removed.
- *   <li>It has no leader, and its peers refuse it. {@link Refusals} weighs what they say.
+ *   <li>It has no leader, and its peers refuse it. {@link RefusalsByPeers} weighs what they say.
  *   <li>It has always been alone, and its peers have a group of the same name.
  * </ul>
  *
@@ -41,14 +41,14 @@ public final class SelfRemoval {
     private final NodeContext node;
     private final NodeSettings settings;
     private final MemberDirectory members;
-    private final Refusals refusals;
+    private final RefusalsByPeers refusals;
     private final OtherGroups otherGroups;
     private boolean removed;
     private int ticksRemoved;
     private long appliedBefore;
     private int ticksApart;
 
-    SelfRemoval(NodeContext node, MemberDirectory members, Refusals refusals, OtherGroups otherGroups) {
+    SelfRemoval(NodeContext node, MemberDirectory members, RefusalsByPeers refusals, OtherGroups otherGroups) {
         this.node = node;
         this.settings = node.settings();
         this.members = members;
@@ -102,14 +102,15 @@ public final class SelfRemoval {
         boolean leadsAlone = others.isEmpty() && core.leaderId().equals(settings.id()); // which outweighs nobody
         Refusal refusal = refusals.tick(
                 !core.leaderId().isEmpty() && !leadsAlone,
-                new Refusals.Own(members.knowsItself(), core.commitIndex(), others));
+                new RefusalsByPeers.Own(members.knowsItself(), core.commitIndex(), others));
         if (refusal == null) {
             return;
         }
         if (refusal.verdict() == Verdict.REMOVED) {
             node.lifecycle().removed(() -> LOG.warn("{} ends: {}", settings.logPrefix(), refusal.reason()));
         } else {
-            node.lifecycle().fail(Refusals.ending(Refusals.kind(refusal), refusal.reason(), node, members));
+            node.lifecycle()
+                    .fail(RefusalsByPeers.ending(RefusalsByPeers.kind(refusal), refusal.reason(), node, members));
         }
     }
 

@@ -8,7 +8,7 @@
  * <li>{@code HandshakeRules} says whether the log rules out the peer's id or data directory.
  * <li>{@code DiskRollbackDetector} recognises older copies and clones of a data directory, and {@code OtherGroups} recognises
  *     another group with the same name.
- * <li>{@code SelfRemoval} ends a member that does not belong to the group. {@code Refusals} decides which refusal of a
+ * <li>{@code SelfRemoval} ends a member that does not belong to the group. {@code RefusalsByPeers} decides which refusal of a
  *     peer counts.
  * <li>{@code GoneMembers} and {@code MissingVoters} decide whether a self-managing group without a leader waits, or is
  *     lost.

@@ -21,7 +21,7 @@ final class LogCompaction {
 
     private final NodeContext node;
     private final LogStore log;
-    private final SharedLog shared;
+    private final SharedLogPressure shared;
     private final LongSupplier dueBytes;
     private final LogHolds holds;
     private final boolean isTemporary;
@@ -38,7 +38,7 @@ final class LogCompaction {
     /** {@code dueBytes}: how much log there may be after the latest snapshot. */
     LogCompaction(
             NodeContext node,
-            SharedLog shared,
+            SharedLogPressure shared,
             LogRetention forMembers,
             CommitStreams streams,
             LongSupplier dueBytes,

@@ -51,7 +51,7 @@ import reactor.core.publisher.Mono;
  *   <li>when other groups share the log, and this one keeps too many of its files, or the log is near its budget;
  *   <li>when a temporary log has filled its disk;
  *   <li>when a follower needs a file ({@link CatchUps}), or the latest one cannot be read;
- *   <li>when a thin snapshot can take the place of a full one ({@link SnapshotKinds});
+ *   <li>when a thin snapshot can take the place of a full one ({@link FullOrThinSnapshot});
  *   <li>when a state that could not be saved has changed, since it may be repaired;
  *   <li>when somebody asks.
  * </ul>
@@ -72,9 +72,9 @@ public final class SnapshotTaker {
     private final AtomicReference<@Nullable SnapshotRun> underWay = new AtomicReference<>();
     private final Disposable.Swap work = Disposables.swap();
     private volatile String unreadable = "";
-    private final SharedLog shared;
+    private final SharedLogPressure shared;
     private final LogCompaction compaction;
-    private final SnapshotKinds kinds;
+    private final FullOrThinSnapshot kinds;
     private final BooleanSupplier hasJoined;
     private final boolean isTemporary;
     private volatile long tidiedBytes; // of the log, when the latest snapshot that has shortened it was captured
@@ -92,11 +92,11 @@ public final class SnapshotTaker {
         this.applier = applier;
         this.hasJoined = hasJoined;
         this.isTemporary = services.log().isTemporary();
-        this.shared = new SharedLog(services.log(), settings.groupId());
+        this.shared = new SharedLogPressure(services.log(), settings.groupId());
         this.catchUps = new CatchUps(node, applier, this::unreadable);
         boolean hasStore = applier.machines().store() != null;
         this.compaction = new LogCompaction(node, shared, catchUps.heldLog(), streams, this::dueBytes, hasStore);
-        this.kinds = new SnapshotKinds(node, hasStore);
+        this.kinds = new FullOrThinSnapshot(node, hasStore);
     }
 
     /** Snapshots on their way to other members, and from them. */

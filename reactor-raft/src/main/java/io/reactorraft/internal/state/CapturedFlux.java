@@ -8,14 +8,14 @@ import reactor.core.publisher.FluxOperator;
 import reactor.core.publisher.Operators;
 
 /**
- * The Flux of a state machine's snapshot, whose subscription, requests and cancel pass {@link ApplicationCalls}. It is an operator of our
+ * The Flux of a state machine's snapshot, whose subscription, requests and cancel pass {@link StateMachineGate}. It is an operator of our
  * own, because none of Reactor's tells when a request has returned.
  */
 final class CapturedFlux extends FluxOperator<ByteBuffer, ByteBuffer> {
 
-    private final ApplicationCalls calls;
+    private final StateMachineGate calls;
 
-    CapturedFlux(Flux<ByteBuffer> captured, ApplicationCalls calls) {
+    CapturedFlux(Flux<ByteBuffer> captured, StateMachineGate calls) {
         super(captured);
         this.calls = calls;
     }

@@ -24,10 +24,10 @@ public final class DiskStore {
     private static final Duration TRY_AGAIN = Duration.ofSeconds(1);
 
     private final DiskStateMachine<?, ?> machine;
-    private final ApplicationCalls calls;
-    private @Nullable ApplicationCalls snapshotReads; // since the store was opened; null: it is closed
+    private final StateMachineGate calls;
+    private @Nullable StateMachineGate snapshotReads; // since the store was opened; null: it is closed
 
-    DiskStore(DiskStateMachine<?, ?> machine, ApplicationCalls calls) {
+    DiskStore(DiskStateMachine<?, ?> machine, StateMachineGate calls) {
         this.machine = machine;
         this.calls = calls;
     }
@@ -35,7 +35,7 @@ public final class DiskStore {
     /** Opens the closed store, and answers the note of its last commit. */
     public Optional<Note> open(Path directory) {
         calls.check();
-        snapshotReads = new ApplicationCalls(); // first: an opening that fails half way is closed, too
+        snapshotReads = new StateMachineGate(); // first: an opening that fails half way is closed, too
         Optional<ByteBuffer> note;
         try {
             note = Objects.requireNonNull(machine.open(directory), "open() answered null");
@@ -90,7 +90,7 @@ public final class DiskStore {
     /** Closes the store, if it is open, once no snapshot of it is read any more. Also after the stop. Signals on the apply thread. */
     public Mono<Void> close(Scheduler applyThread) {
         return Mono.defer(() -> {
-                    ApplicationCalls reads = snapshotReads;
+                    StateMachineGate reads = snapshotReads;
                     return reads == null
                             ? Mono.<Void>empty()
                             : reads.closeOnThisThread(DiskStore::closed)
@@ -105,7 +105,7 @@ public final class DiskStore {
     }
 
     /** A stop may have waited for the same reads as a restore. */
-    private void closeOnce(ApplicationCalls reads) {
+    private void closeOnce(StateMachineGate reads) {
         if (!reads.equals(snapshotReads)) {
             return;
         }

@@ -27,7 +27,7 @@ public record Machine<C, R>(
         @Nullable VersionedCommands<C> versions) {
 
     @SuppressWarnings("unchecked") // a state machine declares the versions of its own commands
-    static <C, R> Machine<C, R> of(String part, StateMachine<C, R> state, ApplicationCalls calls) {
+    static <C, R> Machine<C, R> of(String part, StateMachine<C, R> state, StateMachineGate calls) {
         Codec<C> commands = state.commandCodec();
         Codec<R> results = state.resultCodec();
         return new Machine<>(

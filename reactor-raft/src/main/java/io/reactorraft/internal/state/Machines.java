@@ -26,7 +26,7 @@ import reactor.core.scheduler.Scheduler;
  * <p><b>Threads.</b> Any.
  */
 public final class Machines<C, R> {
-    private final ApplicationCalls calls = new ApplicationCalls();
+    private final StateMachineGate calls = new StateMachineGate();
     private final Machine<C, R> own;
     private final PartState application;
     private final SortedMap<String, PartState> parts = new TreeMap<>();
@@ -87,7 +87,7 @@ public final class Machines<C, R> {
     }
 
     /** The gate that every call of these state machines passes. */
-    public ApplicationCalls calls() {
+    public StateMachineGate calls() {
         return calls;
     }
 

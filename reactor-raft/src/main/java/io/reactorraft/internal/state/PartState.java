@@ -26,7 +26,7 @@ import reactor.core.scheduler.Schedulers;
  */
 public final class PartState {
     private final Machine<?, ?> machine;
-    private final ApplicationCalls calls;
+    private final StateMachineGate calls;
     private final int knownVersion;
     private final @Nullable DiskStore store;
     private final UnsavedState unsaved;
@@ -36,7 +36,7 @@ public final class PartState {
     private boolean hasCommands;
     private long commands;
 
-    PartState(Machine<?, ?> machine, ApplicationCalls calls) {
+    PartState(Machine<?, ?> machine, StateMachineGate calls) {
         this.machine = machine;
         this.calls = calls;
         this.knownVersion = Math.max(RuntimeState.FIRST_RULES, machine.state().version());

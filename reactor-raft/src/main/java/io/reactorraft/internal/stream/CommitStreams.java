@@ -38,7 +38,7 @@ public final class CommitStreams {
     private final Reader reader;
     private final Positions positions;
     private final StreamScheduler turns;
-    private final Pieces pieces;
+    private final StreamLogReader pieces;
     private final Watches watches;
     private final Cursor.Source source = new Source();
     private final Set<Cursor<?>> open = new LinkedHashSet<>(); // guarded by itself
@@ -56,7 +56,7 @@ public final class CommitStreams {
         this.reader = reader;
         this.positions = new Positions(node.groupId(), applier, reader, () -> isReady);
         this.turns = new StreamScheduler(node.signals());
-        this.pieces = new Pieces(node, turns, applier::view);
+        this.pieces = new StreamLogReader(node, turns, applier::view);
         this.watches = new Watches(node, positions, () -> applier.view().index(), this::refusal);
         node.lifecycle().ready().subscribe(nothing -> {}, ended -> {}, () -> {
             isReady = true;
@@ -217,7 +217,7 @@ public final class CommitStreams {
         }
 
         @Override
-        public Pieces pieces() {
+        public StreamLogReader pieces() {
             return pieces;
         }
 

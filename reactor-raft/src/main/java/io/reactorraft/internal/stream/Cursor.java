@@ -39,7 +39,7 @@ final class Cursor<C> implements Subscription {
         /** Whether the view is the group's state. A node may apply an old part of its log, after its start or after a skip. */
         boolean isCurrent(AppliedView view);
 
-        Pieces pieces();
+        StreamLogReader pieces();
 
         /** Why no stream can go on here just now, for a cursor at this index; null if streams can. */
         @Nullable

@@ -79,7 +79,7 @@ class SnapshotShareTest {
     }
 
     private static PartState part(String name) {
-        ApplicationCalls calls = new ApplicationCalls();
+        StateMachineGate calls = new StateMachineGate();
         return new PartState(Machine.of(name, new Idle(), calls), calls);
     }
 }

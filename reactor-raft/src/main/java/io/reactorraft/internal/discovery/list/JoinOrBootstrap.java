@@ -26,7 +26,7 @@ import reactor.core.publisher.Mono;
  * Otherwise it tells the operator what it waits for, and tries again.
  *
  * <p>Each round also informs {@code RolloutReadiness} and {@code OnlyGroupTimer}. {@link ListSource} makes one search for
- * each membership, and {@link ListWatch} takes over once the member runs.
+ * each membership, and {@link RivalGroupWatch} takes over once the member runs.
  *
  * <p><b>Threads.</b> The control queue.
  */

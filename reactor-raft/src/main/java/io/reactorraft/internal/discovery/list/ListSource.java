@@ -15,7 +15,7 @@ import reactor.core.publisher.Mono;
 /**
  * The {@link GroupSource} for a discovery that lists all running instances, such as DNS. It connects one membership to
  * the three steps of that discovery: waiting until the list shows the instance's own address, finding a group with
- * {@link JoinOrBootstrap}, and watching that group with {@link ListWatch}. It also passes incoming questions to the
+ * {@link JoinOrBootstrap}, and watching that group with {@link RivalGroupWatch}. It also passes incoming questions to the
  * {@link BootstrapRule}, the search and the waivers.
  *
  * <p><b>Threads.</b> The control queue. {@link #hasSettled} may be called on any thread.
@@ -88,6 +88,6 @@ public final class ListSource implements GroupSource {
 
     @Override
     public Mono<EndOfMembership> watch(LocalNode<?, ?> member, DiscoveryRequests questions) {
-        return new ListWatch(instance, instanceState, member, own).run(questions);
+        return new RivalGroupWatch(instance, instanceState, member, own).run(questions);
     }
 }

@@ -5,7 +5,7 @@
  *
  * <pre>
  *   ListSource ─┬─▶ JoinOrBootstrap ─▶ BootstrapRule     without a group: join, bootstrap or wait
- *               └─▶ ListWatch                       as a member: stay, or give the group up
+ *               └─▶ RivalGroupWatch                       as a member: stay, or give the group up
  * </pre>
  *
  * <p>A <i>round</i> is one look-up of the list, followed by questions to the listed addresses. "I search" is the answer
@@ -13,7 +13,7 @@
  * instance is <i>barred</i> from bootstrapping if it has reason to distrust the list. The parent package explains the
  * other words, and has {@code InstanceList} and {@code WaivedAddresses}.
  *
- * <p>Read {@code BootstrapRule} first, then {@code JoinOrBootstrap} and {@code ListWatch}. The algorithm is in
+ * <p>Read {@code BootstrapRule} first, then {@code JoinOrBootstrap} and {@code RivalGroupWatch}. The algorithm is in
  * {@code server/docs/internals/discovery.md}.
  *
  * <p><b>Threads.</b> The control queue.

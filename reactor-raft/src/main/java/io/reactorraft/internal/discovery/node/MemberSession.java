@@ -22,11 +22,11 @@ final class MemberSession<C, R> implements Session<C, R> {
 
     private static final String ENDED = "the session has ended with the membership that opened it";
 
-    private final Requests<?, ?> requests;
+    private final SelfManagedRequests<?, ?> requests;
     private final LocalNode<?, ?> member;
     private final Session<C, R> session;
 
-    MemberSession(Requests<?, ?> requests, LocalNode<?, ?> member, Session<C, R> session) {
+    MemberSession(SelfManagedRequests<?, ?> requests, LocalNode<?, ?> member, Session<C, R> session) {
         this.member = member;
         this.requests = requests;
         this.session = session;

@@ -40,7 +40,7 @@ import reactor.core.scheduler.Scheduler;
  *
  * <p>This node outlives its memberships, so that the application can keep one object and its subscriptions when a group
  * is lost. Each membership runs an ordinary {@link LocalNode} with a new id, and all memberships share the state
- * machines. This class is only the facade: {@link Memberships} runs the memberships, and {@link Requests} forwards
+ * machines. This class is only the facade: {@link Memberships} runs the memberships, and {@link SelfManagedRequests} forwards
  * calls to the current member. {@link SelfManagedGroup} says what carries over from one membership to the next.
  *
  * <p><b>Threads.</b> Any.
@@ -49,7 +49,7 @@ public final class SelfManagedNode<C, R> extends PartBackedNode<C, R> {
 
     private final Instance instance;
     private final Memberships<C, R> memberships;
-    private final Requests<C, R> requests;
+    private final SelfManagedRequests<C, R> requests;
     private final BeforeStopHooks lastWork;
     private final RaftPart<StateMachine<C, R>, C, R> own;
     private final Membership membership;
@@ -62,7 +62,7 @@ public final class SelfManagedNode<C, R> extends PartBackedNode<C, R> {
             InstanceSettings settings, InstanceServices services, Machines<C, R> machines, NodeThreads threads) {
         this.instance = Instance.of(settings, services, machines, threads);
         this.memberships = new Memberships<>(instance, machines);
-        this.requests = new Requests<>(instance, memberships);
+        this.requests = new SelfManagedRequests<>(instance, memberships);
         this.lastWork = new BeforeStopHooks(
                 instance.lifecycle(), NodeSettings.shareOfGrace(settings.config(), 1), threads.timers());
         this.own = new SelfManagedPart<>(requests, lastWork, SelfManagedNode::ownPartOf);

@@ -25,14 +25,14 @@ import reactor.core.publisher.Mono;
 
 /**
  * The {@link RaftPart} for one state machine of a {@link SelfManagedNode}. The part of a member ends with that member,
- * but the application keeps this object for the life of the node. So each call goes through {@link Requests} to the
+ * but the application keeps this object for the life of the node. So each call goes through {@link SelfManagedRequests} to the
  * corresponding part of the current member.
  *
  * <p><b>Threads.</b> Any.
  */
 final class SelfManagedPart<S extends StateMachine<C, R>, C, R> implements RaftPart<S, C, R> {
 
-    private final Requests<?, ?> requests;
+    private final SelfManagedRequests<?, ?> requests;
     private final BeforeStopHooks lastWork;
     private final Function<LocalNode<?, ?>, RaftPart<S, C, R>> find;
 
@@ -42,7 +42,9 @@ final class SelfManagedPart<S extends StateMachine<C, R>, C, R> implements RaftP
     private record Found<S extends StateMachine<C, R>, C, R>(LocalNode<?, ?> member, RaftPart<S, C, R> part) {}
 
     SelfManagedPart(
-            Requests<?, ?> requests, BeforeStopHooks lastWork, Function<LocalNode<?, ?>, RaftPart<S, C, R>> find) {
+            SelfManagedRequests<?, ?> requests,
+            BeforeStopHooks lastWork,
+            Function<LocalNode<?, ?>, RaftPart<S, C, R>> find) {
         this.requests = requests;
         this.lastWork = lastWork;
         this.find = find;

@@ -19,7 +19,7 @@
  * member <i>serves</i> from its first snapshot until its membership ends. {@code ManagedMembership} is named after the
  * API's {@code Membership}, which means the group's set of members. The parent package explains the other words.
  *
- * <p>Read {@code MembershipRun} first, then {@code Memberships} and {@code Requests}.
+ * <p>Read {@code MembershipRun} first, then {@code Memberships} and {@code SelfManagedRequests}.
  *
  * <p><b>Threads.</b> The API is called on any thread. Memberships run on the control queue, and streams emit on the
  * signal thread.

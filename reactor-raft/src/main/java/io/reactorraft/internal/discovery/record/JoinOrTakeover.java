@@ -7,7 +7,7 @@ import io.reactorraft.internal.discovery.DiscoveryRequests;
 import io.reactorraft.internal.discovery.Instance;
 import io.reactorraft.internal.discovery.InstanceState;
 import io.reactorraft.internal.groupstore.LeaseTimes;
-import io.reactorraft.internal.groupstore.RecordVersion;
+import io.reactorraft.internal.groupstore.RecordExpiry;
 import io.reactorraft.internal.groupstore.StatePositions;
 import io.reactorraft.internal.groupstore.StoreAccess;
 import io.reactorraft.internal.groupstore.UnreadableException;
@@ -157,7 +157,7 @@ public final class JoinOrTakeover {
      * Asks the other recorded instances. While the lease may hold, one answer that leads to the group is enough.
      * Afterwards all answers are needed, to find the newest state.
      */
-    private Mono<List<Answer>> ask(DiscoveryRequests questions, RecordVersion seen) {
+    private Mono<List<Answer>> ask(DiscoveryRequests questions, RecordExpiry seen) {
         List<String> recorded = seen.record().getAddressesList();
         instanceState.listing().recorded(recorded);
         List<String> others = instanceState.listing().others(recorded);
@@ -172,17 +172,17 @@ public final class JoinOrTakeover {
     /**
      * Returns whether the last leader has ended the group and saved its final state, so no instance has a newer state.
      */
-    private static boolean hasEndedInOrder(RecordVersion seen) {
+    private static boolean hasEndedInOrder(RecordExpiry seen) {
         return seen.record().getLeaseMillis() == 0 && seen.record().getStateIsFinal();
     }
 
     /** Returns whether the answer comes from a member of the recorded group that knows a leader. */
-    private static boolean leadsTo(RecordVersion seen, Answer answer) {
+    private static boolean leadsTo(RecordExpiry seen, Answer answer) {
         return answer.hasLeader() && seen.record().getOrigin().equals(answer.group());
     }
 
     /** Decides one round. An empty result means that the instance waits for the next round. */
-    private Mono<Decision> decide(RecordVersion seen, List<Answer> answers) {
+    private Mono<Decision> decide(RecordExpiry seen, List<Answer> answers) {
         if (own.get().getPhase() == SearchNote.Phase.ENDS) {
             return Mono.empty();
         }
@@ -239,7 +239,7 @@ public final class JoinOrTakeover {
      * Returns whether this instance holds back because it and the last group could not reach each other. Other
      * instances could probably not join a group that this instance begins.
      */
-    private boolean yieldsAsUnreachable(RecordVersion seen) {
+    private boolean yieldsAsUnreachable(RecordExpiry seen) {
         return instanceState.reachability().isInDoubt()
                 && !isFresh(seen)
                 && !seen.isUnusedBy(id)
@@ -251,12 +251,12 @@ public final class JoinOrTakeover {
      * so. Every address must refuse the connection, because a silent member may be alive. Soon after the lease even a
      * refusal proves too little, because a survivor then closes its port between two memberships.
      */
-    private static boolean isLongGone(RecordVersion seen, List<Answer> answers) {
+    private static boolean isLongGone(RecordExpiry seen, List<Answer> answers) {
         return seen.isOverFor(MAX_YIELD) && answers.stream().allMatch(Answer::refusesConnection);
     }
 
     /** Returns whether the lease holds and the next renewal is not overdue. */
-    private static boolean isFresh(RecordVersion seen) {
+    private static boolean isFresh(RecordExpiry seen) {
         return seen.mayServe() && seen.unrenewedFor().compareTo(LeaseTimes.OVERDUE) < 0;
     }
 
@@ -264,7 +264,7 @@ public final class JoinOrTakeover {
      * Raises the alarm for an unusable state or unusable claims, and keeps the instance unready. This happens only if
      * the record is unchanged. Otherwise a leader may have removed the superseded pieces, which is not damage.
      */
-    private Mono<Decision> refuse(RecordVersion seen, UnreadableException error) {
+    private Mono<Decision> refuse(RecordExpiry seen, UnreadableException error) {
         return store.record()
                 .read()
                 .filter(now -> now.version() == seen.version())
@@ -281,7 +281,7 @@ public final class JoinOrTakeover {
      * Returns the answer of an instance to which this instance should yield, or null. A rival from an earlier round
      * counts for {@link #RIVAL_VALIDITY}, unless a new answer from its address shows that it has no advantage.
      */
-    private @Nullable Answer betterFounder(RecordVersion seen, List<Answer> answers) {
+    private @Nullable Answer betterFounder(RecordExpiry seen, List<Answer> answers) {
         answers.stream()
                 .filter(each -> isBetter(seen, each))
                 .findFirst()
@@ -295,12 +295,12 @@ public final class JoinOrTakeover {
                 : null;
     }
 
-    private boolean isNoLongerBetter(RecordVersion seen, Answer answer, Rival latest) {
+    private boolean isNoLongerBetter(RecordExpiry seen, Answer answer, Rival latest) {
         return answer.address().equals(latest.answer().address()) && answer.note() != null && !isBetter(seen, answer);
     }
 
     /** Returns whether the answering instance may have a newer state than both this instance and the store. */
-    private boolean isBetter(RecordVersion seen, Answer answer) {
+    private boolean isBetter(RecordExpiry seen, Answer answer) {
         SearchNote note = answer.note();
         if (note == null) {
             return false;
@@ -318,7 +318,7 @@ public final class JoinOrTakeover {
     }
 
     /** Updates the readiness, the reachability and the explanation for operators after a round that has to wait. */
-    private void report(RecordVersion seen, List<Answer> answers, @Nullable Answer better) {
+    private void report(RecordExpiry seen, List<Answer> answers, @Nullable Answer better) {
 
         // A ready instance lets a rollout stop the old instances. So stay unready until the stored data has proved
         // usable, and while another instance may have a newer state or cannot be asked because of TLS.
@@ -361,7 +361,7 @@ public final class JoinOrTakeover {
         }
     }
 
-    private String whyNotJoined(RecordVersion seen) {
+    private String whyNotJoined(RecordExpiry seen) {
         String leader = seen.record().getAddresses(0);
         return "A group renews its lease in the store, and this instance is not ready until it has joined."
                 + (leader.equals(instanceState.listing().address())

@@ -23,7 +23,7 @@ import reactor.core.publisher.Mono;
 /**
  * The {@link GroupSource} for discovery in a store. {@code MembershipRun} creates one source for each membership, and
  * runs the same steps whether the group is found by a list or by a record. This class chooses the instance's address,
- * and delegates the other steps: {@link JoinOrTakeover} finds the group, {@link MemberLease} and {@link RecordWatch}
+ * and delegates the other steps: {@link JoinOrTakeover} finds the group, {@link MemberLease} and {@link StaleGroupWatch}
  * accompany the running member, and {@link ShutdownSave} saves the state at a stop.
  *
  * <p><b>Threads.</b> The rules of {@link GroupSource} apply.
@@ -117,7 +117,8 @@ public final class RecordSource implements GroupSource {
 
     @Override
     public Mono<EndOfMembership> watch(LocalNode<?, ?> member, DiscoveryRequests questions) {
-        return new RecordWatch(instance, instanceState, store, member, lease, Objects.requireNonNull(search.group()))
+        return new StaleGroupWatch(
+                        instance, instanceState, store, member, lease, Objects.requireNonNull(search.group()))
                 .run();
     }
 

@@ -8,7 +8,7 @@ import io.reactorraft.internal.discovery.Instance;
 import io.reactorraft.internal.discovery.StateBetweenGroups;
 import io.reactorraft.internal.discovery.TakeoverValues;
 import io.reactorraft.internal.groupstore.LeaseTimes;
-import io.reactorraft.internal.groupstore.RecordVersion;
+import io.reactorraft.internal.groupstore.RecordExpiry;
 import io.reactorraft.internal.groupstore.StatePositions;
 import io.reactorraft.internal.groupstore.StoreAccess;
 import io.reactorraft.proto.GroupOrigin;
@@ -41,7 +41,7 @@ record Takeover(Instance instance, StateBetweenGroups machines, StoreAccess stor
     private static final Logger LOG = LoggerFactory.getLogger(Takeover.class);
 
     /** Tries to take the record over. The result is empty if another write has changed the record first. */
-    Mono<Decision> attempt(RecordVersion seen, List<Answer> answers) {
+    Mono<Decision> attempt(RecordExpiry seen, List<Answer> answers) {
         GroupRecord.Builder record = seen.record().toBuilder();
         // This instance has the state of a later group than the record names, so the store has lost writes. The stored
         // claims are out of date, and must not override the claims in that state.
@@ -56,7 +56,7 @@ record Takeover(Instance instance, StateBetweenGroups machines, StoreAccess stor
     }
 
     /** Loads the state and the claims without writing, to find out early whether this program can use them. */
-    Mono<Void> prepare(RecordVersion seen) {
+    Mono<Void> prepare(RecordExpiry seen) {
         return loadIfNewer(seen.record().toBuilder())
                 .then(store.claims().read(seen.record()))
                 .then();
@@ -115,7 +115,7 @@ record Takeover(Instance instance, StateBetweenGroups machines, StoreAccess stor
      * dies before it stores its own. The group serves only after its first renewal.
      */
     private Mono<Decision> replace(
-            RecordVersion seen,
+            RecordExpiry seen,
             GroupRecord.Builder record,
             Map<String, Map<String, byte[]>> claims,
             List<Answer> answers) {

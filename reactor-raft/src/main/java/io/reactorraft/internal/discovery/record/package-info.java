@@ -15,13 +15,13 @@
  * </ul>
  *
  * <pre>
- *   JoinOrTakeover ─┬─ the group lives ───▶ join ─────┬─▶ RecordWatch
+ *   JoinOrTakeover ─┬─ the group lives ───▶ join ─────┬─▶ StaleGroupWatch
  *        ▲        └─ the group is over ─▶ Takeover ─┘        │
  *        └─────────── the member gives its group up ─────────┘
  * </pre>
  *
  * <p>Read {@code RecordSource} first, which is the entry point. Go on with {@code JoinOrTakeover}, {@code Takeover} and
- * {@code RecordWatch}.
+ * {@code StaleGroupWatch}.
  *
  * <p><b>Threads.</b> The package runs on the instance's control queue, which runs one task at a time.
  *

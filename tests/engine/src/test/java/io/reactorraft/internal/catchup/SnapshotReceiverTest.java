@@ -13,7 +13,7 @@ import io.reactorraft.internal.context.HostShare;
 import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.context.Searches;
 import io.reactorraft.internal.context.SharedBudget;
-import io.reactorraft.internal.room.HostDiskSpace;
+import io.reactorraft.internal.room.FreeSpaceLimits;
 import io.reactorraft.internal.sleep.HostHeartbeat;
 import io.reactorraft.proto.Entry;
 import io.reactorraft.proto.Message;
@@ -41,7 +41,7 @@ class SnapshotReceiverTest {
     private final MemoryLog log = new MemoryLog(Schedulers.immediate(), "n1");
     private final MemorySnapshots store = new MemorySnapshots(log);
     private final VirtualTimeScheduler time = VirtualTimeScheduler.create();
-    private final HostDiskSpace host = new HostDiskSpace();
+    private final FreeSpaceLimits host = new FreeSpaceLimits();
     private final SnapshotReceiver received = group();
     private final SnapshotReceiver second = group();
     private final SnapshotReceiver third = group();

@@ -7,7 +7,7 @@ import io.reactorraft.Alarm;
 import io.reactorraft.GroupBegan;
 import io.reactorraft.internal.discovery.Deployment.Pod;
 import io.reactorraft.internal.discovery.record.JoinOrTakeover;
-import io.reactorraft.internal.discovery.record.RecordWatch;
+import io.reactorraft.internal.discovery.record.StaleGroupWatch;
 import io.reactorraft.internal.groupstore.LeaseTimes;
 import io.reactorraft.testkit.internal.memory.InMemoryGroupStore;
 import java.time.Duration;
@@ -156,7 +156,7 @@ class GroupLeaseTest {
         List<Pod> two = pods.bootstrap(2);
         two.get(1).kill();
 
-        pods.pass(RecordWatch.GONE_AFTER.minusSeconds(2));
+        pods.pass(StaleGroupWatch.GONE_AFTER.minusSeconds(2));
         assertThat(two.get(0).node.membership().members()).hasSize(2);
         pass(8);
 

@@ -12,7 +12,7 @@ import io.reactorraft.internal.context.HostShare;
 import io.reactorraft.internal.context.Searches;
 import io.reactorraft.internal.context.SharedBudget;
 import io.reactorraft.internal.loop.RunLoop;
-import io.reactorraft.internal.room.HostDiskSpace;
+import io.reactorraft.internal.room.FreeSpaceLimits;
 import io.reactorraft.internal.sleep.HostHeartbeat;
 import io.reactorraft.proto.ConfState;
 import io.reactorraft.proto.Entry;
@@ -52,7 +52,7 @@ class EntryMemoryLimitTest {
                     budget.account(),
                     () -> ENTRY_BYTES,
                     new Searches(),
-                    new HostDiskSpace(),
+                    new FreeSpaceLimits(),
                     new HostHeartbeat(List.of(), Schedulers.immediate(), () -> 0, 0)),
             loop);
     private final List<Ready> readies = new ArrayList<>();

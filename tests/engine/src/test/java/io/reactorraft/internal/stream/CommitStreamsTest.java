@@ -109,7 +109,7 @@ class CommitStreamsTest {
         Follow live = follow(leader, begin, Long.MAX_VALUE);
         AtomicInteger reads = new AtomicInteger();
         cluster.log(leader).readsAfter(Mono.fromRunnable(reads::incrementAndGet));
-        write("a", "b", "x".repeat((int) Pieces.MAX_KEPT_BYTES / RecentEntries.BATCHES), "c");
+        write("a", "b", "x".repeat((int) StreamLogReader.MAX_KEPT_BYTES / RecentEntries.BATCHES), "c");
 
         assertThat(live.seen).hasSize(4);
         assertThat(reads).hasValue(1);
@@ -273,12 +273,12 @@ class CommitStreamsTest {
 
         assertThat(order).hasSize(6_000);
         assertThat(order.indexOf("second")).isEqualTo(StreamScheduler.MAX_PER_TURN);
-        assertThat(reads).hasValue(1 + 3_000 / Pieces.MAX_READ_ENTRIES);
+        assertThat(reads).hasValue(1 + 3_000 / StreamLogReader.MAX_READ_ENTRIES);
     }
 
     @Test
     void commandsBeyondTheLimitOfMemoryAreReadAgain() {
-        String large = "x".repeat((int) Pieces.MAX_KEPT_BYTES / 4);
+        String large = "x".repeat((int) StreamLogReader.MAX_KEPT_BYTES / 4);
         write(large, large, large, large, large);
         AtomicInteger reads = new AtomicInteger();
         cluster.log(leader).readsAfter(Mono.fromRunnable(reads::incrementAndGet));

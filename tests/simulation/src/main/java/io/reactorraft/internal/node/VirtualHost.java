@@ -7,7 +7,7 @@ import io.reactorraft.internal.context.NodeServices;
 import io.reactorraft.internal.context.NodeSettings;
 import io.reactorraft.internal.context.Searches;
 import io.reactorraft.internal.context.SharedBudget;
-import io.reactorraft.internal.room.HostDiskSpace;
+import io.reactorraft.internal.room.FreeSpaceLimits;
 import io.reactorraft.internal.sleep.HostHeartbeat;
 import io.reactorraft.internal.state.Machines;
 import io.reactorraft.internal.threads.NodeThreads;
@@ -22,7 +22,7 @@ public final class VirtualHost {
     private final SharedBudget proposals = new SharedBudget(PENDING_BYTES);
     private final SharedBudget appends = new SharedBudget(PENDING_BYTES);
     private final Searches searches = new Searches();
-    private final HostDiskSpace room = new HostDiskSpace();
+    private final FreeSpaceLimits room = new FreeSpaceLimits();
     private final HostHeartbeat heartbeat;
 
     /** The loop of each node has to run on one of these {@code loops}. */

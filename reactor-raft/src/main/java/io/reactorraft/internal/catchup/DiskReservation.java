@@ -5,12 +5,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The room that one {@link OutgoingSnapshot} may take of the leader's disks, with its held log and its open capture. Not thread-safe. */
-final class CatchUpDiskLimit {
+final class DiskReservation {
     private final GroupDiskSpace room;
     private final List<Space> atTheBeginning;
 
     /** Begins the claim, which lasts until {@link #end}. */
-    CatchUpDiskLimit(GroupDiskSpace room, long nowNanos) {
+    DiskReservation(GroupDiskSpace room, long nowNanos) {
         this.room = room;
         this.atTheBeginning = room.disks();
         atTheBeginning.forEach(disk -> room.host().beginCatchUp(disk, nowNanos));

@@ -26,7 +26,7 @@ import reactor.core.scheduler.Scheduler;
  *
  * <p><b>Threads.</b> Any.
  */
-public final class ApplicationCalls {
+public final class StateMachineGate {
 
     private final AtomicInteger running = new AtomicInteger();
     private final Sinks.Empty<Void> closing = Sinks.empty();

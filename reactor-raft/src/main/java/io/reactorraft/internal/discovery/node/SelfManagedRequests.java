@@ -19,7 +19,7 @@ import reactor.core.scheduler.Scheduler;
  *
  * <p><b>Threads.</b> Any.
  */
-final class Requests<C, R> {
+final class SelfManagedRequests<C, R> {
 
     /**
      * If more signals than this are queued, the signal thread is taken to be blocked. A refusal is then signalled on
@@ -30,7 +30,7 @@ final class Requests<C, R> {
     private final Instance instance;
     private final Memberships<C, R> memberships;
 
-    Requests(Instance instance, Memberships<C, R> memberships) {
+    SelfManagedRequests(Instance instance, Memberships<C, R> memberships) {
         this.instance = instance;
         this.memberships = memberships;
     }

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** The next step towards a target, for each way in which members that are to come may be late. */
-class MembershipPlanTest {
+class NextMembershipStepTest {
     private static final Member FOURTH = Member.voter("n4", "host4:7000");
     private static final Roster THREE = Roster.EMPTY.after(Genesis.entry(List.of(
             Member.voter("n1", "host1:7000"), Member.voter("n2", "host2:7000"), Member.voter("n3", "host3:7000"))));
@@ -96,8 +96,8 @@ class MembershipPlanTest {
     }
 
     private static List<String> step(Roster roster, MemberList target, Set<String> reachable, Set<String> caughtUp) {
-        MembershipPlan.@Nullable Step step = MembershipPlan.next(
-                roster.aimingAt(target), new MembershipPlan.View("n1", reachable, reachable, caughtUp, Set.of()));
+        NextMembershipStep.@Nullable Step step = NextMembershipStep.next(
+                roster.aimingAt(target), new NextMembershipStep.View("n1", reachable, reachable, caughtUp, Set.of()));
         List<String> changes = new ArrayList<>();
         if (step != null && step.change() != null) {
             for (ConfChangeSingle each : step.change().getChangesList()) {

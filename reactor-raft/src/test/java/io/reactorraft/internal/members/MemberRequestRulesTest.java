@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
-class TargetMembersTest {
+class MemberRequestRulesTest {
     private static final ByteString DISK = ByteString.copyFromUtf8("a disk");
     private static final Roster THREE = Roster.EMPTY
             .after(Genesis.entry(List.of(
@@ -30,8 +30,8 @@ class TargetMembersTest {
 
     @Test
     void requestsBuildOnWhatWasAskedForBefore() {
-        MemberList first = TargetMembers.after(THREE, add(Member.voter("n4", "host4:7000")), id -> true);
-        MemberList second = TargetMembers.after(
+        MemberList first = MemberRequestRules.after(THREE, add(Member.voter("n4", "host4:7000")), id -> true);
+        MemberList second = MemberRequestRules.after(
                 THREE.aimingAt(first),
                 request(MemberRequest.Kind.REMOVE, Member.voter("n1", "host1:7000")),
                 id -> true);
@@ -40,20 +40,20 @@ class TargetMembersTest {
 
     @Test
     void whatWasReachedIsNoTargetAnyMore() {
-        MemberList target = TargetMembers.after(THREE, add(Member.voter("n3", "host3:7000")), id -> true);
+        MemberList target = MemberRequestRules.after(THREE, add(Member.voter("n3", "host3:7000")), id -> true);
         assertThat(THREE.isAt(target)).isTrue();
         assertThat(THREE.aimingAt(target).isUnderWay()).isFalse();
     }
 
     @Test
     void aReplacedMemberIsAwaitedWithAnotherDisk() {
-        MemberList target = TargetMembers.after(
+        MemberList target = MemberRequestRules.after(
                 THREE, request(MemberRequest.Kind.REPLACE, Member.voter("n3", "host3:7000")), id -> true);
         assertThat(THREE.isAt(target)).isFalse();
         assertThat(target.getMembers(2).getDataId()).isEqualTo(ByteString.EMPTY);
         assertThat(target.getReplacedList()).containsExactly(DISK);
         MemberList next =
-                TargetMembers.after(THREE.aimingAt(target), add(Member.voter("n4", "host4:7000")), id -> true);
+                MemberRequestRules.after(THREE.aimingAt(target), add(Member.voter("n4", "host4:7000")), id -> true);
         assertThat(next.getReplacedList())
                 .as("one that comes meanwhile changes nothing of it")
                 .containsExactly(DISK);
@@ -63,7 +63,7 @@ class TargetMembersTest {
     @Test
     void aRemovalOfADiskThatIsGoneRemovesNobody() {
         Member third = Member.voter("n3", "host3:7000");
-        assertThat(ids(TargetMembers.after(
+        assertThat(ids(MemberRequestRules.after(
                         THREE, request(MemberRequest.Kind.REMOVE, withDisk(third, DISK)), id -> true)))
                 .containsExactly("n1", "n2");
         Roster later = new Roster(
@@ -79,14 +79,14 @@ class TargetMembersTest {
                 null,
                 THREE.beginnings());
         MemberRequest removal = request(MemberRequest.Kind.REMOVE, withDisk(third, DISK));
-        assertThat(ids(TargetMembers.after(
+        assertThat(ids(MemberRequestRules.after(
                         later, removal.toBuilder().setAgain(true).build(), id -> true)))
                 .as("it may have been done before")
                 .containsExactlyInAnyOrder("n1", "n2", "n3");
-        assertThatThrownBy(() -> TargetMembers.after(later, removal, id -> true))
+        assertThatThrownBy(() -> MemberRequestRules.after(later, removal, id -> true))
                 .as("whoever asks for the first time has looked at an old list")
                 .hasMessageContaining("come back with another disk");
-        assertThatThrownBy(() -> TargetMembers.after(
+        assertThatThrownBy(() -> MemberRequestRules.after(
                         THREE,
                         request(
                                 MemberRequest.Kind.REMOVE,
@@ -101,23 +101,24 @@ class TargetMembersTest {
                 MemberRequest.Kind.RECONCILE,
                 MemberProtos.toProto(Member.voter("n1", "host1:7000")),
                 MemberProtos.toProto(Member.voter("n4", "host4:7000")));
-        MemberList mine = TargetMembers.after(THREE, first, id -> true);
-        MemberList others = TargetMembers.after(
+        MemberList mine = MemberRequestRules.after(THREE, first, id -> true);
+        MemberList others = MemberRequestRules.after(
                 THREE,
                 request(MemberRequest.Kind.RECONCILE, MemberProtos.toProto(Member.voter("n1", "host1:7000"))),
                 id -> true);
         MemberRequest again = first.toBuilder().setAgain(true).build();
-        assertThat(TargetMembers.isOvertaken(THREE, again))
+        assertThat(MemberRequestRules.isOvertaken(THREE, again))
                 .as("it never arrived")
                 .isFalse();
-        assertThat(TargetMembers.isOvertaken(THREE.aimingAt(mine), again))
+        assertThat(MemberRequestRules.isOvertaken(THREE.aimingAt(mine), again))
                 .as("it is under way")
                 .isFalse();
-        assertThat(TargetMembers.isOvertaken(THREE.aimingAt(others), again)).isTrue();
-        assertThat(TargetMembers.isOvertaken(THREE.aimingAt(others), first))
+        assertThat(MemberRequestRules.isOvertaken(THREE.aimingAt(others), again))
+                .isTrue();
+        assertThat(MemberRequestRules.isOvertaken(THREE.aimingAt(others), first))
                 .as("the first time")
                 .isFalse();
-        assertThat(TargetMembers.isOvertaken(
+        assertThat(MemberRequestRules.isOvertaken(
                         THREE.aimingAt(others),
                         again.toBuilder().setTargetBefore(others).build()))
                 .as("they were what it began with")
@@ -128,26 +129,29 @@ class TargetMembersTest {
     void aMemberThatWasRemovedSinceItWasAddedStaysAway() {
         MemberRequest addition = seen(add(Member.voter("n4", "host4:7000")), THREE);
         MemberRequest again = addition.toBuilder().setAgain(true).build();
-        Roster added = THREE.aimingAt(TargetMembers.after(THREE, addition, id -> true));
-        Roster removed = added.aimingAt(TargetMembers.after(
+        Roster added = THREE.aimingAt(MemberRequestRules.after(THREE, addition, id -> true));
+        Roster removed = added.aimingAt(MemberRequestRules.after(
                 added, request(MemberRequest.Kind.REMOVE, Member.voter("n4", "host4:7000")), id -> true));
-        assertThat(TargetMembers.isOvertaken(THREE, again))
+        assertThat(MemberRequestRules.isOvertaken(THREE, again))
                 .as("it never arrived")
                 .isFalse();
-        assertThat(TargetMembers.isOvertaken(added, again)).as("it is known").isFalse();
-        assertThat(TargetMembers.isOvertaken(removed, again)).isTrue();
-        assertThat(TargetMembers.isOvertaken(removed, addition))
+        assertThat(MemberRequestRules.isOvertaken(added, again))
+                .as("it is known")
+                .isFalse();
+        assertThat(MemberRequestRules.isOvertaken(removed, again)).isTrue();
+        assertThat(MemberRequestRules.isOvertaken(removed, addition))
                 .as("the first time")
                 .isFalse();
-        assertThat(TargetMembers.isOvertaken(removed, seen(again, removed)))
+        assertThat(MemberRequestRules.isOvertaken(removed, seen(again, removed)))
                 .as("the removal came first")
                 .isFalse();
-        assertThat(TargetMembers.isOvertaken(
+        assertThat(MemberRequestRules.isOvertaken(
                         removed, again.toBuilder().clearTargetBefore().build()))
                 .as("who asks is of an earlier version, and does not say")
                 .isFalse();
-        Roster moved = added.aimingAt(TargetMembers.after(added, add(Member.voter("n4", "host5:7000")), id -> true));
-        assertThat(TargetMembers.isOvertaken(moved, again))
+        Roster moved =
+                added.aimingAt(MemberRequestRules.after(added, add(Member.voter("n4", "host5:7000")), id -> true));
+        assertThat(MemberRequestRules.isOvertaken(moved, again))
                 .as("it would move back")
                 .isTrue();
     }
@@ -155,10 +159,10 @@ class TargetMembersTest {
     @Test
     void aMemberWhoseDiskIsToGoSinceItWasAddedDoesNotKeepIt() {
         MemberRequest addition = seen(add(Member.voter("n3", "host3:7000")), THREE);
-        Roster added = THREE.aimingAt(TargetMembers.after(THREE, addition, id -> true));
-        Roster replaced = added.aimingAt(TargetMembers.after(
+        Roster added = THREE.aimingAt(MemberRequestRules.after(THREE, addition, id -> true));
+        Roster replaced = added.aimingAt(MemberRequestRules.after(
                 added, request(MemberRequest.Kind.REPLACE, Member.voter("n3", "host3:7000")), id -> true));
-        assertThat(TargetMembers.isOvertaken(
+        assertThat(MemberRequestRules.isOvertaken(
                         replaced, addition.toBuilder().setAgain(true).build()))
                 .isTrue();
     }
@@ -166,30 +170,30 @@ class TargetMembersTest {
     @Test
     void aMemberThatWasDemotedSinceItWasPromotedStaysALearner() {
         Roster learning =
-                THREE.aimingAt(TargetMembers.after(THREE, add(Member.learner("n3", "host3:7000")), id -> true));
+                THREE.aimingAt(MemberRequestRules.after(THREE, add(Member.learner("n3", "host3:7000")), id -> true));
         MemberRequest promotion = request(MemberRequest.Kind.PROMOTE, Member.voter("n3", "host3:7000"));
         MemberRequest again = seen(promotion.toBuilder().setAgain(true).build(), learning);
-        Roster promoted = learning.aimingAt(TargetMembers.after(learning, promotion, id -> true));
-        Roster demoted =
-                promoted.aimingAt(TargetMembers.after(promoted, add(Member.learner("n3", "host3:7000")), id -> true));
+        Roster promoted = learning.aimingAt(MemberRequestRules.after(learning, promotion, id -> true));
+        Roster demoted = promoted.aimingAt(
+                MemberRequestRules.after(promoted, add(Member.learner("n3", "host3:7000")), id -> true));
         assertThat(Objects.requireNonNull(demoted.target()).getMembersList())
                 .as("it looks as it did before")
                 .isEqualTo(Objects.requireNonNull(learning.target()).getMembersList());
-        assertThat(TargetMembers.isOvertaken(learning, again)).isFalse();
-        assertThat(TargetMembers.isOvertaken(promoted, again)).isFalse();
-        assertThat(TargetMembers.isOvertaken(demoted, again)).isTrue();
+        assertThat(MemberRequestRules.isOvertaken(learning, again)).isFalse();
+        assertThat(MemberRequestRules.isOvertaken(promoted, again)).isFalse();
+        assertThat(MemberRequestRules.isOvertaken(demoted, again)).isTrue();
     }
 
     @Test
     void aPromotionDoesNotMindThatTheDiskIsToGoToo() {
         Roster learning =
-                THREE.aimingAt(TargetMembers.after(THREE, add(Member.learner("n3", "host3:7000")), id -> true));
+                THREE.aimingAt(MemberRequestRules.after(THREE, add(Member.learner("n3", "host3:7000")), id -> true));
         MemberRequest promotion = seen(request(MemberRequest.Kind.PROMOTE, Member.voter("n3", "host3:7000")), learning);
-        Roster promoted = learning.aimingAt(TargetMembers.after(learning, promotion, id -> true));
-        Roster replaced = promoted.aimingAt(TargetMembers.after(
+        Roster promoted = learning.aimingAt(MemberRequestRules.after(learning, promotion, id -> true));
+        Roster replaced = promoted.aimingAt(MemberRequestRules.after(
                 promoted, request(MemberRequest.Kind.REPLACE, Member.voter("n3", "host3:7000")), id -> true));
         assertThat(Objects.requireNonNull(replaced.target()).getReplacedList()).hasSize(1);
-        assertThat(TargetMembers.isOvertaken(
+        assertThat(MemberRequestRules.isOvertaken(
                         replaced, promotion.toBuilder().setAgain(true).build()))
                 .isFalse();
     }
@@ -198,18 +202,18 @@ class TargetMembersTest {
     void aNodeThatWasRemovedBeforeItWasAMemberIsNotLetInWhenItAsksAgain() {
         Member fourth = Member.voter("n4", "host4:7000");
         MemberRequest asking = join(fourth, "n4's disk");
-        Roster letIn = THREE.aimingAt(TargetMembers.after(THREE, asking, id -> true));
+        Roster letIn = THREE.aimingAt(MemberRequestRules.after(THREE, asking, id -> true));
         for (MemberRequest removal : List.of(
                 request(MemberRequest.Kind.REMOVE, fourth),
                 request(MemberRequest.Kind.RECONCILE, THREE.all().toArray(io.reactorraft.proto.Member[]::new)))) {
-            Roster removed = letIn.aimingAt(TargetMembers.after(letIn, removal, id -> true));
-            assertThatThrownBy(() -> TargetMembers.after(removed, asking, id -> true))
+            Roster removed = letIn.aimingAt(MemberRequestRules.after(letIn, removal, id -> true));
+            assertThatThrownBy(() -> MemberRequestRules.after(removed, asking, id -> true))
                     .hasMessageContaining("'n4' was removed");
-            assertThat(ids(TargetMembers.after(removed, join(fourth, "another disk"), id -> true)))
+            assertThat(ids(MemberRequestRules.after(removed, join(fourth, "another disk"), id -> true)))
                     .as("nobody has removed that one")
                     .contains("n4");
-            Roster added = removed.aimingAt(TargetMembers.after(removed, add(fourth), id -> true));
-            assertThat(ids(TargetMembers.after(added, asking, id -> true)))
+            Roster added = removed.aimingAt(MemberRequestRules.after(removed, add(fourth), id -> true));
+            assertThat(ids(MemberRequestRules.after(added, asking, id -> true)))
                     .as("it was added again")
                     .contains("n4");
         }
@@ -218,25 +222,25 @@ class TargetMembersTest {
     @Test
     void onlyTheLatestNodesThatWereRemovedBeforeTheyJoinedAreRemembered() {
         Roster now = THREE;
-        for (int i = 0; i <= TargetMembers.MAX_WITHDRAWN; i++) {
+        for (int i = 0; i <= MemberRequestRules.MAX_WITHDRAWN; i++) {
             Member next = Member.voter("m" + i, "other" + i + ":7000");
-            now = now.aimingAt(TargetMembers.after(now, join(next, "disk " + i), id -> true));
-            now = now.aimingAt(TargetMembers.after(now, request(MemberRequest.Kind.REMOVE, next), id -> true));
+            now = now.aimingAt(MemberRequestRules.after(now, join(next, "disk " + i), id -> true));
+            now = now.aimingAt(MemberRequestRules.after(now, request(MemberRequest.Kind.REMOVE, next), id -> true));
         }
         assertThat(Objects.requireNonNull(now.target()).getWithdrawnList())
-                .hasSize(TargetMembers.MAX_WITHDRAWN)
+                .hasSize(MemberRequestRules.MAX_WITHDRAWN)
                 .doesNotContain(ByteString.copyFromUtf8("disk 0"))
-                .contains(ByteString.copyFromUtf8("disk " + TargetMembers.MAX_WITHDRAWN));
+                .contains(ByteString.copyFromUtf8("disk " + MemberRequestRules.MAX_WITHDRAWN));
     }
 
     @Test
     void aTargetThatIsAskedForAnewIsAnotherOneAndTheSameIsTheSame() {
         MemberRequest addition = add(Member.voter("n4", "host4:7000"));
-        Roster first = THREE.aimingAt(TargetMembers.after(THREE, addition, id -> true));
-        assertThat(TargetMembers.after(first, addition, id -> true)).isEqualTo(first.target());
-        Roster second = first.aimingAt(TargetMembers.after(
+        Roster first = THREE.aimingAt(MemberRequestRules.after(THREE, addition, id -> true));
+        assertThat(MemberRequestRules.after(first, addition, id -> true)).isEqualTo(first.target());
+        Roster second = first.aimingAt(MemberRequestRules.after(
                 first, request(MemberRequest.Kind.REMOVE, Member.voter("n4", "host4:7000")), id -> true));
-        assertThat(TargetMembers.after(second, addition, id -> true)).isNotEqualTo(first.target());
+        assertThat(MemberRequestRules.after(second, addition, id -> true)).isNotEqualTo(first.target());
     }
 
     @Test
@@ -247,7 +251,7 @@ class TargetMembersTest {
                         .toList())
                 .addMembers(MemberProtos.toProto(Member.voter("n4", "host4:7000")))
                 .build();
-        assertThatThrownBy(() -> TargetMembers.after(
+        assertThatThrownBy(() -> MemberRequestRules.after(
                         THREE.aimingAt(before),
                         request(
                                 MemberRequest.Kind.JOIN,
@@ -262,7 +266,7 @@ class TargetMembersTest {
                 join(Member.voter("n3", "elsewhere:7000"), "another disk"),
                 MembershipRefusal.ID_USED,
                 "another disk: take another id");
-        assertThat(ids(TargetMembers.after(
+        assertThat(ids(MemberRequestRules.after(
                         THREE,
                         request(MemberRequest.Kind.JOIN, withDisk(Member.voter("n3", "moved:7000"), DISK)),
                         id -> true)))
@@ -276,7 +280,7 @@ class TargetMembersTest {
                 .setLost(true)
                 .build();
         refused(request, MembershipRefusal.REFUSED, "another process");
-        assertThat(ids(TargetMembers.after(THREE, request, id -> !id.equals("n3"))))
+        assertThat(ids(MemberRequestRules.after(THREE, request, id -> !id.equals("n3"))))
                 .as("its old process is gone")
                 .hasSize(3);
     }
@@ -289,16 +293,16 @@ class TargetMembersTest {
     @Test
     void aGroupHasSoManyMembersAtMost() {
         List<io.reactorraft.proto.Member> many = new ArrayList<>();
-        for (int i = 0; i <= TargetMembers.MAX_MEMBERS; i++) {
+        for (int i = 0; i <= MemberRequestRules.MAX_MEMBERS; i++) {
             many.add(MemberProtos.toProto(Member.voter("m" + i, "many" + i + ":7000")));
         }
         MemberRequest request = MemberRequest.newBuilder()
                 .setKind(MemberRequest.Kind.RECONCILE)
                 .addAllMembers(many)
                 .build();
-        refused(request, MembershipRefusal.REFUSED, "at most " + TargetMembers.MAX_MEMBERS + " members");
+        refused(request, MembershipRefusal.REFUSED, "at most " + MemberRequestRules.MAX_MEMBERS + " members");
         MemberRequest asMany = request.toBuilder().removeMembers(0).build();
-        assertThat(ids(TargetMembers.after(THREE, asMany, id -> true))).hasSize(TargetMembers.MAX_MEMBERS);
+        assertThat(ids(MemberRequestRules.after(THREE, asMany, id -> true))).hasSize(MemberRequestRules.MAX_MEMBERS);
     }
 
     @Test
@@ -313,9 +317,9 @@ class TargetMembersTest {
 
     @Test
     void newVotersAreWaitedForAndPutNothingAtRisk() {
-        assertThat(ids(TargetMembers.after(THREE, add(Member.voter("n4", "host4:7000")), id -> false)))
+        assertThat(ids(MemberRequestRules.after(THREE, add(Member.voter("n4", "host4:7000")), id -> false)))
                 .hasSize(4);
-        assertThatThrownBy(() -> TargetMembers.after(
+        assertThatThrownBy(() -> MemberRequestRules.after(
                         THREE,
                         request(MemberRequest.Kind.REMOVE, Member.voter("n3", "host3:7000")),
                         id -> id.equals("n1")))
@@ -358,13 +362,13 @@ class TargetMembersTest {
                 .after(Genesis.entry(List.of(Member.voter("n1", "host1:7000"))))
                 .after(RosterTest.noted(withDisk(Member.voter("n1", "host1:7000"), DISK)));
         MemberRequest alone = request(MemberRequest.Kind.REPLACE, Member.voter("n1", "host1:7000"));
-        assertThatThrownBy(() -> TargetMembers.after(one, alone, id -> true))
+        assertThatThrownBy(() -> MemberRequestRules.after(one, alone, id -> true))
                 .hasMessageContaining("1 are needed, and 0 can be reached");
         MemberRequest third = request(MemberRequest.Kind.REPLACE, Member.voter("n3", "host3:7000"));
-        assertThatThrownBy(() -> TargetMembers.after(THREE, third, id -> id.equals("n1")))
+        assertThatThrownBy(() -> MemberRequestRules.after(THREE, third, id -> id.equals("n1")))
                 .as("n2 is away, too")
                 .hasMessageContaining("2 are needed, and 1 can be reached: n1");
-        assertThat(ids(TargetMembers.after(THREE, third, id -> !id.equals("n3"))))
+        assertThat(ids(MemberRequestRules.after(THREE, third, id -> !id.equals("n3"))))
                 .hasSize(3);
     }
 
@@ -372,25 +376,25 @@ class TargetMembersTest {
     void aDiskThatIsGoneAlreadyIsNotReplacedOnceMore() {
         ByteString next = ByteString.copyFromUtf8("the next disk");
         MemberRequest replace = request(MemberRequest.Kind.REPLACE, withDisk(Member.voter("n3", "host3:7000"), DISK));
-        MemberList replacing = TargetMembers.after(THREE, replace, id -> true);
+        MemberList replacing = MemberRequestRules.after(THREE, replace, id -> true);
         assertThat(replacing.getReplacedList()).containsExactly(DISK);
         Roster back = THREE.aimingAt(replacing)
                 .after(RosterTest.change(ConfChangeType.REMOVE_NODE, "n3"))
                 .after(RosterTest.change(ConfChangeType.ADD_VOTER, "n3", Member.voter("n3", "host3:7000")));
-        assertThat(TargetMembers.after(back, replace, id -> true).getReplacedList())
+        assertThat(MemberRequestRules.after(back, replace, id -> true).getReplacedList())
                 .as("the new one is not met yet")
                 .isEmpty();
         Roster met = back.after(RosterTest.noted(withDisk(Member.voter("n3", "host3:7000"), next)));
-        MemberList again = TargetMembers.after(met, replace, id -> true);
+        MemberList again = MemberRequestRules.after(met, replace, id -> true);
         assertThat(again.getReplacedList()).as("the new one stays").isEmpty();
         assertThat(met.isAt(again)).isTrue();
-        assertThat(TargetMembers.after(
+        assertThat(MemberRequestRules.after(
                         met,
                         replace.toBuilder().setLookedUp(true).setAgain(true).build(),
                         id -> true))
                 .as("an answer was lost")
                 .isEqualTo(again);
-        assertThatThrownBy(() -> TargetMembers.after(
+        assertThatThrownBy(() -> MemberRequestRules.after(
                         met, replace.toBuilder().setLookedUp(true).build(), id -> true))
                 .as("the member that was asked is behind")
                 .hasMessageContaining("'n3' has another disk by now");
@@ -409,15 +413,15 @@ class TargetMembersTest {
     void aNewMemberThatWasNeverHeardDoesNotCountForTheMajority() {
         Roster adding = THREE.after(
                         RosterTest.change(ConfChangeType.ADD_LEARNER, "n4", Member.learner("n4", "host4:7000")))
-                .aimingAt(TargetMembers.after(THREE, add(Member.voter("n4", "host4:7000")), id -> true));
+                .aimingAt(MemberRequestRules.after(THREE, add(Member.voter("n4", "host4:7000")), id -> true));
         MemberRequest remove = request(MemberRequest.Kind.REMOVE, Member.voter("n2", "host2:7000"));
-        assertThatThrownBy(() -> TargetMembers.after(adding, remove, id -> id.equals("n1") || id.equals("n2")))
+        assertThatThrownBy(() -> MemberRequestRules.after(adding, remove, id -> id.equals("n1") || id.equals("n2")))
                 .hasMessageContaining("2 are needed, and 1 can be reached: n1");
-        MemberList target = TargetMembers.after(adding, remove, id -> !id.equals("n4"));
+        MemberList target = MemberRequestRules.after(adding, remove, id -> !id.equals("n4"));
         assertThat(ids(target)).containsExactly("n1", "n3", "n4");
         assertThat(target.getAtOnceList()).containsExactly("n2");
         MemberRequest never = request(MemberRequest.Kind.REMOVE, Member.voter("n4", "host4:7000"));
-        assertThat(ids(TargetMembers.after(adding, never, id -> !id.equals("n4"))))
+        assertThat(ids(MemberRequestRules.after(adding, never, id -> !id.equals("n4"))))
                 .containsExactly("n1", "n2", "n3");
     }
 
@@ -429,15 +433,15 @@ class TargetMembersTest {
                 .addMembers(MemberProtos.toProto(Member.voter("n4", "host4:7000")))
                 .addMembers(MemberProtos.toProto(Member.voter("n5", "host5:7000")))
                 .build();
-        Roster moving = THREE.aimingAt(TargetMembers.after(THREE, all, id -> true));
-        assertThat(ids(TargetMembers.after(
+        Roster moving = THREE.aimingAt(MemberRequestRules.after(THREE, all, id -> true));
+        assertThat(ids(MemberRequestRules.after(
                         moving, join(Member.voter("n4", "host4:7000"), "of n4"), id -> id.equals("n2"))))
                 .containsExactly("n1", "n4", "n5");
     }
 
     @Test
     void aReplacementIsTakenBackByANewerTarget() {
-        MemberList replacing = TargetMembers.after(
+        MemberList replacing = MemberRequestRules.after(
                 THREE, request(MemberRequest.Kind.REPLACE, Member.voter("n3", "host3:7000")), id -> true);
         MemberRequest back = MemberRequest.newBuilder()
                 .setKind(MemberRequest.Kind.RECONCILE)
@@ -446,14 +450,14 @@ class TargetMembersTest {
                 .addMembers(MemberProtos.toProto(Member.voter("n3", "host3:7000")))
                 .build();
         for (MemberRequest request : List.of(back, add(Member.voter("n3", "host3:7000")))) {
-            MemberList kept = TargetMembers.after(THREE.aimingAt(replacing), request, id -> true);
+            MemberList kept = MemberRequestRules.after(THREE.aimingAt(replacing), request, id -> true);
             assertThat(kept.getReplacedList()).isEmpty();
             assertThat(THREE.isAt(kept)).isTrue();
         }
     }
 
     private static void refused(MemberRequest request, MembershipRefusal refusal, String said) {
-        assertThatThrownBy(() -> TargetMembers.after(THREE, request, id -> true))
+        assertThatThrownBy(() -> MemberRequestRules.after(THREE, request, id -> true))
                 .isInstanceOfSatisfying(
                         RaftException.Rejected.class,
                         rejected -> assertThat(rejected.membership()).isEqualTo(refusal))

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Pure. Each leader takes the same steps, and can go on in the middle.
  */
-final class MembershipPlan {
+final class NextMembershipStep {
     private static final MembershipChange NOTHING = MembershipChange.getDefaultInstance();
 
     private final Roster roster;
@@ -57,7 +57,7 @@ final class MembershipPlan {
      */
     record Step(@Nullable ConfChangeV2 change, @Nullable String handOverTo) {}
 
-    private MembershipPlan(Roster roster, MemberList target, View view) {
+    private NextMembershipStep(Roster roster, MemberList target, View view) {
         this.roster = roster;
         this.target = target;
         this.view = view;
@@ -70,7 +70,7 @@ final class MembershipPlan {
         if (target == null || roster.isJoint() || roster.isAt(target)) {
             return null;
         }
-        MembershipPlan plan = new MembershipPlan(roster, target, view);
+        NextMembershipStep plan = new NextMembershipStep(roster, target, view);
         ConfChangeV2 members = plan.ofMembers();
         return members == null ? plan.ofVotes() : new Step(members, null);
     }

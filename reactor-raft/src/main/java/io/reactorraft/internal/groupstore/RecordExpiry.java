@@ -22,7 +22,7 @@ import java.util.Set;
  * @param undisturbedFor how long this instance has seen the same renewal, counted anew after any failed call
  * @param lasts how long after a renewal the group, or a holder of its grants, may still be working
  */
-public record RecordVersion(
+public record RecordExpiry(
         long version,
         GroupRecord record,
         Duration unrenewedFor,
@@ -31,7 +31,7 @@ public record RecordVersion(
         Duration lasts) {
 
     /** The value before the first read. */
-    static final RecordVersion NONE = new RecordVersion(
+    static final RecordExpiry NONE = new RecordExpiry(
             GroupStore.ABSENT,
             GroupRecord.getDefaultInstance(),
             Duration.ZERO,
@@ -43,13 +43,13 @@ public record RecordVersion(
      * Returns this version as it would look after this much more time without a renewal. A takeover may rely on that
      * assumption, because its compare-and-set fails if the record has changed.
      */
-    public RecordVersion after(Duration time) {
-        return new RecordVersion(
+    public RecordExpiry after(Duration time) {
+        return new RecordExpiry(
                 version, record, unrenewedFor.plus(time), watchedFor.plus(time), undisturbedFor.plus(time), lasts);
     }
 
-    RecordVersion withUnrenewedFor(Duration time) {
-        return new RecordVersion(version, record, time, watchedFor, undisturbedFor, lasts);
+    RecordExpiry withUnrenewedFor(Duration time) {
+        return new RecordExpiry(version, record, time, watchedFor, undisturbedFor, lasts);
     }
 
     /**

@@ -5,15 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.reactorraft.spi.SnapshotStore.Space;
 import org.junit.jupiter.api.Test;
 
-class HostDiskSpaceTest {
+class FreeSpaceLimitsTest {
     private static final long GIB = 1L << 30;
     private static final long RESERVE = 128L << 20;
 
-    private final HostDiskSpace room = new HostDiskSpace();
+    private final FreeSpaceLimits room = new FreeSpaceLimits();
 
     @Test
     void theFloorIsATenthOfTheDiskAndTheReserveUnlessTheStoresAreSmall() {
-        assertThat(room.floor(withFree(0))).isEqualTo(HostDiskSpace.MIN_FLOOR_BYTES + RESERVE);
+        assertThat(room.floor(withFree(0))).isEqualTo(FreeSpaceLimits.MIN_FLOOR_BYTES + RESERVE);
 
         room.storeHas("a", 30 * GIB);
         room.storeHas("b", 30 * GIB);
@@ -36,7 +36,7 @@ class HostDiskSpaceTest {
         room.endCatchUp(withFree(half));
         room.endCatchUp(withFree(half));
 
-        long later = HostDiskSpace.LIMIT_LASTS.toNanos();
+        long later = FreeSpaceLimits.LIMIT_LASTS.toNanos();
         assertThat(room.neededToBegin(withFree(half), later - 1)).isGreaterThan(half);
         assertThat(room.neededToBegin(withFree(half), later)).isEqualTo(2 * RESERVE);
     }

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Threads.</b> Any.
  */
-public final class HostDiskSpace {
+public final class FreeSpaceLimits {
     /** The floor has at least so many bytes beside the reserve, unless that is more than a tenth of the disk. */
     static final long MIN_FLOOR_BYTES = 1L << 30;
 

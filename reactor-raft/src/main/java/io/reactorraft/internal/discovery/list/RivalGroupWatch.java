@@ -29,7 +29,7 @@ import reactor.core.publisher.Mono;
  *
  * <p><b>Threads.</b> The control queue.
  */
-final class ListWatch {
+final class RivalGroupWatch {
 
     /**
      * A follower with a leader asks only once in this many rounds. Otherwise all members would call all new instances
@@ -47,7 +47,7 @@ final class ListWatch {
 
     private long rounds;
 
-    ListWatch(Instance instance, InstanceState instanceState, LocalNode<?, ?> member, Supplier<SearchNote> own) {
+    RivalGroupWatch(Instance instance, InstanceState instanceState, LocalNode<?, ?> member, Supplier<SearchNote> own) {
         this.instance = instance;
         this.instanceState = instanceState;
         this.member = member;

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
  *
  * <p><b>Threads.</b> Any.
  */
-final class SharedLog {
+final class SharedLogPressure {
 
     /** The alarm names so many groups of each kind, and counts the others. */
     static final int MAX_NAMED = 10;
@@ -22,7 +22,7 @@ final class SharedLog {
     private final String groupId;
     private volatile boolean wasHeld;
 
-    SharedLog(LogStore log, String groupId) {
+    SharedLogPressure(LogStore log, String groupId) {
         this.log = log;
         this.groupId = groupId;
     }

@@ -3,7 +3,7 @@ package io.reactorraft.internal.bootstrap;
 import io.reactorraft.internal.context.NodeSettings;
 import io.reactorraft.internal.directory.Advice;
 import io.reactorraft.internal.directory.HandshakeRules;
-import io.reactorraft.internal.peers.Refusals;
+import io.reactorraft.internal.peers.RefusalsByPeers;
 import io.reactorraft.proto.Beginning;
 import io.reactorraft.proto.ForwardReply;
 import io.reactorraft.proto.Member;
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param refusal set if a group regards this node as a removed member, or as a member that has lost its data directory
  * @param trouble the reason to report while this node waits for the other node
  */
-record BootstrapReply(
+record InitialMembersCheck(
         String name, @Nullable ForwardReply reply, @Nullable Refusal refusal, String trouble) {
 
     Beginning beginning() {
@@ -43,22 +43,23 @@ record BootstrapReply(
         return refusal != null || (reply != null && !waits());
     }
 
-    static BootstrapReply read(String name, String id, ForwardReply reply) {
+    static InitialMembersCheck read(String name, String id, ForwardReply reply) {
         String answering = reply.getMembers().getMembers(0).getId();
         Beginning beginning = reply.getBeginning();
         if (beginning.getWaits() && beginning.getFoundersCount() == 0) {
-            return new BootstrapReply(name, null, null, "it asks to be let into a group; if that is gone, restart it");
+            return new InitialMembersCheck(
+                    name, null, null, "it asks to be let into a group; if that is gone, restart it");
         }
         return id.isEmpty() || id.equals(answering)
-                ? new BootstrapReply(name, reply, null, "it has yet to read who its members are")
-                : new BootstrapReply(name, null, null, "'" + answering + "' answers at its address");
+                ? new InitialMembersCheck(name, reply, null, "it has yet to read who its members are")
+                : new InitialMembersCheck(name, null, null, "'" + answering + "' answers at its address");
     }
 
-    static BootstrapReply failed(String name, Throwable error) {
+    static InitialMembersCheck failed(String name, Throwable error) {
         Refusal refusal = error instanceof NotSentException notSent ? notSent.refusal() : null;
-        boolean isOfAGroup = refusal != null && Refusals.kind(refusal) != StartRefusedException.Kind.FOREIGN;
+        boolean isOfAGroup = refusal != null && RefusalsByPeers.kind(refusal) != StartRefusedException.Kind.FOREIGN;
         String trouble = refusal == null ? String.valueOf(error.getMessage()) : refusal.reason();
-        return new BootstrapReply(name, null, isOfAGroup ? refusal : null, trouble);
+        return new InitialMembersCheck(name, null, isOfAGroup ? refusal : null, trouble);
     }
 
     /** Whether there is a group to join. A restored directory needs a group that lists its members. */

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** What a node does for a log that it shares with other groups. */
-class SharedLogTest {
+class SharedLogPressureTest {
     private static final Duration SOON = Duration.ofSeconds(3);
 
     private final VirtualCluster cluster = new VirtualCluster(79, 1).started();
@@ -50,7 +50,7 @@ class SharedLogTest {
     @Test
     void anAlarmNamesTheGroupsThatHoldTheLogForAsLongAsTheyDo() {
         List<Holder> holders = new ArrayList<>(List.of(new Holder("halted", 2L << 30, true)));
-        for (int tenant = 0; tenant < SharedLog.MAX_NAMED + 2; tenant++) {
+        for (int tenant = 0; tenant < SharedLogPressure.MAX_NAMED + 2; tenant++) {
             holders.add(new Holder("tenant-" + tenant, 300L << 20, false));
         }
 

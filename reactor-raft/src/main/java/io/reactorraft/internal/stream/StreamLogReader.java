@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Threads.</b> Signal thread, but for {@link #offer}.
  */
-final class Pieces {
+final class StreamLogReader {
     /** Bytes of all pieces that a node keeps, and likewise of its recent entries. One read takes a quarter of it, or one entry if that is larger. */
     static final long MAX_KEPT_BYTES = 4L << 20;
 
@@ -44,7 +44,7 @@ final class Pieces {
     private boolean isReading;
     private boolean wasUsed;
 
-    Pieces(NodeContext node, StreamScheduler turns, Supplier<AppliedView> applied) {
+    StreamLogReader(NodeContext node, StreamScheduler turns, Supplier<AppliedView> applied) {
         this.node = node;
         this.turns = turns;
         this.applied = applied;

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * Works out which members the group is to have after a request, or why the request is refused. Each request builds on those before it,
  * also while they are under way. Pure.
  */
-public final class TargetMembers {
+public final class MemberRequestRules {
 
     /** Members of a group. Larger majorities are slow, and each member costs its leader. */
     static final int MAX_MEMBERS = 64;
@@ -39,7 +39,7 @@ public final class TargetMembers {
     private final Set<String> atOnce = new LinkedHashSet<>();
     private final Set<ByteString> withdrawn = new LinkedHashSet<>();
 
-    private TargetMembers(Roster roster) {
+    private MemberRequestRules(Roster roster) {
         this.roster = roster;
         MemberList target = roster.target();
         if (target != null) {
@@ -76,7 +76,7 @@ public final class TargetMembers {
         if (objection != null) {
             throw refused(objection);
         }
-        TargetMembers targets = new TargetMembers(roster);
+        MemberRequestRules targets = new MemberRequestRules(roster);
         Set<ByteString> letIn = targets.letIn();
         targets.take(request, reachable);
         targets.withdraw(letIn);

@@ -8,15 +8,15 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** When a node ends because of what its peers say: tick by tick, without a node. */
-class RefusalsTest {
+class RefusalsByPeersTest {
     private static final int TICKS = 10;
     private static final int LONELY = 3 * TICKS;
     private static final long COMMIT = 50;
     private static final Set<String> OTHERS = Set.of("n2", "n3", "n4", "n5");
-    private static final Refusals.Own MEMBER = new Refusals.Own(true, COMMIT, OTHERS);
-    private static final Refusals.Own STRANGER = new Refusals.Own(false, COMMIT, OTHERS);
+    private static final RefusalsByPeers.Own MEMBER = new RefusalsByPeers.Own(true, COMMIT, OTHERS);
+    private static final RefusalsByPeers.Own STRANGER = new RefusalsByPeers.Own(false, COMMIT, OTHERS);
 
-    private final Refusals refusals = new Refusals(TICKS);
+    private final RefusalsByPeers refusals = new RefusalsByPeers(TICKS);
 
     @Test
     void refusalsOfLaggingPeersEndAMemberOnlyIfMostOtherVotersRefuseIt() {
@@ -39,14 +39,14 @@ class RefusalsTest {
     @Test
     void refusalsWithoutAKnownIndexEndNoMemberHoweverManyTheyAre() {
         OTHERS.forEach(each -> refusals.refused(each, new Refusal(Verdict.WIPED, "by a list of before its time")));
-        assertThat(pass(10 * LONELY, new Refusals.Own(true, 0, OTHERS))).isZero();
+        assertThat(pass(10 * LONELY, new RefusalsByPeers.Own(true, 0, OTHERS))).isZero();
     }
 
     @Test
     void oneRefusalEndsANodeThatIsNoMemberByItsOwnLog() {
         refusals.refused("n2", removed(1));
         assertThat(pass(LONELY + 1, STRANGER)).isEqualTo(LONELY + 1);
-        Refusals founder = new Refusals(TICKS);
+        RefusalsByPeers founder = new RefusalsByPeers(TICKS);
         founder.refused("n2", new Refusal(Verdict.WRONG_GENERATION, "of an earlier one", COMMIT));
         assertThat(pass(founder, 10 * LONELY, MEMBER)).as("its log is its own").isZero();
         assertThat(pass(founder, 1, STRANGER)).isEqualTo(1);
@@ -94,12 +94,12 @@ class RefusalsTest {
         return new Refusal(Verdict.REMOVED, "it was removed", knownIndex);
     }
 
-    private int pass(int ticks, Refusals.Own own) {
+    private int pass(int ticks, RefusalsByPeers.Own own) {
         return pass(refusals, ticks, own);
     }
 
     /** So many ticks without a leader; after which of them it is to end, 0: after none. */
-    private static int pass(Refusals refusals, int ticks, Refusals.Own own) {
+    private static int pass(RefusalsByPeers refusals, int ticks, RefusalsByPeers.Own own) {
         for (int i = 1; i <= ticks; i++) {
             if (refusals.tick(false, own) != null) {
                 return i;

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Threads.</b> Loop only, but for {@link #any}.
  */
-public final class Refusals {
+public final class RefusalsByPeers {
 
     /** A follower may still name a dead leader for this many election timeouts. */
     private static final int STALE_TIMEOUTS = 3;
@@ -57,7 +57,7 @@ public final class Refusals {
      */
     record Own(boolean member, long commitIndex, Set<String> otherVoters) {}
 
-    Refusals(int electionTicks) {
+    RefusalsByPeers(int electionTicks) {
         this.electionTicks = electionTicks;
     }
 

@@ -8,7 +8,7 @@ import io.reactorraft.internal.discovery.Instance;
 import io.reactorraft.internal.discovery.InstanceState;
 import io.reactorraft.internal.groupstore.LeaseTimes;
 import io.reactorraft.internal.groupstore.MemberLease;
-import io.reactorraft.internal.groupstore.RecordVersion;
+import io.reactorraft.internal.groupstore.RecordExpiry;
 import io.reactorraft.internal.groupstore.StoreAccess;
 import io.reactorraft.internal.node.LocalNode;
 import io.reactorraft.proto.GroupOrigin;
@@ -31,7 +31,7 @@ import reactor.core.publisher.Mono;
  *
  * <p><b>Threads.</b> Runs on the control queue.
  */
-public final class RecordWatch {
+public final class StaleGroupWatch {
 
     /**
      * The leader treats a member as gone after this much silence, since there is no list of instances that could tell.
@@ -68,7 +68,7 @@ public final class RecordWatch {
     /** Counts the consecutive rounds with a successful read. A round without a read resets the count too. */
     private int readsInARow;
 
-    RecordWatch(
+    StaleGroupWatch(
             Instance instance,
             InstanceState instanceState,
             StoreAccess store,
@@ -107,7 +107,7 @@ public final class RecordWatch {
         return hasLeader() && (lease.isElected() || store.health().isRenewed());
     }
 
-    private Mono<RecordVersion> readIfInDoubt() {
+    private Mono<RecordExpiry> readIfInDoubt() {
         int before = readsInARow;
         readsInARow = 0;
         return isHealthy() && !outranksLeader()
@@ -133,7 +133,7 @@ public final class RecordWatch {
 
     /** Ends a round. Returns the reason to give the group up, or null if the member stays. */
     private @Nullable String check() {
-        RecordVersion seen = store.record().latest();
+        RecordExpiry seen = store.record().latest();
         store.health().publish(instance.logPrefix(member.id()));
         updateListedMembers();
         if (!seen.names(group)) {
@@ -174,7 +174,7 @@ public final class RecordWatch {
     }
 
     /** Returns why a member without a leader must give its group up, or null if it should keep waiting. */
-    private @Nullable String reasonToGiveUp(RecordVersion seen) {
+    private @Nullable String reasonToGiveUp(RecordExpiry seen) {
         boolean isLong = leaderless().compareTo(GroupSource.JOIN_TIMEOUT) >= 0;
         // A member that is still joining has none of the group's state, so it loses nothing by searching again.
         if (member.applier().view().index() == 0) {

@@ -32,8 +32,8 @@ import reactor.core.publisher.Mono;
  *
  * <p><b>Threads.</b> Loop only.
  */
-final class OwnAddress {
-    private static final Logger LOG = LoggerFactory.getLogger(OwnAddress.class);
+final class AddressUpdate {
+    private static final Logger LOG = LoggerFactory.getLogger(AddressUpdate.class);
 
     /** After so many refusals the log stays as it is: the member may have been started with an old flag. */
     static final int MAX_REFUSALS = 10;
@@ -55,7 +55,7 @@ final class OwnAddress {
     private int ticksWithoutLeader;
     private int asked;
 
-    OwnAddress(NodeContext node, MemberDirectory directory, MembershipClient client) {
+    AddressUpdate(NodeContext node, MemberDirectory directory, MembershipClient client) {
         this.node = node;
         this.directory = directory;
         this.client = client;

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Threads.</b> {@link #tick} on the loop's thread; everything else on any.
  */
-final class SnapshotKinds {
+final class FullOrThinSnapshot {
     /** For so long after {@code RaftNode.snapshot()}, the latest snapshot is a full one. */
     static final Duration FULL_AFTER_REQUEST = Duration.ofMinutes(10);
 
@@ -25,7 +25,7 @@ final class SnapshotKinds {
     private volatile @Nullable Long askedNanos;
     private volatile boolean isNeeded;
 
-    SnapshotKinds(NodeContext node, boolean hasStore) {
+    FullOrThinSnapshot(NodeContext node, boolean hasStore) {
         this.node = node;
         this.hasStore = hasStore;
         String logGrows = "takes no snapshots, so its log grows until the disk is full";
