@@ -36,7 +36,6 @@ final class GroupDiskSpace {
     private final Path folder;
     private final CachedMeasurement<Long> storeSize = new CachedMeasurement<>();
     private final CachedMeasurement<Space> storeDisk = new CachedMeasurement<>();
-    private volatile double fileBytesPerByte = 1;
     private volatile double leastFileBytesPerByte;
     private List<Alarm> alarms = List.of();
     private boolean hadCopies;
@@ -178,14 +177,6 @@ final class GroupDiskSpace {
         return alarms;
     }
 
-    /** The snapshot of a store of this size has taken so many bytes. The size of a small store says little of its content. */
-    void learnFileSize(long fileBytes, long storeBytes) {
-        if (storeBytes >= SnapshotSlots.SMALL_BYTES) {
-            fileBytesPerByte = (double) fileBytes / storeBytes;
-            leastFileBytesPerByte = 0;
-        }
-    }
-
     /** The snapshot of a store of this size was aborted, and takes more than so many bytes. */
     void learnLeastFileSize(long fileBytes, long storeBytes) {
         if (storeBytes >= SnapshotSlots.SMALL_BYTES) {
@@ -193,9 +184,9 @@ final class GroupDiskSpace {
         }
     }
 
-    /** A guess of what the snapshot of a store of this size takes. Until one has travelled, that is as much as the store. */
+    /** A guess of what the snapshot of a store of this size takes: as much as the store, unless an aborted one has shown more. */
     long fileBytesOf(long storeBytes) {
-        return Math.max((long) (storeBytes * fileBytesPerByte), leastFileBytesOf(storeBytes));
+        return Math.max(storeBytes, leastFileBytesOf(storeBytes));
     }
 
     long leastFileBytesOf(long storeBytes) {

@@ -150,9 +150,6 @@ final class IncomingSnapshot {
         if (isBooked) {
             renewBooking();
         }
-        if (isStream) {
-            room.learnFileSize(receivedBytes.get(), storeBytes);
-        }
         movedNanos = nowNanos;
     }
 

@@ -42,7 +42,6 @@ final class OutgoingSnapshot {
     boolean isUrgent;
     int refusals;
     long expectedBytes;
-    long storeBytes;
 
     /** Whether a store writes a file for this copy, since its last stream took too much room. */
     boolean isFallback;

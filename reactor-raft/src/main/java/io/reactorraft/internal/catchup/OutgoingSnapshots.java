@@ -85,9 +85,8 @@ final class OutgoingSnapshots implements SnapshotTransfers.Listener {
             copy.releasePlace();
         } else if (admit(copy, 0)) {
             copy.isFallback = prefersFile && fileFits();
-            copy.storeBytes = room.storeBytes();
             if (!copy.isFallback) {
-                transfers.stream(copy, core.term(), copy.storeBytes);
+                transfers.stream(copy, core.term(), room.storeBytes());
             }
         }
     }
@@ -185,9 +184,6 @@ final class OutgoingSnapshots implements SnapshotTransfers.Listener {
         core.reportSnapshot(copy.peer, true);
         followers.arrived(copy.peer, index);
         prefersFile = false;
-        if (copy.isStream()) {
-            room.learnFileSize(copy.sentBytes.get(), copy.storeBytes);
-        }
         copy.releasePlace();
         copy.step = Step.REPLICATING;
         copy.reached(index, node.nanoTime());
