@@ -51,9 +51,9 @@ class JsonShapeTest {
             LARGE
         }
 
-        record Line(int units, Size size, Optional<Line> next) {}
+        record Line(int units, Old.Size size, Optional<Line> next) {}
 
-        record Buy(List<Line> lines, Map<Size, Float> prices, Set<String> tags, LocalDate day) implements Old {}
+        record Buy(List<Line> lines, Map<Old.Size, Float> prices, Set<String> tags, LocalDate day) implements Old {}
 
         record Close() implements Old {}
     }
@@ -68,14 +68,14 @@ class JsonShapeTest {
 
         record Item(
                 long units,
-                Size size,
+                New.Size size,
                 Optional<Item> next,
                 @Nullable String gift) {}
 
         @JsonTypeName("Buy")
         record Purchase(
                 List<Item> lines,
-                Map<Size, Double> prices,
+                Map<New.Size, Double> prices,
                 List<String> tags,
                 @Nullable LocalDateTime day) implements New {}
 

@@ -245,7 +245,7 @@ public final class JsonSchema {
     }
 
     private static boolean hasData(Object value) {
-        return value instanceof Map<?, ?> || value instanceof List<?>
+        return (value instanceof Map<?, ?> || value instanceof List<?>)
                 ? Narrowing.size(value) > 0
                 : !StoredJson.isEmpty(value.toString(), value instanceof String);
     }
