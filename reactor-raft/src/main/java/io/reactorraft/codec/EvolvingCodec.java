@@ -21,12 +21,9 @@ import java.util.function.Function;
  * <p>Implementations must be thread-safe.
  */
 public interface EvolvingCodec<T> extends Codec<T> {
-    /** A node with a longer description is not built. */
-    int MAX_DESCRIPTION_CHARS = 256 * 1024;
-
     /**
-     * Describes what this codec can read, such as the subtypes, properties and enum constants of its classes. The text must not be empty, and
-     * must be the same in every process of a release. Called when the node is built, and must not block.
+     * Describes what this codec can read, such as the subtypes, properties and enum constants of its classes. The text must have 1 to
+     * 262,144 characters, and must be the same in every process of a release. Called when the node is built, and must not block.
      */
     String describe();
 

@@ -59,8 +59,7 @@ final class MemberCodecs {
     }
 
     /** Takes in what was applied. Returns whether an objection may have passed. */
-    @SuppressWarnings(
-            "ReferenceEquality") // both are replaced when they change, and comparing them would cost each turn
+    @SuppressWarnings("ReferenceEquality") // both are replaced when they change
     boolean refresh() {
         if (machines.program().codecs().isEmpty() || !node.lifecycle().hasCaughtUp()) {
             return false;

@@ -26,6 +26,9 @@ import reactor.core.scheduler.Scheduler;
  * <p><b>Threads.</b> Any.
  */
 public final class Machines<C, R> {
+    /** The log and each snapshot hold the descriptions of the codecs. */
+    public static final int MAX_DESCRIPTION_CHARS = 256 << 10;
+
     private final StateMachineGate calls = new StateMachineGate();
     private final Machine<C, R> own;
     private final PartState application;
@@ -72,11 +75,11 @@ public final class Machines<C, R> {
         all().forEach(part -> {
             EvolvingCodec<?> codec = part.machine().evolving();
             String description = codec == null ? "" : codec.describe();
-            if (description.length() > EvolvingCodec.MAX_DESCRIPTION_CHARS) {
+            if (description.length() > MAX_DESCRIPTION_CHARS) {
                 throw new IllegalArgumentException(
                         "the command codec of " + part.description() + " describes itself with "
                                 + description.length() + " characters, and the log records at most "
-                                + EvolvingCodec.MAX_DESCRIPTION_CHARS
+                                + MAX_DESCRIPTION_CHARS
                                 + ". Wrap it with Codec.of(...), and implement VersionedCommands");
             }
             if (codec != null) {

@@ -10,7 +10,6 @@ import io.reactorraft.Member;
 import io.reactorraft.RaftException;
 import io.reactorraft.Session;
 import io.reactorraft.Told;
-import io.reactorraft.codec.EvolvingCodec;
 import io.reactorraft.internal.state.Machines;
 import io.reactorraft.proto.ForwardReply;
 import io.reactorraft.proto.ForwardRequest;
@@ -202,7 +201,7 @@ class MemberCodecsTest {
         Seats wordy = new Seats(1) {
             @Override
             String description() {
-                return "x".repeat(EvolvingCodec.MAX_DESCRIPTION_CHARS + 1);
+                return "x".repeat(Machines.MAX_DESCRIPTION_CHARS + 1);
             }
         };
 
