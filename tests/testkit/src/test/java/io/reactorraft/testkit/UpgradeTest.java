@@ -103,6 +103,14 @@ class UpgradeTest {
     }
 
     private static class Declaring extends Second implements VersionedCommands<Order>, HashedState {
+        Declaring() {
+            this(NEW);
+        }
+
+        Declaring(Codec<Order> codec) {
+            super(codec);
+        }
+
         @Override
         public int versionOf(Order order) {
             return order instanceof Refund ? 2 : 1;
@@ -278,7 +286,7 @@ class UpgradeTest {
     @Test
     void aNewCommandThatClaimsTheOldVersion() {
         assertFound(
-                () -> new Declaring() {
+                () -> new Declaring(orders("buy")) {
                     @Override
                     public int versionOf(Order order) {
                         return 1;
