@@ -92,12 +92,13 @@ final class BuilderChecks {
             }
         });
         if (!durable.isEmpty()) {
-            String loss = "with discovery, the state of " + String.join(" and ", durable)
+            String loss = "with discovery by a list, the state of " + String.join(" and ", durable)
                     + " is lost with the last instance, and its latest writes with a majority";
             throw new SettingRefusedException(
                     "stateMayBeLost",
                     loss,
-                    loss + ". Accept that with stateMayBeLost(), or use fixed members with data directories");
+                    loss
+                            + ". Accept that with stateMayBeLost(), or use a database or fixed members with data directories");
         }
     }
 

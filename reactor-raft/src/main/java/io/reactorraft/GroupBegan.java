@@ -24,12 +24,9 @@ public record GroupBegan(Instant time, long firstTerm, Origin origin, String fou
         EMPTY("empty"),
         /** The newest state that a running instance had. The last acknowledged writes may be missing. */
         SURVIVOR("from a survivor, possibly incomplete"),
-        /**
-         * The state that the last member put into the {@linkplain Discovery#inStore discovery database} when it stopped. No write is
-         * missing.
-         */
-        SAVED("saved at an orderly stop"),
-        /** The latest state in the discovery database, after a crash. The last acknowledged writes may be missing. */
+        /** The state in the {@linkplain Discovery#inStore discovery database}, or a restored backup. No write is missing. */
+        SAVED("saved, and complete"),
+        /** The latest state that a group with members of release 0.7 saved before a crash. The last acknowledged writes may be missing. */
         SAVED_EARLIER("saved, possibly incomplete");
 
         private final String description;

@@ -97,6 +97,9 @@ final class NodePlan<C, R> {
     boolean stateMayBeLost;
 
     @Nullable
+    Path backup;
+
+    @Nullable
     Supplier<? extends Transport> transports;
 
     @Nullable
@@ -170,7 +173,13 @@ final class NodePlan<C, R> {
                 "settle(...)",
                 "is for a list of instances, and this node has a store");
         if (discovery != null) {
-            BuilderChecks.requireFitForDiscovery(stateMachine, parts, stateMayBeLost);
+            BuilderChecks.requireFitForDiscovery(
+                    stateMachine, parts, stateMayBeLost || discovery instanceof StoreDiscovery);
+        }
+        if (backup != null && !(discovery instanceof StoreDiscovery)) {
+            throw BuilderChecks.refusal(
+                    "restore",
+                    "needs a durable place for the state: use a database, or fixed members with data directories");
         }
         List<String> names = discovery == null ? List.of() : discovery.serviceNames();
         String cluster = clusterId != null ? clusterId : names.isEmpty() ? "default" : names.get(0);
@@ -196,7 +205,8 @@ final class NodePlan<C, R> {
                 settle == null ? InstanceSettings.DEFAULT_SETTLE : settle,
                 maxVoters == 0 ? InstanceSettings.DEFAULT_MAX_VOTERS : maxVoters,
                 false,
-                leaderPriority);
+                leaderPriority,
+                new InstanceSettings.Durability(stateMayBeLost, backup));
         return SelfManagedNode.create(settings, servicesOfEachMembership(settings), stateMachine, parts, signals);
     }
 
@@ -218,7 +228,7 @@ final class NodePlan<C, R> {
     }
 
     private NodeSettings settings() {
-        refuse(isSelfManaged, "found(...)", "is for groups with fixed members");
+        refuse(isSelfManaged, "found(...)", "is for groups with fixed members: use restore(...)");
         refuse(
                 settle != null || maxVoters > 0 || transports != null || logStores != null || snapshotStores != null,
                 "settle, maxVoters, transports, logStores and snapshotStores",
@@ -246,6 +256,7 @@ final class NodePlan<C, R> {
                 seeds == null ? List.of() : seeds,
                 force,
                 0,
-                leaderPriority);
+                leaderPriority,
+                backup);
     }
 }

@@ -78,11 +78,24 @@ public final class RaftNodeBuilder<C, R> {
     }
 
     /**
-     * Accepts that a group with a {@link Discovery} loses its state when its last instance stops, and may lose its latest writes when a
-     * majority of its voters is lost. This is required for a state machine or a {@link #part} of your own.
+     * Accepts that a group with a list of instances as its {@link Discovery} loses its state when its last instance stops, and may lose its
+     * latest writes with a majority of its voters. Such a group needs this for a state machine or a {@link #part} of your own, for the
+     * shared map, and to pause jobs. A group {@linkplain Discovery#inStore in a database} needs it only if that database is not durable.
      */
     public RaftNodeBuilder<C, R> stateMayBeLost() {
         plan.stateMayBeLost = true;
+        return this;
+    }
+
+    /**
+     * Begins the group with the state in a file that {@link RaftNode#backup} has written. Give every instance the same file. It is restored
+     * only once, so the setting can stay, and the file is not needed afterwards.
+     *
+     * <p>With fixed members, the file is restored only into an empty data directory. {@linkplain Discovery#inStore In a database}, it
+     * replaces the stored state unless a file of this name was restored before. The node then waits until no group runs.
+     */
+    public RaftNodeBuilder<C, R> restore(Path backup) {
+        plan.backup = backup;
         return this;
     }
 

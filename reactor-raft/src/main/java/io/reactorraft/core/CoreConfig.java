@@ -37,6 +37,7 @@ public final class CoreConfig implements Cloneable {
     int maxPendingReads = 4096;
     long seed;
     boolean marksTerms;
+    boolean hasStore;
     List<TermStart> termStarts = List.of();
     ByteString dataId = ByteString.EMPTY;
     Disks disks = Disks.UNRECORDED;
@@ -204,6 +205,12 @@ public final class CoreConfig implements Cloneable {
          */
         public Builder marksTerms(boolean marksTerms) {
             draft.marksTerms = marksTerms;
+            return this;
+        }
+
+        /** Whether a leader commits a write only once a store has it: see {@link StoreGate}. Off. */
+        public Builder hasStore(boolean hasStore) {
+            draft.hasStore = hasStore;
             return this;
         }
 

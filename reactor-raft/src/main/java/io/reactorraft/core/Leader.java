@@ -21,6 +21,7 @@ final class Leader implements RoleState {
     final LeaderLease lease;
     final Handover handover;
     final LeaderReads reads;
+    final StoreGate gate;
     private final RoleContext context;
     private final CoreConfig config;
     private final NodeState node;
@@ -43,7 +44,6 @@ final class Leader implements RoleState {
         log = context.log();
         ownAcceptance = log.lastIndex();
         lastIndexOfFormerVoters = log.lastIndex();
-        node.leadsAfter(log.lastIndex(), log.lastTerm());
         timer = new Countdown(config.electionTicks);
         followers = new Followers(config, node.configuration(), log.lastIndex());
         lease = new LeaderLease(context.promises(), node, log, followers);
@@ -51,6 +51,7 @@ final class Leader implements RoleState {
         proposals = new Proposals(context);
         reads = new LeaderReads(context, followers, replication);
         handover = new Handover(context, lease);
+        gate = new StoreGate(log, config.hasStore, this::storeChanged);
     }
 
     /** Entries of earlier terms can be committed only together with an entry of this term, so the leader appends one at once (§8). */
@@ -223,19 +224,27 @@ final class Leader implements RoleState {
     }
 
     /**
-     * Commits what a quorum holds.
+     * Commits what a quorum holds, as far as the {@link StoreGate} allows.
      *
      * <p>Replicas are counted only for an entry of this term. An older entry can be replaced although a majority holds it (§5.4.2, figure 8).
      */
     private void commit() {
         long held = followers.heldBy(node.quorum());
         boolean isNew = held > log.commit() && log.matches(held, node.term());
+        long passed = isNew ? gate.pass(held) : 0;
         // While promises last, an earlier leader may still answer reads by its lease.
-        if (isNew && context.promises().awaitedNanos() == 0) {
-            log.commitTo(held);
+        if (passed > log.commit() && context.promises().awaitedNanos() == 0) {
+            log.commitTo(passed);
             followers.markAllDue();
-            reads.releaseEarlyReads();
+            if (log.matches(passed, node.term())) {
+                reads.releaseEarlyReads();
+            }
         }
+    }
+
+    private void storeChanged() {
+        commit();
+        dispatch();
     }
 
     // ------------------------------------------------------------------------------------------------- configuration

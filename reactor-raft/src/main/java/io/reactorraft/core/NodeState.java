@@ -24,8 +24,6 @@ final class NodeState {
     private long votersSince;
     private boolean wasSoleVoter;
     private Tie tie = Tie.NONE;
-    private long lastLedTerm;
-    private long lastForeignIndex;
 
     /** The progress of this node in breaking a tie, in this term and with these voters. See {@link TieBreak}. */
     private enum Tie {
@@ -131,17 +129,6 @@ final class NodeState {
     /** Whether this node, which is one of two voters, would still be needed for every decision under the other configuration. */
     boolean keepsItsVetoIn(Configuration next) {
         return next.decidesLike(configuration) || next.isSoleVoter(id);
-    }
-
-    /** This node begins to lead, and its log ends with this entry. */
-    void leadsAfter(long index, long termOfEntry) {
-        lastForeignIndex = lastForeignIndex(index, termOfEntry);
-        lastLedTerm = term;
-    }
-
-    /** The index of the last entry that another leader has appended, in a log that ends with this entry. */
-    long lastForeignIndex(long index, long termOfEntry) {
-        return termOfEntry == lastLedTerm ? lastForeignIndex : index;
     }
 
     void askToGoAlone() {

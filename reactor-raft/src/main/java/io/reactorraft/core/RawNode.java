@@ -330,6 +330,11 @@ public final class RawNode {
         return tieBreak;
     }
 
+    /** What holds this leader's commits back until a store has them; null if this node does not lead. */
+    public @Nullable StoreGate storeGate() {
+        return core.role() instanceof Leader leader ? leader.gate : null;
+    }
+
     /** Forgets who leads, so that pre-votes can be granted at once. */
     public void forgetLeader() {
         if (core.role() instanceof Follower follower) {

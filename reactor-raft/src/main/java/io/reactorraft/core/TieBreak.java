@@ -154,23 +154,6 @@ public final class TieBreak {
                 && leader.reads.confirmedRound() >= round.number;
     }
 
-    /**
-     * Commits the entries that one of two voters has received, when it ends without a leader. Returns whether that has committed anything. The
-     * missing leader may have acknowledged these entries, and the next group begins with applied entries only. Both voters have the entries,
-     * so no leader can replace them. That does not hold for the entries that this node has appended itself afterwards.
-     */
-    public boolean commitWhatBothHave() {
-        long shared = node.lastForeignIndex(log.lastIndex(), log.lastTerm());
-        boolean commits = !otherVoter().isEmpty()
-                && core.role().leaderId().isEmpty()
-                && shared > log.commit()
-                && !mayBeOutvoted();
-        if (commits) {
-            log.commitTo(shared);
-        }
-        return commits;
-    }
-
     /** Whether this node is a quorum by itself. Its next change of the voters can only take the other vote away. */
     public boolean isAlone() {
         return node.isAlone();

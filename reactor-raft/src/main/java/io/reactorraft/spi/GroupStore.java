@@ -3,6 +3,8 @@ package io.reactorraft.spi;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
+import java.util.Map;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -34,6 +36,9 @@ public interface GroupStore {
     /** The maximum size of a value, in bytes. */
     int MAX_VALUE_BYTES = 512 * 1024;
 
+    /** The maximum number of names in one call. A node uses fewer if the calls are slow. */
+    int MAX_BATCH = 256;
+
     /** The version of a record that does not exist. */
     long ABSENT = 0;
 
@@ -53,6 +58,44 @@ public interface GroupStore {
 
     /** Removes the record, if there is one. */
     Mono<Void> remove(String group, String name);
+
+    /**
+     * Creates a record that does not exist, and emits true only if the other records had the expected versions at that moment. If it
+     * emits false, the record may have been created all the same. Each write of the group waits for this call, so override it if the
+     * store can do it in one round trip.
+     *
+     * @param expected the versions of records that exist, by their names. None of them ever returns to a version that it has left
+     */
+    default Mono<Boolean> createIf(String group, String name, Versioned value, Map<String, Long> expected) {
+        return replace(group, name, ABSENT, value)
+                .filter(isCreated -> isCreated)
+                .flatMap(isCreated -> readAll(group, List.copyOf(expected.keySet())))
+                .map(found -> expected.entrySet().stream().allMatch(each -> {
+                    Versioned present = found.get(each.getKey());
+                    return present != null && present.version() == each.getValue();
+                }))
+                .defaultIfEmpty(false);
+    }
+
+    /** Emits those of the records that exist, by their names. There are 1 to {@link #MAX_BATCH} names. */
+    default Mono<Map<String, Versioned>> readAll(String group, List<String> names) {
+        return Flux.fromIterable(names)
+                .concatMap(name -> read(group, name).map(value -> Map.entry(name, value)))
+                .collectMap(Map.Entry::getKey, Map.Entry::getValue);
+    }
+
+    /** Removes those of the records that exist. There are 1 to {@link #MAX_BATCH} names. */
+    default Mono<Void> removeAll(String group, List<String> names) {
+        return Flux.fromIterable(names).concatMap(name -> remove(group, name)).then();
+    }
+
+    /**
+     * Emits why a crash of the store's server could lose confirmed writes, with the setting to change, or completes empty. A node
+     * refuses such a store unless its builder got {@code stateMayBeLost()}.
+     */
+    default Mono<String> whyNotDurable() {
+        return Mono.empty();
+    }
 
     /**
      * Emits the host name or IP address of the database server, or completes empty if it is unknown. An instance without a configured

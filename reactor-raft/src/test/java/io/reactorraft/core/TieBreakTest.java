@@ -186,51 +186,6 @@ class TieBreakTest {
         assertThat(leader.raw().tieBreak().isAnswered(round)).isFalse();
     }
 
-    @Test
-    void aFollowerWithoutALeaderCommitsWhatBothVotersHave() {
-        leader.propose("acknowledged");
-        long index = leader.raw().lastIndex();
-        cluster.lose(message -> message.getCommit() >= index);
-        cluster.settle();
-        assertThat(leader.commands()).containsExactly("acknowledged");
-        assertThat(follower.raw().tieBreak().commitWhatBothHave()).isFalse();
-
-        follower.raw().forgetLeader();
-        assertThat(follower.raw().tieBreak().commitWhatBothHave()).isTrue();
-        cluster.settle();
-
-        assertThat(follower.commands()).containsExactly("acknowledged");
-    }
-
-    @Test
-    void aFormerLeaderDoesNotCommitWhatItHasAppendedItself() {
-        cluster.isolate(follower);
-        leader.propose("only here");
-        leader.tick(leader.raw().electionTicksLeft());
-        leader.tick(leader.raw().electionTicksLeft());
-        assertThat(leader.raw().role()).isNotEqualTo(RaftRole.LEADER);
-
-        assertThat(leader.raw().tieBreak().commitWhatBothHave()).isFalse();
-    }
-
-    @Test
-    void aLeaderThatHasCommittedNothingCommitsWhatItHadReceivedBefore() {
-        leader.propose("acknowledged");
-        long index = leader.raw().lastIndex();
-        cluster.lose(message ->
-                message.getCommit() >= index || (message.getFrom().equals("n2") && message.getEntriesCount() > 0));
-        cluster.settle();
-        handOver(leader, follower);
-        cluster.isolate(follower);
-        follower.tick(follower.raw().electionTicksLeft());
-        follower.tick(follower.raw().electionTicksLeft());
-
-        assertThat(follower.raw().tieBreak().commitWhatBothHave()).isTrue();
-        assertThat(follower.raw().commitIndex())
-                .isEqualTo(index)
-                .isLessThan(follower.raw().lastIndex());
-    }
-
     private void demoteAndPromoteTheFollower() {
         leader.proposeChange(change(ADD_LEARNER, "n2"));
         cluster.settle();

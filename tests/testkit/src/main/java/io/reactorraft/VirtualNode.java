@@ -170,7 +170,8 @@ public final class VirtualNode {
                         place.joinVia(),
                         special.force(),
                         0,
-                        special.leaderPriority()),
+                        special.leaderPriority(),
+                        null),
                 new NodeServices(
                         place.transport(),
                         true,

@@ -9,12 +9,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import reactor.core.publisher.Mono;
 
 /**
  * Rebuilds the state of a halted member of a self-managing group, as it was before the entry that failed.
@@ -24,7 +22,7 @@ import reactor.core.publisher.Mono;
  * before. That happens at the halt, because a stop has little time. The applier stays halted, and
  * only a skip frees it.
  *
- * <p><b>Threads.</b> Apply thread, but for {@link #alarms}, {@link #isRebuilt}, {@link #delaysEnd} and {@link #inspect}.
+ * <p><b>Threads.</b> Apply thread, but for {@link #alarms}, {@link #isRebuilt} and {@link #delaysEnd}.
  */
 public final class HaltedState {
 
@@ -129,12 +127,6 @@ public final class HaltedState {
     /** Whether the applier is halted, and the state is exactly that before the entry that failed. */
     public boolean isRebuilt() {
         return stages.now().isHalted() && isWhole;
-    }
-
-    /** Runs the query on the apply thread, and signals there. The result is empty unless the state is rebuilt. */
-    public <T> Mono<T> inspect(Function<AppliedView, T> query) {
-        return Mono.fromSupplier(() -> isRebuilt() && !isCutOff.getAsBoolean() ? query.apply(state.view()) : null)
-                .subscribeOn(applyThread);
     }
 
     /** Runs the end of the applier, but not while the state is being rebuilt, after a halt or for a skip. */

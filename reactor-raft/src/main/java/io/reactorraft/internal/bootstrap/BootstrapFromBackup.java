@@ -1,7 +1,10 @@
 package io.reactorraft.internal.bootstrap;
 
+import io.reactorraft.internal.context.NodeServices;
 import io.reactorraft.internal.context.NodeSettings;
 import io.reactorraft.internal.directory.Genesis;
+import io.reactorraft.internal.state.BackupContents;
+import io.reactorraft.internal.state.Program;
 import io.reactorraft.internal.state.ReplicatedState;
 import io.reactorraft.internal.state.SnapshotContent;
 import io.reactorraft.proto.GroupState;
@@ -13,10 +16,13 @@ import io.reactorraft.spi.LogStore;
 import io.reactorraft.spi.SnapshotStore;
 import io.reactorraft.spi.StartRefusedException;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -30,6 +36,8 @@ public final class BootstrapFromBackup {
      * holds the state, and it would never be sent it.
      */
     public static final long INDEX = Genesis.INDEX + 1;
+
+    private static final Logger LOG = LoggerFactory.getLogger(BootstrapFromBackup.class);
 
     private final NodeSettings settings;
     private final String groupId;
@@ -47,6 +55,33 @@ public final class BootstrapFromBackup {
         this.stateVersion = stateVersion;
         this.parts = new TreeMap<>(parts);
         this.groupId = settings.groupId();
+    }
+
+    /** Writes the backup of the settings, if there is one and the directory is empty. The node's services stay open. */
+    public static Mono<Void> restoreIfEmpty(NodeSettings settings, NodeServices services, Program program) {
+        Path file = settings.backup();
+        if (file == null || !settings.isFounder()) {
+            return Mono.empty();
+        }
+        LogStore log = services.log();
+        return log.open(settings.dataDir(), settings.clusterId(), settings.id()).flatMap(owner -> {
+            if (!isEmpty(log, settings.groupId())
+                    || !log.rejoinedAs(settings.groupId()).isEmpty()) {
+                LOG.info(
+                        "{} does not restore {}, because {} holds a log",
+                        settings.logPrefix(),
+                        file,
+                        settings.dataDir());
+                return Mono.empty();
+            }
+            return BackupContents.read(file, program)
+                    .flatMap(backup -> new BootstrapFromBackup(
+                                    settings,
+                                    backup.states().containsKey("") ? program.stateVersion() : 0,
+                                    backup.parts())
+                            .write(log, false, services.snapshots(), false, backup.application()))
+                    .doOnSuccess(done -> LOG.warn("{} has restored the backup {}", settings.logPrefix(), file));
+        });
     }
 
     /** Opens both, writes, and closes those that nobody else has a use for. */
@@ -94,14 +129,17 @@ public final class BootstrapFromBackup {
                     "group '" + groupId + "' has rejoined in " + settings.dataDir()
                             + ", so it exists elsewhere and cannot begin here"));
         }
-        boolean empty = log.view(groupId).lastIndex() == 0
-                && log.hardState(groupId).equals(HardState.getDefaultInstance())
-                && log.snapshotMark(groupId).getIndex() == 0;
-        return empty
+        return isEmpty(log, groupId)
                 ? Mono.empty()
                 : Mono.error(new StartRefusedException(
                         StartRefusedException.Kind.FOREIGN,
                         settings.dataDir() + " holds a log already: a group can only begin in empty directories"));
+    }
+
+    private static boolean isEmpty(LogStore log, String groupId) {
+        return log.view(groupId).lastIndex() == 0
+                && log.hardState(groupId).equals(HardState.getDefaultInstance())
+                && log.snapshotMark(groupId).getIndex() == 0;
     }
 
     /** What stands in for the first entry: its members, and nothing else that a group keeps beside its state. */

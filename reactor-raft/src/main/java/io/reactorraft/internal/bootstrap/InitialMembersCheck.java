@@ -85,7 +85,8 @@ record InitialMembersCheck(
                 : "the group of " + name
                         + " was bootstrapped without this directory, which was restored from a"
                         + " backup. Nothing was changed. Keep " + settings.dataDir() + ", add '" + settings.id()
-                        + "' to the group (" + Advice.add(restored) + "), and start it with an empty one";
+                        + "' to the group (" + Advice.add(restored) + "), and start it with an empty one"
+                        + (settings.backup() == null ? "" : " and without the setting that restores the backup");
     }
 
     /** Returns how the other node's members or state differ, or an empty string. Nodes that differ might bootstrap two groups. */

@@ -318,7 +318,7 @@ public final class NodeRecovery {
     }
 
     /** The core with the state of the disk, from the restored snapshot on. */
-    public RawNode core(long seed) {
+    public RawNode core(long seed, boolean hasStore) {
         String group = settings.groupId();
         RaftConfig config = settings.config();
         long carried = services.transport().maxMessageBytes() / 2; // the rest is for what frames each entry
@@ -337,6 +337,7 @@ public final class NodeRecovery {
                 .proposalForwarding(
                         false) // Forwarding does it, by request and response, so that nothing is applied twice
                 .marksTerms(true)
+                .hasStore(hasStore)
                 .termStarts(termStarts())
                 .dataId(self.getDataId())
                 .disks(Disks.of(snapshot.getGroup()))

@@ -33,6 +33,7 @@ public final class OutcomeChecks {
     private long lastIndexAtStart;
     private long termAtStart;
     private boolean isReplaying = true;
+    private boolean skipsHashes;
     private long doubtfulUpTo;
 
     /** The record that the latest command went into. A snapshot brings another record. */
@@ -61,6 +62,11 @@ public final class OutcomeChecks {
         lastIndexAtStart = log.lastIndex();
         termAtStart = log.term(lastIndexAtStart);
         doubtfulUpTo = isStateKnown ? 0 : lastIndexAtStart;
+    }
+
+    /** For a replay without a member. A hash costs much, and its alarm would reach nobody. */
+    public void skipHashes() {
+        skipsHashes = true;
     }
 
     /** The state machine of this part is about to decide the command of this entry. */
@@ -99,7 +105,9 @@ public final class OutcomeChecks {
         }
         settle(check.getLast());
         state.effects().checkedUpTo(check.getLast() > 0 ? check.getLast() : settledUpTo);
-        hashes.apply(check, index, Math.max(doubtfulUpTo, state.effects().doubtfulUpTo()));
+        if (!skipsHashes) {
+            hashes.apply(check, index, Math.max(doubtfulUpTo, state.effects().doubtfulUpTo()));
+        }
     }
 
     private void compare(Check check) {

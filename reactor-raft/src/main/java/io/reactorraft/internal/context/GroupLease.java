@@ -20,6 +20,22 @@ public interface GroupLease {
 
     GroupLease NONE = new GroupLease() {};
 
+    /** The latest format of a store that this release knows. In format 2, a write is committed only once the store has it. */
+    int STORE_FORMAT = 2;
+
+    /** Whether the commit of a write waits for the store. */
+    default boolean storesWrites() {
+        return false;
+    }
+
+    /** Why this leader could not store a write now, or null if it could. */
+    default @Nullable NoWrites whyNoWrites(long term) {
+        return null;
+    }
+
+    /** This member has won that term; 0: it does not lead. */
+    default void leads(long term) {}
+
     /** Whether the leader of this term may take proposals, confirm reads and do leader-only work. */
     default boolean holds(long term) {
         return true;
@@ -89,6 +105,13 @@ public interface GroupLease {
     default Mono<LeaseReport> answer(String peerId, LeaseQuestion question) {
         return Mono.error(RaftException.Rejected.notAppended("this group does not meet in a store"));
     }
+
+    /**
+     * Why a write is not appended. It would hold up all later entries, such as the heartbeats of those who hold locks.
+     *
+     * @param isBrief whether the write should wait, and not be refused at once
+     */
+    record NoWrites(String reason, boolean isBrief) {}
 
     /** The core's side of a tie-break. Both methods ask the run loop. */
     interface Voter {

@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param force makes this node go on alone, if its log ends at the given index; null otherwise
  * @param maxVoters of a self-managed group, 3 or 5; 0: the group has fixed members
  * @param leaderPriority a leader hands over to a fit voter with a higher one
+ * @param backup the file with which an empty directory begins, or null
  */
 public record NodeSettings(
         String clusterId,
@@ -38,7 +39,8 @@ public record NodeSettings(
         List<String> seeds,
         @Nullable Force force,
         int maxVoters,
-        int leaderPriority) {
+        int leaderPriority,
+        @Nullable Path backup) {
 
     /** The settings of a member without a priority, in a group with fixed members. */
     public NodeSettings(
@@ -52,7 +54,7 @@ public record NodeSettings(
             RaftConfig config,
             List<String> seeds,
             @Nullable Force force) {
-        this(clusterId, groupId, self, listen, members, foundWithout, dataDir, config, seeds, force, 0, 0);
+        this(clusterId, groupId, self, listen, members, foundWithout, dataDir, config, seeds, force, 0, 0, null);
     }
 
     /** The steps of a stop share its grace. The log gets two shares. The last one is for the signals that tell of the end. */

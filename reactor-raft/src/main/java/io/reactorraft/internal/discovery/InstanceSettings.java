@@ -38,7 +38,18 @@ public record InstanceSettings(
         Duration settle,
         int maxVoters,
         boolean isStandalone,
-        int leaderPriority) {
+        int leaderPriority,
+        Durability durability) {
+
+    /**
+     * What the application has said about its state.
+     *
+     * @param mayBeLost whether it accepts a group without a durable place
+     * @param backup the file with which the next group in a store begins, unless one has done so before
+     */
+    public record Durability(boolean mayBeLost, @Nullable Path backup) {
+        public static final Durability DEFAULT = new Durability(false, null);
+    }
 
     /** Allows for a list that is 35 s old, and leaves 5 s for a round of the search. */
     public static final Duration DEFAULT_SETTLE = Duration.ofSeconds(40);
@@ -67,7 +78,8 @@ public record InstanceSettings(
                 Duration.ZERO,
                 DEFAULT_MAX_VOTERS,
                 true,
-                0);
+                0,
+                Durability.DEFAULT);
     }
 
     /**
@@ -95,6 +107,7 @@ public record InstanceSettings(
                 seeds,
                 null,
                 maxVoters,
-                leaderPriority);
+                leaderPriority,
+                null);
     }
 }

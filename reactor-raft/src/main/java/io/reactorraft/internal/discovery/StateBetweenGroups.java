@@ -120,8 +120,8 @@ public final class StateBetweenGroups {
             return false;
         }
         LOG.error(
-                "{} cannot bootstrap a group with its state, because {}. It gives that state up and searches again. The writes since the"
-                        + " latest saved state are lost, unless another instance can save them",
+                "{} cannot bootstrap a group with its state, because {}. It gives that state up and searches again. Its latest writes are lost,"
+                        + " unless a database or another instance has them",
                 instance.logPrefix(id),
                 why);
         held = null;

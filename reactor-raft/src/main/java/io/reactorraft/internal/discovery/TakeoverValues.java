@@ -1,6 +1,7 @@
 package io.reactorraft.internal.discovery;
 
 import io.reactorraft.Claimant;
+import io.reactorraft.internal.context.GroupLease;
 import io.reactorraft.internal.groupstore.StatePositions;
 import io.reactorraft.internal.state.AppliedView;
 import io.reactorraft.internal.state.PartState;
@@ -9,6 +10,8 @@ import io.reactorraft.proto.GroupOrigin;
 import io.reactorraft.proto.GroupRecord;
 import io.reactorraft.proto.GroupState;
 import io.reactorraft.proto.Part;
+import io.reactorraft.proto.SearchNote;
+import io.reactorraft.proto.StatePosition;
 import java.time.Instant;
 import java.util.Map;
 import java.util.SortedMap;
@@ -20,12 +23,16 @@ import org.jspecify.annotations.Nullable;
  * fencing tokens, and the claims.
  *
  * <p>The ceilings keep terms and tokens rising even if the new founder's clock is behind. The claims, such as the
- * firings that jobs have taken, are stored more often than the whole state, so the new group would forget some of them
+ * firings that jobs have taken, are stored before the log has them, so the new group would forget some of them
  * if it relied on the state alone. {@code Takeover} reads these values, and {@link FirstSnapshot} applies them.
  *
  * @param claims the stored claims of each part that has any, by the name of the part
  */
 public record TakeoverValues(GroupRecord record, Map<String, Map<String, byte[]>> claims) {
+
+    public static boolean knowsLog(SearchNote instance) {
+        return instance.getStoreFormat() >= GroupLease.STORE_FORMAT;
+    }
 
     /**
      * Completes the new group's origin. Raises the first term above the record's ceiling, and notes where the state
@@ -34,8 +41,12 @@ public record TakeoverValues(GroupRecord record, Map<String, Map<String, byte[]>
      * @param state the state with which the group begins, or null if it begins empty
      */
     void describe(GroupOrigin.Builder origin, @Nullable AppliedView state) {
+        StatePosition saved = record.getState().getPosition();
+        StatePosition position = StatePositions.of(state);
         boolean isSaved = state != null
-                && StatePositions.of(state).equals(record.getState().getPosition());
+                && (record.hasLog() && record.getStateIsFinal()
+                        ? position.getFirstTerm() == saved.getFirstTerm()
+                        : position.equals(saved));
         origin.setFirstTerm(Math.max(origin.getFirstTerm(), record.getTermCeiling() + 1))
                 .setFromStore(isSaved)
                 .setIsWhole(isSaved && record.getStateIsFinal())

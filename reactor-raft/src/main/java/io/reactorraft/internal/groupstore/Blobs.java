@@ -2,15 +2,12 @@ package io.reactorraft.internal.groupstore;
 
 import com.google.protobuf.ByteString;
 import io.reactorraft.proto.BlobName;
-import io.reactorraft.proto.GroupRecord;
 import io.reactorraft.proto.StatePosition;
 import io.reactorraft.spi.GroupStore;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.function.IntFunction;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -20,7 +17,7 @@ import reactor.core.publisher.Mono;
  *
  * <p>The store cannot write several records atomically. So a piece never changes, and a blob counts only once the
  * group's record names the blob. A write that is incomplete, lands late or comes from a replaced group therefore does
- * no harm. {@link StateSaver}, {@link ClaimWriter} and {@link ShutdownSave} write blobs, and a takeover reads them.
+ * no harm. {@link SavedStates} and {@link ClaimWriter} write blobs, and {@link Sweeper} removes them.
  *
  * <p><b>Threads.</b> Runs on the control queue.
  */
@@ -44,9 +41,6 @@ final class Blobs {
      */
     static final int RETRIES = 2;
 
-    /** Parses the name of a piece. The groups of the pattern are the kind, the first term, the index and the writer. */
-    private static final Pattern NAME = Pattern.compile("(state-|claims-)([0-9]{1,18})-([0-9]{1,18})-(.+)-[0-9]+");
-
     private final StoreCalls calls;
 
     /** The names of the pieces that failed writes may have left in the store. */
@@ -65,24 +59,56 @@ final class Blobs {
                 + name.getPosition().getIndex() + "-" + name.getWriter() + "-" + piece;
     }
 
-    /**
-     * Writes a new blob, and emits its name. The pieces of earlier failed writes are removed first, so that repeated
-     * failures do not fill the store.
-     */
-    Mono<BlobName> write(String kind, StatePosition position, String memberId, ByteString bytes) {
-        return removeAbandoned().then(Mono.defer(() -> {
-            BlobName name = BlobName.newBuilder()
+    /** Returns a name for a blob or a log that no other writer uses. */
+    String newWriter(String memberId) {
+        return memberId + "." + ++blobCount;
+    }
+
+    /** Writes a new blob, and emits its name. Call {@link #removeAbandoned} first. */
+    Mono<BlobName> write(String kind, StatePosition position, String memberId, Flux<ByteString> pieces) {
+        return Mono.defer(() -> {
+            BlobName.Builder name = BlobName.newBuilder()
                     .setPosition(position)
-                    .setWriter(memberId + "." + ++blobCount)
-                    .setPieces(piecesOf(bytes.size()))
-                    .setBytes(bytes.size())
-                    .setTimeMillis(calls.context().millis())
-                    .build();
+                    .setWriter(newWriter(memberId))
+                    .setTimeMillis(calls.context().millis());
+            BlobName empty = name.build();
             List<String> begun = new ArrayList<>();
-            return put(kind, name, bytes, begun::add)
+            return pieces.publishOn(calls.context().control(), 1)
+                    .concatMap(
+                            piece -> {
+                                String record = recordOf(kind, empty, name.getPieces());
+                                name.setPieces(name.getPieces() + 1).setBytes(name.getBytes() + piece.size());
+                                begun.add(record);
+                                return calls.create(record, piece).retry(RETRIES);
+                            },
+                            0)
                     .doOnError(error -> abandoned.addAll(begun))
-                    .thenReturn(name);
-        }));
+                    .then(Mono.fromSupplier(name::build));
+        });
+    }
+
+    /** Cuts bytes that come in portions of any size into pieces. */
+    static Flux<ByteString> inPieces(Flux<ByteString> bytes) {
+        return Flux.defer(() -> {
+            ByteString[] rest = {ByteString.EMPTY};
+            return bytes.concatMapIterable(
+                            portion -> {
+                                ByteString all = rest[0].concat(portion);
+                                int whole = all.size() - all.size() % PIECE_BYTES;
+                                rest[0] = all.substring(whole);
+                                return cut(all.substring(0, whole));
+                            },
+                            1)
+                    .concatWith(Flux.defer(() -> Flux.fromIterable(cut(rest[0]))));
+        });
+    }
+
+    static List<ByteString> cut(ByteString bytes) {
+        List<ByteString> pieces = new ArrayList<>();
+        for (int from = 0; from < bytes.size(); from += PIECE_BYTES) {
+            pieces.add(bytes.substring(from, Math.min(bytes.size(), from + PIECE_BYTES)));
+        }
+        return pieces;
     }
 
     /**
@@ -91,7 +117,7 @@ final class Blobs {
      */
     static BlobName extended(BlobName name, int bytes) {
         return name.toBuilder()
-                .setPieces(name.getPieces() + piecesOf(bytes))
+                .setPieces(name.getPieces() + (bytes + PIECE_BYTES - 1) / PIECE_BYTES)
                 .setBytes(name.getBytes() + bytes)
                 .build();
     }
@@ -101,87 +127,50 @@ final class Blobs {
      * retry with the same bytes.
      */
     Mono<Void> append(String kind, BlobName extended, ByteString bytes) {
-        return put(kind, extended, bytes, record -> {});
-    }
-
-    private static int piecesOf(int bytes) {
-        return (bytes + PIECE_BYTES - 1) / PIECE_BYTES;
-    }
-
-    /**
-     * Writes the bytes as the last pieces of the blob. The result of each compare-and-set is ignored: no other writer
-     * uses this name, so an existing piece comes from an earlier attempt and has the same bytes.
-     */
-    private Mono<Void> put(String kind, BlobName name, ByteString lastBytes, Consumer<String> begins) {
-        int pieces = piecesOf(lastBytes.size());
-        return Flux.range(0, pieces)
-                .concatMap(piece -> {
-                    String record = recordOf(kind, name, name.getPieces() - pieces + piece);
-                    int from = piece * PIECE_BYTES;
-                    ByteString body = lastBytes.substring(from, Math.min(lastBytes.size(), from + PIECE_BYTES));
-                    begins.accept(record);
-                    return calls.replace(record, GroupStore.ABSENT, 1, body).retry(RETRIES);
-                })
+        List<ByteString> pieces = cut(bytes);
+        return Flux.range(0, pieces.size())
+                .concatMap(piece -> calls.create(
+                                recordOf(kind, extended, extended.getPieces() - pieces.size() + piece),
+                                pieces.get(piece))
+                        .retry(RETRIES))
                 .then();
     }
 
-    private Mono<Void> removeAbandoned() {
+    /** Removes the pieces of failed writes, so that repeated failures do not fill the store. */
+    Mono<Void> removeAbandoned() {
         return Flux.defer(() -> Flux.fromIterable(List.copyOf(abandoned)))
-                .concatMap(record -> calls.remove(record).doOnSuccess(done -> abandoned.remove(record)))
+                .concatMap(record -> calls.removeAll(List.of(record)).doOnSuccess(done -> abandoned.remove(record)))
                 .then();
     }
 
-    /**
-     * Reads a whole blob. The result is empty if all pieces are missing, and fails with an {@link UnreadableException}
-     * if only some pieces are missing or a piece is damaged.
-     */
-    Mono<ByteString> read(String kind, BlobName name) {
-        return Flux.range(0, name.getPieces())
-                .map(piece -> recordOf(kind, name, piece))
-                .concatMap(record ->
-                        calls.read(record).retry(RETRIES).map(row -> RecordEnvelope.open(record, row.value())))
-                .reduce(ByteString::concat)
-                .doOnNext(bytes -> {
-                    if (bytes.size() != name.getBytes()) {
-                        throw UnreadableException.damaged(
-                                recordOf(kind, name, 0),
-                                "with its further pieces it has " + bytes.size() + " of " + name.getBytes() + " bytes");
-                    }
-                });
+    /** Reads one piece, or fails with an {@link UnreadableException}. */
+    Mono<ByteString> read(String kind, BlobName name, int piece) {
+        String record = recordOf(kind, name, piece);
+        return calls.read(record)
+                .retry(RETRIES)
+                .map(row -> RecordEnvelope.open(record, row.value()))
+                .switchIfEmpty(Mono.error(() -> UnreadableException.damaged(record, "it is missing")));
+    }
+
+    /** Reads all pieces, one at a time. */
+    static Flux<ByteString> readAll(String kind, BlobName name, IntFunction<Mono<ByteString>> pieces) {
+        return Flux.defer(() -> {
+            long[] bytes = {0};
+            return Flux.range(0, name.getPieces())
+                    .concatMap(pieces::apply, 0)
+                    .doOnNext(piece -> bytes[0] += piece.size())
+                    .concatWith(Mono.fromRunnable(() -> {
+                        if (bytes[0] != name.getBytes()) {
+                            throw UnreadableException.damaged(
+                                    recordOf(kind, name, 0),
+                                    "with its further pieces it has " + bytes[0] + " of " + name.getBytes() + " bytes");
+                        }
+                    }));
+        });
     }
 
     /** Emits whether the store has any piece of this kind for the group. */
     Mono<Boolean> hasAny(String kind) {
         return calls.names().map(names -> names.stream().anyMatch(name -> name.startsWith(kind)));
-    }
-
-    /**
-     * Removes the blobs that this record has superseded. A blob that is newer than the named blob is kept, because a
-     * later record may still name the newer blob. Errors are ignored, since the next sweep finds the remaining pieces.
-     */
-    Mono<Void> sweep(GroupRecord record) {
-        StatePosition own = record.getClaims().getPosition();
-        // Without a base, all claims are in the record. They may still move to a blob at their present position, so
-        // only blobs before that position may be removed.
-        BlobName claims = record.hasClaimsBase()
-                ? record.getClaimsBase()
-                : BlobName.newBuilder()
-                        .setPosition(StatePositions.of(own.getFirstTerm(), own.getIndex() - 1))
-                        .build();
-        return calls.names()
-                .flatMapIterable(names -> names)
-                .filter(each -> isSuperseded(each, each.startsWith(STATE) ? record.getState() : claims))
-                .concatMap(each -> calls.remove(each).retry(RETRIES))
-                .onErrorComplete()
-                .then();
-    }
-
-    private static boolean isSuperseded(String record, BlobName named) {
-        Matcher name = NAME.matcher(record);
-        return name.matches()
-                && !name.group(4).equals(named.getWriter())
-                && !StatePositions.isNewer(
-                        StatePositions.of(Long.parseLong(name.group(2)), Long.parseLong(name.group(3))),
-                        named.getPosition());
     }
 }

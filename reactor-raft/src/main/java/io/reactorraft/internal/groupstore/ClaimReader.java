@@ -1,5 +1,6 @@
 package io.reactorraft.internal.groupstore;
 
+import com.google.protobuf.ByteString;
 import io.reactorraft.Claimant;
 import io.reactorraft.proto.BlobName;
 import io.reactorraft.proto.GroupRecord;
@@ -13,7 +14,7 @@ import reactor.core.publisher.Mono;
 
 /**
  * Reads the claims that {@link ClaimWriter} has stored, for an instance that is about to begin the next group. The
- * saved state may be several seconds old, so without the claims the next group could repeat a firing of a job.
+ * commands of jobs do not wait for the log, so without the claims the next group could repeat a firing of a job.
  *
  * <p>The reader applies the changes in the group's record to the base, which is the blob with the older claims. It then
  * lets each {@link Claimant} check the result. So a program that cannot use the claims fails before its takeover has
@@ -62,9 +63,9 @@ public final class ClaimReader {
             return Mono.just(known.claims());
         }
         String firstPiece = Blobs.recordOf(Blobs.CLAIMS, name, 0);
-        return blobs.read(Blobs.CLAIMS, name)
+        return Blobs.readAll(Blobs.CLAIMS, name, piece -> blobs.read(Blobs.CLAIMS, name, piece))
+                .reduce(ByteString.EMPTY, ByteString::concat)
                 .map(bytes -> RecordEnvelope.parse(firstPiece, StoredClaims.parser(), bytes))
-                .switchIfEmpty(Mono.error(() -> UnreadableException.damaged(firstPiece, "it is missing")))
                 .doOnNext(claims -> cachedBase = new StoredBlob(name, claims));
     }
 

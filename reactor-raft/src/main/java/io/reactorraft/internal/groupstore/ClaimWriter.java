@@ -10,6 +10,7 @@ import io.reactorraft.proto.StoredClaims;
 import java.util.Arrays;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
@@ -148,7 +149,8 @@ final class ClaimWriter {
     private Mono<Void> writeBase(ClaimInventory now) {
         pendingAddition = null;
         ByteString all = difference(now, Map.of()).toByteString();
-        return blobs.write(Blobs.CLAIMS, now.position(), memberId, all)
+        return blobs.removeAbandoned()
+                .then(blobs.write(Blobs.CLAIMS, now.position(), memberId, Flux.fromIterable(Blobs.cut(all))))
                 .doOnNext(name -> written(new StoredBlob(name, now, name)))
                 .then();
     }

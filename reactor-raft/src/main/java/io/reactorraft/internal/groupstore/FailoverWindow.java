@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * store confirms a write within the window, then any earlier win went to the same primary, and the compare-and-set has
  * seen that win.
  *
- * <p>A round trip to the other voter opens the window. A confirmed write of the record extends an open window. A read
+ * <p>A round trip to the other voter opens the window. A confirmed write of the record or of a row extends an open window. A read
  * extends nothing, because a standby answers reads before its promotion.
  *
  * <p><b>Threads.</b> Any.

@@ -3,7 +3,6 @@ package io.reactorraft.internal.groupstore;
 import io.reactorraft.RaftException;
 import io.reactorraft.internal.directory.Origins;
 import io.reactorraft.internal.node.LocalNode;
-import io.reactorraft.proto.GroupOrigin;
 import io.reactorraft.proto.GroupRecord;
 import io.reactorraft.proto.LeaseReport;
 import io.reactorraft.proto.TermLeader;
@@ -23,9 +22,10 @@ import reactor.core.publisher.Sinks;
 /**
  * Renews the group's lease for the leader of one term, and knows until when that leader may serve. Each renewal is a
  * compare-and-set of the group's record. A group that was replaced therefore cannot renew, and stops granting locks.
- * {@link MemberLease} creates one object for each term in which its member leads.
+ * {@link MemberLease} creates one object for each term in which its member leads, and begins to renew once the member
+ * has applied all earlier entries.
  *
- * <p>A renewal also stores the claims, the members' addresses and the name of the latest saved state. It is sent once a
+ * <p>A renewal also stores the claims, the members' addresses and the end of the stored log. It is sent once a
  * second, and at once if a caller waits for a claim to be stored. Only one renewal is under way at a time, and all
  * callers that arrive meanwhile share the next renewal.
  *
@@ -55,11 +55,11 @@ final class LeaseRenewals {
     private final Runnable renewed;
     private final ClaimWriter claims;
     private final StateSaver saver;
+    private final LeaderRecord record;
+    private final LogWriter log;
 
     /** The renewal that is under way, or the pause after it. */
     private final Disposable.Swap work = Disposables.swap();
-
-    private final Disposable.Swap sweep = Disposables.swap();
 
     /** Completes when the next attempt to renew has ended, whether or not the attempt succeeded. */
     private Sinks.Empty<Void> nextTry = Sinks.empty();
@@ -104,11 +104,18 @@ final class LeaseRenewals {
         this.renewed = renewed;
         this.claims = new ClaimWriter(store.blobs(), member.id());
         this.saver = new StateSaver(store, member);
+        this.record = new LeaderRecord(
+                store, Origins.of(member.applier().view().roster()), term, member.id(), store.newSweeper());
+        this.log = new LogWriter(record, member);
         this.renewedNanos = context.nanoTime();
     }
 
     long term() {
         return term;
+    }
+
+    LogWriter log() {
+        return log;
     }
 
     boolean holds() {
@@ -131,7 +138,10 @@ final class LeaseRenewals {
     }
 
     LeaseReport report() {
-        return saver.report(store.record().latest().record().getState())
+        GroupRecord named = store.record().latest().record();
+        return (named.hasLog() ? LeaseReport.newBuilder().setSaveFailure(log.failure()) : saver.report())
+                .setSavedTimeMillis(named.getState().getTimeMillis())
+                .setSavedBytes(named.getState().getBytes())
                 .setLeaseMillis((int) TimeUnit.NANOSECONDS.toMillis(nanosLeft()))
                 .setFailure(store.health().failure())
                 .setStoredIndex(storedIndex)
@@ -164,18 +174,14 @@ final class LeaseRenewals {
     void renew() {
         Sinks.Empty<Void> thisTry = nextTry;
         nextTry = Sinks.empty();
-        // A write of this instance in an earlier term says nothing about the leaders in between.
         SharedRecord shared = store.record();
-        Mono<RecordExpiry> known = (shared.latest().record().getTerm() == term
-                        ? shared.readUnlessJustWritten()
-                        : shared.read())
-                .doOnNext(this::forgetBlobsIfTurnedBack);
         lastTrySucceeded = false;
         isRenewalRequested = false;
         isIdle = false;
-        GroupOrigin group = Origins.of(member.applier().view().roster());
-        work.update(known.filter(seen -> seen.mayBeRenewedBy(group, term, member.id()))
-                .flatMap(this::write)
+        // The log writer also writes the record. A renewal that it has overtaken is repeated at once.
+        Mono<RecordExpiry> attempt =
+                record.read().doOnNext(this::forgetBlobsIfTurnedBack).flatMap(this::write);
+        work.update(attempt.switchIfEmpty(Mono.defer(() -> record.isOwn() ? attempt : Mono.empty()))
                 .doOnError(store.health()::failed)
                 .doOnError(error -> shared.forgetOwnWrite())
                 .onErrorComplete()
@@ -218,17 +224,20 @@ final class LeaseRenewals {
                     return inventory
                             .map(now -> claims.into(now.boundsInto(next), now))
                             .orElseGet(() -> Mono.just(next))
-                            .flatMap(whole -> store.record().replace(before, whole.build()))
+                            // The lease must not wait for rows and snapshots.
+                            .flatMap(whole -> store.calls().first(record.replace(before, whole.build())))
                             .doOnNext(after -> confirmed(after, inventory.orElse(null), sent, sentMillis));
                 });
     }
 
     /**
-     * Begins the next version of the record for the leader of this term. The saved state is not final, because the
-     * group may have served since the save.
+     * Begins the next version of the record for the leader of this term. Without a log, the saved state is not final,
+     * because the group may have served since the save.
      */
     static GroupRecord.Builder continued(GroupRecord before, long term, String id) {
-        return ledBy(before, term, id).setRenewals(before.getRenewals() + 1).setStateIsFinal(false);
+        return ledBy(before, term, id)
+                .setRenewals(before.getRenewals() + 1)
+                .setStateIsFinal(before.hasLog() && before.getStateIsFinal());
     }
 
     /** Gives the record this term, and names the only member that may write the record in this term. */
@@ -248,7 +257,7 @@ final class LeaseRenewals {
     private GroupRecord.Builder draft(GroupRecord before) {
         GroupRecord.Builder next = continued(before, term, member.id());
         Optional.ofNullable(vouched.get()).ifPresent(next::setWhole);
-        return saver.into(next)
+        return (before.hasLog() ? log.into(next) : saver.into(next))
                 .setLeaseMillis((int) LeaseTimes.LEASE.toMillis())
                 .setSecret(store.secrets().nextSecret(before.getSecret()))
                 .clearAddresses()
@@ -260,11 +269,6 @@ final class LeaseRenewals {
 
     /** Extends the lease after a successful write. The inventory is null if the write carried no new claims. */
     private void confirmed(RecordExpiry after, @Nullable ClaimInventory inventory, long sentNanos, long sentMillis) {
-        GroupRecord record = after.record();
-        boolean namesOtherBlobs = !record.getState().equals(written.record().getState())
-                || !record.getClaimsBase()
-                        .getWriter()
-                        .equals(written.record().getClaimsBase().getWriter());
         written = after;
         lastTrySucceeded = true;
         renewedNanos = context.nanoTime();
@@ -273,14 +277,11 @@ final class LeaseRenewals {
         if (inventory != null) {
             // Entries that were applied during the write are not in the record, so the inventory's index counts.
             storedIndex = inventory.position().getIndex();
-            saver.renewed(record, inventory);
         }
-        if (namesOtherBlobs) {
-            sweep.replace(store.blobs().sweep(record).subscribe());
+        if (inventory != null && !after.record().hasLog()) {
+            saver.renewed(after.record(), inventory);
         }
-        if (inventory == null) {
-            saver.renewedWithoutInventory(record);
-        }
+        log.renewed(after.record());
         store.health().reported(report());
         renewed.run();
     }
@@ -299,7 +300,8 @@ final class LeaseRenewals {
         untilNanos = null;
         isIdle = false;
         work.dispose();
-        sweep.dispose();
+        record.sweeper().end();
+        log.end();
         saver.end();
         nextTry.tryEmitEmpty();
     }

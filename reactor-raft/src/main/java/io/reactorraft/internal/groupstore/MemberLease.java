@@ -2,10 +2,12 @@ package io.reactorraft.internal.groupstore;
 
 import com.google.protobuf.ByteString;
 import io.reactorraft.RaftException;
+import io.reactorraft.internal.apply.ApplierHalt;
 import io.reactorraft.internal.context.GroupLease;
 import io.reactorraft.internal.directory.Origins;
 import io.reactorraft.internal.node.LocalNode;
 import io.reactorraft.proto.GroupOrigin;
+import io.reactorraft.proto.GroupRecord;
 import io.reactorraft.proto.LeaseQuestion;
 import io.reactorraft.proto.LeaseReport;
 import io.reactorraft.proto.WholeVoters;
@@ -16,6 +18,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -47,6 +50,8 @@ public final class MemberLease implements GroupLease {
     /** A follower of two voters asks its leader out of turn if their last contact is older than this. */
     private static final Duration CONTACT_OVERDUE = Duration.ofMillis(1_500);
 
+    private static final NoWrites NOT_YET = new NoWrites("the leader has just been elected", true);
+
     private final StoreAccess store;
     private final StoreContext context;
     private final String id;
@@ -63,7 +68,11 @@ public final class MemberLease implements GroupLease {
     /** The voters that renewals name as having every committed entry, or null to keep the record's names. */
     private volatile @Nullable WholeVoters vouched;
 
+    private volatile long wonTerm;
     private volatile long electedTerm;
+
+    /** The latest term in which this member could take writes, even if that term is over. */
+    private volatile long lastElectedTerm;
 
     /** Whether the membership is over. An election that is reported later must not start renewals. */
     private boolean hasEnded;
@@ -99,14 +108,39 @@ public final class MemberLease implements GroupLease {
     }
 
     @Override
-    public void elected(long term) {
-        if (term != electedTerm) {
-            electedTerm = term;
+    public boolean storesWrites() {
+        return true;
+    }
+
+    @Override
+    public @Nullable NoWrites whyNoWrites(long term) {
+        LeaseRenewals own = renewals;
+        return own == null || own.term() != term ? NOT_YET : own.log().whyNoWrites();
+    }
+
+    @Override
+    public void leads(long term) {
+        if (term != wonTerm) {
+            wonTerm = term;
             context.control().post(() -> lead(term));
         }
     }
 
-    /** Ends the renewals of the previous term, and starts the renewals of this term unless the term is 0. */
+    @Override
+    public void elected(long term) {
+        if (term != electedTerm) {
+            electedTerm = term;
+            lastElectedTerm = Math.max(lastElectedTerm, term);
+            context.control().post(() -> {
+                LeaseRenewals own = renewals;
+                if (own != null && own.term() == term) {
+                    own.renew();
+                }
+            });
+        }
+    }
+
+    /** Ends the renewals of the previous term, and prepares those of this term unless the term is 0. */
     private void lead(long term) {
         LeaseRenewals before = renewals;
         LeaseRenewals next =
@@ -116,9 +150,6 @@ public final class MemberLease implements GroupLease {
             before.end();
             waitingReads.clear();
             reachedStoreNanos.clear();
-        }
-        if (next != null) {
-            next.renew();
         }
     }
 
@@ -135,6 +166,33 @@ public final class MemberLease implements GroupLease {
     /** Returns whether this member leads as the only voter, and the latest known record names another leader. */
     public boolean isRefused() {
         return store.record().latest().namesWinnerOver(member().applier().view().roster(), electedTerm, id);
+    }
+
+    /** Returns whether this member leads, and the store has entries of another history. */
+    public boolean lacksStoredEntries() {
+        LeaseRenewals own = renewals;
+        return own != null && own.log().lacksStoredEntries();
+    }
+
+    /**
+     * Notes in the record that this member has halted at an entry which it had appended itself. Nobody else can have acknowledged that
+     * entry without a renewal, so a replay that fails there may discard it. Never fails.
+     */
+    public Mono<Void> noteHalt() {
+        LocalNode<?, ?> member = node;
+        ApplierHalt halt = member == null ? null : member.applier().halt();
+        if (member == null || halt == null || !halt.isFreedBy(halt.index()) || member.haltedTerm() != lastElectedTerm) {
+            return Mono.empty();
+        }
+        Predicate<RecordExpiry> lacksNote = seen -> seen.lacksHalt(group(), halt.index());
+        Mono<RecordExpiry> noted = store.record().read().filter(lacksNote).flatMap(seen -> {
+            GroupRecord.Builder record = seen.record().toBuilder();
+            record.getLogBuilder().setHaltedIndex(halt.index());
+            return store.record().replace(seen, record.build());
+        });
+        return lacksNote.test(store.record().latest())
+                ? store.calls().inTurn(noted).onErrorComplete().then()
+                : Mono.empty();
     }
 
     private GroupOrigin group() {
@@ -255,7 +313,12 @@ public final class MemberLease implements GroupLease {
     public Mono<LeaseReport> answer(String peerId, LeaseQuestion question) {
         return Mono.defer(() -> {
                     LeaseRenewals own = renewals;
-                    if (own == null || !isMember(peerId) || (own.isNew() && question.getStoreIndex() == 0)) {
+                    // A leader that cannot store its first entries answers too, so that it can hand over.
+                    boolean isHaltedEarly = !isElected() && member().applier().halt() != null;
+                    if (own == null
+                            || isHaltedEarly
+                            || !isMember(peerId)
+                            || (own.isNew() && question.getStoreIndex() == 0)) {
                         return Mono.error(
                                 new RaftException.NotLeader(id + " has no lease to report to " + peerId, null));
                     }

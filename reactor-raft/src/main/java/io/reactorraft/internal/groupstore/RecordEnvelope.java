@@ -3,6 +3,8 @@ package io.reactorraft.internal.groupstore;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Parser;
+import io.reactorraft.internal.context.GroupLease;
+import io.reactorraft.proto.GroupRecord;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.zip.CRC32C;
@@ -17,14 +19,25 @@ import java.util.zip.CRC32C;
  */
 final class RecordEnvelope {
 
-    static final int FORMAT = 1;
+    /** The format of all pieces and rows, and of a group record without a log. */
+    static final int FIRST_FORMAT = 1;
+
     static final int HEAD_BYTES = 2 * Integer.BYTES;
 
     private RecordEnvelope() {}
 
     static ByteBuffer seal(String name, ByteString body) {
+        return seal(FIRST_FORMAT, name, body);
+    }
+
+    /** Release 0.7 would ignore a log and lose its writes. It refuses the later format, and writes nothing. */
+    static ByteBuffer seal(GroupRecord record) {
+        return seal(record.hasLog() ? GroupLease.STORE_FORMAT : FIRST_FORMAT, SharedRecord.NAME, record.toByteString());
+    }
+
+    private static ByteBuffer seal(int format, String name, ByteString body) {
         ByteBuffer sealed =
-                ByteBuffer.allocate(HEAD_BYTES + body.size()).putInt(FORMAT).putInt(checksum(FORMAT, name, body));
+                ByteBuffer.allocate(HEAD_BYTES + body.size()).putInt(format).putInt(checksum(format, name, body));
         body.copyTo(sealed);
         return sealed.flip();
     }
@@ -43,10 +56,11 @@ final class RecordEnvelope {
         if (checksum != checksum(format, name, body)) {
             throw UnreadableException.damaged(name, "its checksum is wrong");
         }
-        if (format != FORMAT) {
+        if (format < FIRST_FORMAT || format > GroupLease.STORE_FORMAT) {
             throw new UnreadableException(
-                    "the record '" + name + "' has format " + format + ", and this release knows format " + FORMAT
-                            + ". Run the release that wrote it, or " + UnreadableException.reset(name),
+                    "the record '" + name + "' has format " + format + ", and this release knows format "
+                            + GroupLease.STORE_FORMAT + ". Run the release that wrote it, or "
+                            + UnreadableException.reset(name),
                     null);
         }
         return body;

@@ -95,6 +95,15 @@ public record RecordExpiry(
         return record.getOrigin().equals(group) && record.getLeaseMillis() > 0;
     }
 
+    /** Returns whether the record names a log of this group, and does not know yet of a halt that no leader has passed. */
+    boolean lacksHalt(GroupOrigin group, long index) {
+        return record.getOrigin().equals(group)
+                && record.getState().getPosition().getFirstTerm() == group.getFirstTerm()
+                && !record.getLog().getWriter().isEmpty()
+                && record.getLog().getAppliedIndex() < index
+                && record.getLog().getHaltedIndex() != index;
+    }
+
     /** Returns whether the leader of this term has marked this group as ended. */
     boolean wasEndedBy(GroupOrigin group, long term) {
         return record.getOrigin().equals(group) && record.getLeaseMillis() == 0 && record.getTerm() == term;
@@ -121,9 +130,13 @@ public record RecordExpiry(
         }
         long firstTerm = later.getOrigin().getFirstTerm();
         Predecessor replaced = later.getPredecessor();
+        // A takeover's fence raises the version of an older record, too.
+        boolean hadFewerRenewals = replaced.hasRenewals()
+                && replaced.getTerm() == record.getTerm()
+                && replaced.getRenewals() < record.getRenewals();
         boolean tookOverAnOlderVersion = later.hasPredecessor()
                 && replaced.getFirstTerm() == firstTerm
-                && (replaced.getVersion() < version || replaced.getTerm() < record.getTerm());
+                && (replaced.getVersion() < version || replaced.getTerm() < record.getTerm() || hadFewerRenewals);
         return firstTerm < record.getOrigin().getFirstTerm() || tookOverAnOlderVersion;
     }
 

@@ -3,103 +3,160 @@ package io.reactorraft.internal.groupstore;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.reactorraft.internal.apply.SnapshotRestore;
+import io.reactorraft.internal.directory.Origins;
 import io.reactorraft.internal.state.AppliedView;
 import io.reactorraft.internal.state.ReplicatedState;
 import io.reactorraft.internal.threads.SerialQueue;
 import io.reactorraft.proto.BlobName;
+import io.reactorraft.proto.GroupOrigin;
 import io.reactorraft.proto.GroupState;
 import io.reactorraft.proto.SnapshotMetadata;
+import io.reactorraft.proto.StatePosition;
 import io.reactorraft.proto.StoredState;
+import io.reactorraft.replicated.Roster;
+import io.reactorraft.spi.internal.RaftSchedulers;
 import java.nio.ByteBuffer;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Consumer;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * Serializes the group's state for the store, and loads a saved state back into the state machines. Members have only
- * temporary files, so the saved state is the only copy that outlasts all instances. {@link StateSaver} and
- * {@link ShutdownSave} decide when to save, and {@code Takeover} decides when to load.
+ * Writes snapshots of the group's state to the store, and loads them back into the state machines. Both directions go piece by piece,
+ * so a state need not fit into memory a second time, and other calls to the store get their turn in between.
  *
  * <p><b>Threads.</b> The state machines are called on the apply thread. Results are emitted on the control queue.
  */
-public final class SavedStates {
+final class SavedStates {
 
-    /**
-     * The largest state that is saved. The whole state is buffered in memory, and a stop has only seconds to save it.
-     */
-    static final int MAX_BYTES = 32 << 20;
-
-    /** From this size on, an alarm warns that the state is approaching the limit. */
-    static final int ALARM_BYTES = MAX_BYTES / 4 * 3;
+    /** Each state machine reads the content from its beginning, so the first pieces are kept during a load. */
+    private static final int KEPT_PIECES = 2;
 
     private final StoreContext context;
     private final Blobs blobs;
     private final SerialQueue applyThread;
 
-    SavedStates(StoreContext context, Blobs blobs, Consumer<Throwable> fatal) {
+    /** The state machines have failed to write their state. Another attempt would fail too, unless the state changes. */
+    static final class UnsavableException extends RuntimeException {
+        private static final long serialVersionUID = 1;
+
+        UnsavableException(Throwable cause) {
+            super(StoreContext.reason(cause), cause);
+        }
+    }
+
+    SavedStates(StoreContext context, Blobs blobs, SerialQueue applyThread) {
         this.context = context;
         this.blobs = blobs;
-        this.applyThread = new SerialQueue(context.threads().apply(), fatal);
+        this.applyThread = applyThread;
     }
 
-    /**
-     * Captures the state during this call, which must be made on the apply thread. The result emits the serialized
-     * state, or fails if the state exceeds {@link #MAX_BYTES}.
-     */
-    Mono<ByteString> capture(AppliedView view) {
+    /** Captures what the state machines hold while no member runs. The snapshot lacks the sessions, so no log may follow it. */
+    Mono<ReplicatedState.Captured> capture(AppliedView view) {
         GroupState.Builder group = view.withoutMembersAndSessions();
         view.roster().into(group);
-        ReplicatedState.Captured captured = new ReplicatedState(context.machines())
-                .captureAs(SnapshotMetadata.newBuilder()
-                        .setGroupId(context.groupId())
-                        .setIndex(view.index())
-                        .setTerm(StatePositions.of(view).getFirstTerm())
-                        .setConfState(view.roster().confState())
-                        .setGroup(group)
-                        .build());
-        AtomicLong bytes = new AtomicLong();
-        return captured.content()
-                .collect(StoredState::newBuilder, (state, buffer) -> {
-                    if (bytes.addAndGet(buffer.remaining()) > MAX_BYTES) {
-                        throw new IllegalStateException("the state has more than " + (MAX_BYTES >> 20) + " MiB");
-                    }
-                    state.addBuffers(UnsafeByteOperations.unsafeWrap(buffer));
+        SnapshotMetadata outline = SnapshotMetadata.newBuilder()
+                .setGroupId(context.groupId())
+                .setIndex(view.index())
+                .setTerm(StatePositions.of(view).getFirstTerm())
+                .setConfState(view.roster().confState())
+                .setGroup(group)
+                .build();
+        return Mono.fromSupplier(() -> new ReplicatedState(context.machines())
+                        .captureAs(outline)
+                        .limited())
+                .subscribeOn(applyThread);
+    }
+
+    /** Captures a state, and writes it to a blob. */
+    Mono<BlobName> write(Mono<ReplicatedState.Captured> capture, String memberId) {
+        return blobs.removeAbandoned().then(read(capture, (metadata, content) -> {
+            Flux<ByteString> buffers = content.map(
+                    buffer -> Frames.frame(StoredState.BUFFERS_FIELD_NUMBER, UnsafeByteOperations.unsafeWrap(buffer)));
+            // With two pieces or more, the loss of one piece cannot pass for an operator's reset.
+            ByteString head = Frames.frame(StoredState.METADATA_FIELD_NUMBER, metadata.toByteString());
+            Flux<ByteString> pieces = Flux.fromIterable(Blobs.cut(head)).concatWith(Blobs.inPieces(buffers));
+            return blobs.write(Blobs.STATE, positionOf(metadata), memberId, pieces);
+        }));
+    }
+
+    /** Fails with an {@link UnsavableException} if the state machines cannot write this state. */
+    Mono<Void> requireSavable(Mono<ReplicatedState.Captured> capture) {
+        return read(capture, (metadata, content) -> content.then());
+    }
+
+    /** The state is encoded off the apply thread, which goes on meanwhile. A capture that is not read is released. */
+    private <T> Mono<T> read(
+            Mono<ReplicatedState.Captured> capture, BiFunction<SnapshotMetadata, Flux<ByteBuffer>, Mono<T>> reader) {
+        return capture.onErrorMap(UnsavableException::new)
+                .publishOn(context.control())
+                .flatMap(captured -> {
+                    AtomicBoolean isTaken = new AtomicBoolean();
+                    Flux<ByteBuffer> content = Flux.defer(
+                                    () -> isTaken.getAndSet(true) ? Flux.<ByteBuffer>empty() : captured.content())
+                            .onErrorMap(UnsavableException::new)
+                            .subscribeOn(RaftSchedulers.offTimers())
+                            .cancelOn(RaftSchedulers.offTimers());
+                    return reader.apply(captured.metadata(), content).doFinally(end -> {
+                        if (!isTaken.getAndSet(true)) {
+                            RaftSchedulers.offTimers().schedule(captured::release);
+                        }
+                    });
                 })
-                .map(state -> state.setMetadata(captured.metadata()).build().toByteString())
-                .subscribeOn(applyThread)
                 .publishOn(context.control());
     }
 
-    /**
-     * Reads a saved state. The result is empty if the store has no state at all, which is how an operator resets the
-     * group. If the named state is missing while another state exists, that was no reset, and the read fails.
-     */
-    public Mono<StoredState> read(BlobName name) {
-        return blobs.read(Blobs.STATE, name)
-                .switchIfEmpty(blobs.hasAny(Blobs.STATE)
-                        .filter(has -> has)
-                        .flatMap(has -> Mono.error(UnreadableException.damaged(
-                                Blobs.recordOf(Blobs.STATE, name, 0),
-                                "it is missing, while the store has another state"))))
-                .publishOn(applyThread)
-                .map(bytes -> RecordEnvelope.parse(Blobs.recordOf(Blobs.STATE, name, 0), StoredState.parser(), bytes))
-                .publishOn(context.control());
+    static StatePosition positionOf(SnapshotMetadata metadata) {
+        return StatePositions.of(originOf(metadata).getFirstTerm(), metadata.getIndex());
     }
 
+    static GroupOrigin originOf(SnapshotMetadata metadata) {
+        return Origins.of(Roster.of(metadata.getConfState(), metadata.getGroup()));
+    }
+
+    /** Reads the beginning of a saved state. The content is read by each subscriber. */
+    Mono<Snapshot> read(BlobName name) {
+        Map<Integer, ByteString> kept = new ConcurrentHashMap<>();
+        Flux<ByteString> pieces = Blobs.readAll(
+                Blobs.STATE,
+                name,
+                piece -> Mono.justOrEmpty(kept.get(piece))
+                        .switchIfEmpty(blobs.read(Blobs.STATE, name, piece).doOnNext(bytes -> {
+                            if (piece < KEPT_PIECES) {
+                                kept.put(piece, bytes);
+                            }
+                        })));
+        Flux<ByteString> fields = Flux.defer(() -> pieces.concatMapIterable(new Frames()::add, 1));
+        String first = Blobs.recordOf(Blobs.STATE, name, 0);
+        return fields.next()
+                .switchIfEmpty(Mono.error(() -> UnreadableException.damaged(first, "it holds no state")))
+                .map(head -> new Snapshot(
+                        RecordEnvelope.parse(first, SnapshotMetadata.parser(), head),
+                        fields.skip(1).map(ByteString::asReadOnlyByteBuffer)));
+    }
+
+    record Snapshot(SnapshotMetadata metadata, Flux<ByteBuffer> content) {}
+
     /**
-     * Replaces the content of the state machines with the saved state. No member may run meanwhile. After an error, the
-     * state machines hold no usable state.
+     * Replaces the content of the state machines. No member may run meanwhile. After an error, the state machines hold no usable state.
+     *
+     * @param refusal explains an error of the state machines. An error of the content is passed on as it is
      */
-    public Mono<AppliedView> load(StoredState saved) {
-        ReplicatedState state = new ReplicatedState(context.machines());
-        Flux<ByteBuffer> content = Flux.fromIterable(saved.getBuffersList()).map(ByteString::asReadOnlyByteBuffer);
-        return SnapshotRestore.load(state, saved.getMetadata(), content, applyThread)
-                .then(Mono.fromSupplier(state::view))
-                .onErrorMap(error -> new UnreadableException(
-                        "this program cannot load the saved state (" + StoreContext.reason(error)
-                                + "). Run the program that saved it, or " + UnreadableException.reset(Blobs.STATE),
-                        error))
-                .publishOn(context.control());
+    Mono<ReplicatedState> load(Snapshot snapshot, Function<Throwable, Throwable> refusal) {
+        return Mono.defer(() -> {
+            ReplicatedState state = new ReplicatedState(context.machines());
+            AtomicReference<@Nullable Throwable> ofContent = new AtomicReference<>();
+            return SnapshotRestore.load(
+                            state, snapshot.metadata, snapshot.content.doOnError(ofContent::set), applyThread)
+                    .onErrorMap(error -> Objects.requireNonNullElseGet(ofContent.get(), () -> refusal.apply(error)))
+                    .thenReturn(state)
+                    .publishOn(context.control());
+        });
     }
 }

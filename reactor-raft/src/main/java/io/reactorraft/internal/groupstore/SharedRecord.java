@@ -39,6 +39,8 @@ public final class SharedRecord {
     /** The version that this instance's latest write has stored, or -1 if that write may not be the last. */
     private volatile long writtenVersion = -1;
 
+    private long timesTurnedBack;
+
     SharedRecord(StoreCalls calls, StoreHealth health, FailoverWindow window) {
         this.context = calls.context();
         this.calls = calls;
@@ -72,7 +74,17 @@ public final class SharedRecord {
 
     /** Skips the read if the latest known version is this instance's own write. A compare-and-set notices any change. */
     Mono<RecordExpiry> readUnlessJustWritten() {
-        return Mono.defer(() -> latest.version() == writtenVersion ? Mono.just(latest) : read());
+        return Mono.defer(() -> isJustWritten() ? Mono.just(latest) : read());
+    }
+
+    /** Returns whether the latest known version is this instance's own write. */
+    boolean isJustWritten() {
+        return latest.version() == writtenVersion;
+    }
+
+    /** Counts how often the store has shown that it has lost writes of the record. */
+    long timesTurnedBack() {
+        return timesTurnedBack;
     }
 
     /** Has the next write begin with a read, after a failure or because another member leads. Any thread may call this. */
@@ -124,7 +136,7 @@ public final class SharedRecord {
             GroupRecord next = dated(content, version);
             FailoverWindow.Moment sent = window.now();
             writtenVersion = -1;
-            return calls.replace(NAME, before.version(), version, next.toByteString())
+            return calls.replace(NAME, before.version(), version, RecordEnvelope.seal(next))
                     .doOnNext(isWritten -> {
                         writeFailedNanos = null;
                         health.writeEnded("");
@@ -175,6 +187,7 @@ public final class SharedRecord {
         watch.saw(isSameRenewal && !isTurnedBack);
         if (isTurnedBack) {
             health.turnedBack(version == GroupStore.ABSENT ? "was deleted" : "was replaced by an older one");
+            timesTurnedBack++;
             window.close();
             // The group has renewed since the time in this older record, so the record's age must not count.
             watch.setAge(Duration.ZERO);

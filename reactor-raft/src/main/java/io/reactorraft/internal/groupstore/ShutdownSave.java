@@ -11,6 +11,7 @@ import io.reactorraft.proto.GroupRecord;
 import io.reactorraft.proto.Member;
 import io.reactorraft.proto.Member.Stage;
 import io.reactorraft.proto.StatePosition;
+import io.reactorraft.proto.StoredLog;
 import io.reactorraft.replicated.Roster;
 import java.time.Duration;
 import java.util.List;
@@ -26,9 +27,9 @@ import reactor.util.retry.Retry;
 /**
  * Makes an instance's final writes to the store when the instance stops in order. {@code RecordSource} runs it.
  *
- * <p>The instance saves its state, because the changes since the last periodic save would be lost if all instances
- * stop. If the instance is the leader and the other members cannot go on, it also marks the group as ended. The next
- * group then need not wait for the lease to run out.
+ * <p>If the instance is the leader and the other members cannot go on, it marks the group as ended, so that the next group need not wait
+ * for the lease to run out. It also stores a snapshot, so that the next release need not replay this release's commands. While the store
+ * has no log, other instances save their state too, because the changes since the last periodic save would be lost if all stop.
  *
  * <p><b>Threads.</b> Runs on the control queue, after the member has stopped.
  */
@@ -62,8 +63,14 @@ public final class ShutdownSave {
      */
     private final boolean hasOtherLeader;
 
+    /** A voter that has halted may run code that cannot replay the log either. */
+    private final boolean hasHaltedVoter;
+
+    /** Whether this member's history may differ from the stored one. */
     private final boolean isQuarantined;
+
     private final @Nullable LeaseRenewals renewals;
+    private final MemberLease lease;
 
     /** Notes the member's role, and then ends its lease, so that no further renewal competes with the final writes. */
     public ShutdownSave(StoreAccess store, String id, MemberLease lease, @Nullable LocalNode<?, ?> member) {
@@ -72,10 +79,11 @@ public final class ShutdownSave {
         this.id = id;
         this.ledTerm = lease.electedTerm();
         this.isHalted = member != null && member.applier().halt() != null;
-        this.hasOtherLeader =
-                lease.electedTerm() == 0 && store.health().isRenewed() && (member == null || !knowsHaltedVoter(member));
-        this.isQuarantined = member != null && member.isQuarantined();
+        this.hasHaltedVoter = member != null && knowsHaltedVoter(member);
+        this.hasOtherLeader = lease.electedTerm() == 0 && store.health().isRenewed() && !hasHaltedVoter;
+        this.isQuarantined = (member != null && member.isQuarantined()) || lease.lacksStoredEntries();
         this.renewals = lease.renewals();
+        this.lease = lease;
         lease.end();
     }
 
@@ -83,7 +91,7 @@ public final class ShutdownSave {
         return member.status().peers().stream().anyMatch(peer -> !peer.member().learner() && hasHalted(peer));
     }
 
-    static boolean hasHalted(Peer peer) {
+    private static boolean hasHalted(Peer peer) {
         Peer.Succession succession = peer.succession();
         return succession != null && SuccessorObstacle.HALTED.words().equals(succession.obstacle());
     }
@@ -96,7 +104,9 @@ public final class ShutdownSave {
      */
     public Mono<Void> run(Mono<AppliedView> remains, long lastIndex) {
         // A member that has no vote need not save while another member leads: the group goes on with the state.
-        Mono<Void> steps = remains.publishOn(context.control())
+        Mono<Void> steps = lease.noteHalt()
+                .then(remains)
+                .publishOn(context.control())
                 .filter(state -> !hasOtherLeader || state.roster().voters().contains(id))
                 .flatMap(state -> leave(state, lastIndex))
                 .then(Mono.defer(this::giveUnusedRecordBack));
@@ -109,6 +119,14 @@ public final class ShutdownSave {
     }
 
     private void notSaved(String why) {
+        if (store.record().latest().record().hasLog()) {
+            LOG.warn(
+                    "{}/{} stops without a last snapshot in the store: {}. The next group replays the stored log",
+                    context.groupId(),
+                    id,
+                    why);
+            return;
+        }
         LOG.error(
                 "{}/{} stops, and cannot save its state in the store: {}. Unless another instance has the state, the next group begins"
                         + " with the one that was saved before",
@@ -134,21 +152,21 @@ public final class ShutdownSave {
     private Mono<Void> leave(AppliedView state, long lastIndex) {
         GroupOrigin group = Origins.of(state.roster());
         boolean isLast = ledTerm != 0 && !isHalted && !canOthersGoOn(state.roster());
-        Function<Optional<BlobName>, Mono<Void>> write = saved -> change(seen -> {
+        Function<Optional<BlobName>, Mono<Void>> write = blob -> change(seen -> {
             if (isQuarantined || seen.namesWinnerOver(state.roster(), ledTerm, id)) {
                 // The index of this state may be higher, and would then replace the history that the group continues.
                 notSaved("its group continues with another history, because the store has lost a write");
                 return Mono.empty();
             }
             GroupRecord.Builder record = seen.record().toBuilder();
-            saved.ifPresent(name -> StateSaver.publish(record, name));
+            blob.filter(name -> !seen.record().hasLog()).ifPresent(name -> StateSaver.publish(record, name));
             if (isLast && seen.mayBeRenewedBy(group, ledTerm, id)) {
                 return ended(seen, record.build(), state, lastIndex);
             }
             // If the early mark has ended the group already, the record only has to learn that the state is final.
             return Mono.just(
                     isLast && seen.wasEndedBy(group, ledTerm)
-                            ? record.setStateIsFinal(isFinal(record.getState(), state, lastIndex))
+                            ? record.setStateIsFinal(isFinal(record.build(), state, lastIndex))
                             : record);
         });
         // The mark allows the next group to begin, but does not lose the state: the next instance yields to this
@@ -157,14 +175,51 @@ public final class ShutdownSave {
                 .filter(due -> isLast)
                 .flatMap(due -> write.apply(Optional.empty()))
                 .onErrorComplete();
-        return Mono.firstWithSignal(save(state).singleOptional(), earlyMark.then(Mono.<Optional<BlobName>>never()))
-                .filter(saved -> saved.isPresent() || isLast)
+        // A follower may not have read the record since the leader began a log.
+        RecordExpiry known = store.record().latest();
+        Mono<BlobName> saved = (known.record().hasLog()
+                        ? Mono.just(known)
+                        : withRetries(store.record().read()))
+                .flatMap(seen -> !seen.record().hasLog()
+                        ? save(state)
+                        : isLast || (hasHaltedVoter && !isHalted)
+                                ? save(state).flatMap(name -> replaceLog(name, state))
+                                : Mono.empty());
+        return Mono.firstWithSignal(saved.singleOptional(), earlyMark.then(Mono.<Optional<BlobName>>never()))
+                .filter(name -> name.isPresent() || isLast)
                 .flatMap(write);
     }
 
-    /** Returns whether the saved state covers the leader's whole log, so that no member can have a newer state. */
-    private static boolean isFinal(BlobName saved, AppliedView state, long lastIndex) {
-        return state.index() >= lastIndex && saved.getPosition().equals(StatePositions.of(state));
+    /**
+     * Has the record name this snapshot without a log, if the snapshot has all stored entries. As in a takeover, the record is first
+     * written unchanged, so that no row can be confirmed after the end of the log was read.
+     */
+    private Mono<BlobName> replaceLog(BlobName snapshot, AppliedView state) {
+        SharedRecord shared = store.record();
+        Mono<RecordExpiry> replaced = shared.read()
+                .filter(seen -> seen.record().getOrigin().equals(Origins.of(state.roster()))
+                        && !isQuarantined
+                        && !seen.namesWinnerOver(state.roster(), ledTerm, id))
+                .flatMap(seen -> shared.replace(seen, seen.record()).single())
+                .filterWhen(fenced -> store.loader()
+                        .end(fenced.record())
+                        .map(end -> !StatePositions.isNewer(end, snapshot.getPosition())))
+                .flatMap(fenced -> shared.replace(
+                                fenced,
+                                fenced.record().toBuilder()
+                                        .setState(snapshot)
+                                        .setLog(StoredLog.getDefaultInstance())
+                                        .setStateIsFinal(true)
+                                        .build())
+                        .single());
+        return withRetries(replaced).onErrorComplete(UnreadableException.class).then(Mono.empty());
+    }
+
+    /** Returns whether the store has every acknowledged write. Without a log, the saved state must cover the leader's whole log. */
+    private static boolean isFinal(GroupRecord record, AppliedView state, long lastIndex) {
+        return record.hasLog()
+                ? record.getStateIsFinal()
+                : state.index() >= lastIndex && record.getState().getPosition().equals(StatePositions.of(state));
     }
 
     /**
@@ -194,12 +249,11 @@ public final class ShutdownSave {
                 position, store.record().latest().record().getState().getPosition())) {
             return Mono.empty();
         }
-        return onApplyThread(() -> store.states().capture(state))
-                .flatMap(bytes -> bytes)
+        return withRetries(store.states()
+                        .write(store.states().capture(state), id)
+                        .doOnError(error -> !(error instanceof SavedStates.UnsavableException), store.health()::failed))
                 .doOnError(error -> notSaved(StoreContext.reason(error)))
-                .onErrorComplete()
-                .flatMap(bytes -> withRetries(
-                        store.blobs().write(Blobs.STATE, position, id, bytes).doOnError(store.health()::failed)));
+                .onErrorComplete();
     }
 
     /** Builds the record of an ended group, with the final claims and a lease of zero. */
@@ -208,7 +262,7 @@ public final class ShutdownSave {
             GroupRecord.Builder record = inventory
                     .boundsInto(LeaseRenewals.continued(before, ledTerm, id))
                     .setLeaseMillis(0)
-                    .setStateIsFinal(isFinal(before.getState(), state, lastIndex));
+                    .setStateIsFinal(isFinal(before, state, lastIndex));
             ClaimWriter claims = renewals == null ? new ClaimWriter(store.blobs(), id) : renewals.claimsAfter(seen);
             // The next group may begin at once only if no process holds a lock. An entry that is not applied here may
             // have granted a lock on another member.
@@ -239,10 +293,11 @@ public final class ShutdownSave {
                 .then();
     }
 
-    /** Retries the step until {@link #TIMEOUT} cancels it. An unreadable record fails at once: no retry repairs it. */
+    /** Retries the step until {@link #TIMEOUT} cancels it. No retry repairs an unreadable record or an unsavable state. */
     private <T> Mono<T> withRetries(Mono<T> step) {
-        return step.retryWhen(
-                Retry.from(failures -> failures.concatMap(each -> each.failure() instanceof UnreadableException
+        return step.retryWhen(Retry.from(failures ->
+                failures.concatMap(each -> each.failure() instanceof UnreadableException
+                                || each.failure() instanceof SavedStates.UnsavableException
                         ? Mono.<Long>error(each.failure())
                         : context.pause(RETRY_PAUSE))));
     }

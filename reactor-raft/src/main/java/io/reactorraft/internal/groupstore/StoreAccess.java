@@ -1,5 +1,6 @@
 package io.reactorraft.internal.groupstore;
 
+import io.reactorraft.internal.threads.SerialQueue;
 import io.reactorraft.spi.GroupStore;
 import java.util.function.Consumer;
 import reactor.core.publisher.Mono;
@@ -19,6 +20,9 @@ public final class StoreAccess {
     private final SharedRecord record;
     private final Blobs blobs;
     private final SavedStates states;
+    private final LogRows rows;
+    private final StateLoader loader;
+    private final BackupLoader backups;
     private final ClaimReader claims;
     private final JoinSecrets secrets;
 
@@ -29,7 +33,11 @@ public final class StoreAccess {
         this.window = new FailoverWindow(context);
         this.record = new SharedRecord(calls, health, window);
         this.blobs = new Blobs(calls);
-        this.states = new SavedStates(context, blobs, fatal);
+        SerialQueue applyThread = new SerialQueue(context.threads().apply(), fatal);
+        this.states = new SavedStates(context, blobs, applyThread);
+        this.rows = new LogRows(calls, blobs);
+        this.loader = new StateLoader(context, blobs, rows, states, applyThread);
+        this.backups = new BackupLoader(context, states);
         this.claims = new ClaimReader(context, blobs);
         this.secrets = new JoinSecrets(context);
     }
@@ -46,8 +54,17 @@ public final class StoreAccess {
         return record;
     }
 
-    public SavedStates states() {
-        return states;
+    public StateLoader loader() {
+        return loader;
+    }
+
+    public BackupLoader backups() {
+        return backups;
+    }
+
+    /** Emits the result of {@link GroupStore#whyNotDurable} on the control queue. */
+    public Mono<String> whyNotDurable() {
+        return calls.whyNotDurable();
     }
 
     /** Emits the result of {@link GroupStore#host} on the control queue. */
@@ -65,6 +82,18 @@ public final class StoreAccess {
 
     CallQueue calls() {
         return calls.queue();
+    }
+
+    SavedStates states() {
+        return states;
+    }
+
+    LogRows rows() {
+        return rows;
+    }
+
+    Sweeper newSweeper() {
+        return new Sweeper(calls);
     }
 
     Blobs blobs() {

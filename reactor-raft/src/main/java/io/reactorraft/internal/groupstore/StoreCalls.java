@@ -4,8 +4,10 @@ import com.google.protobuf.ByteString;
 import io.reactorraft.spi.GroupStore;
 import io.reactorraft.spi.Metric;
 import io.reactorraft.spi.internal.RaftSchedulers;
+import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Supplier;
 import reactor.core.publisher.Mono;
 import reactor.util.context.Context;
@@ -14,7 +16,7 @@ import reactor.util.context.Context;
  * Makes all calls to the {@link GroupStore} for one group. The store may be the application's own code, so this class
  * shields the engine from it. Each call has a timeout, stays off the timer threads, and signals on the control queue.
  * The timeout begins when the call gets its turn in the {@link CallQueue}.
- * This class also records the metrics of calls, and wraps each written value in its {@link RecordEnvelope}.
+ * This class also records the metrics of calls, and wraps each new record in its {@link RecordEnvelope}.
  *
  * @param group the group's name in the store, which consists of the cluster id and the group id
  */
@@ -28,18 +30,37 @@ record StoreCalls(StoreContext context, GroupStore store, String group, CallQueu
         return call(() -> store.read(group, name));
     }
 
-    Mono<Boolean> replace(String name, long expected, long version, ByteString body) {
-        return call(() -> store.replace(
-                        group, name, expected, new GroupStore.Versioned(version, RecordEnvelope.seal(name, body)))
+    Mono<Boolean> replace(String name, long expected, long version, ByteBuffer sealed) {
+        return call(() -> store.replace(group, name, expected, new GroupStore.Versioned(version, sealed))
                 .single());
+    }
+
+    /** Creates a record that never changes. Nobody else uses its name, so an existing record comes from an earlier attempt. */
+    Mono<Void> create(String name, ByteString body) {
+        return replace(name, GroupStore.ABSENT, 1, RecordEnvelope.seal(name, body))
+                .then();
+    }
+
+    Mono<Boolean> createIf(String name, ByteString body, Map<String, Long> expected) {
+        return call(() -> store.createIf(
+                        group, name, new GroupStore.Versioned(1, RecordEnvelope.seal(name, body)), expected)
+                .single());
+    }
+
+    Mono<Map<String, GroupStore.Versioned>> readAll(List<String> names) {
+        return call(() -> store.readAll(group, names).single());
+    }
+
+    Mono<Void> removeAll(List<String> names) {
+        return call(() -> store.removeAll(group, names));
+    }
+
+    Mono<String> whyNotDurable() {
+        return queue.inTurn(limited(store::whyNotDurable));
     }
 
     Mono<List<String>> names() {
         return call(() -> store.names(group).collectSortedList());
-    }
-
-    Mono<Void> remove(String name) {
-        return call(() -> store.remove(group, name));
     }
 
     Mono<String> host() {

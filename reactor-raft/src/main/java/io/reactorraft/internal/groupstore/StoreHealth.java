@@ -163,15 +163,9 @@ public final class StoreHealth {
 
     private String whyNotSaved() {
         LeaseReport known = latest();
-        if (!known.getSaveFailure().isEmpty()) {
-            return "belongs to a group that cannot save its state: " + known.getSaveFailure()
-                    + ". The latest changes are lost if all instances stop";
-        }
-        return known.getSavedBytes() < SavedStates.ALARM_BYTES
+        return known.getSaveFailure().isEmpty()
                 ? ""
-                : "belongs to a group whose saved state has "
-                        + (known.getSavedBytes() >> 20) + " MiB. No state above " + (SavedStates.MAX_BYTES >> 20)
-                        + " MiB is saved: keep less in the group, or use fixed members with data directories";
+                : "belongs to a group that cannot save its state in the store: " + known.getSaveFailure();
     }
 
     private String howTurnedBack() {

@@ -58,6 +58,7 @@ final class LeadershipWatch implements RunLoop.Turn {
         Role shown = parts.leadership().latest().role();
         boolean hasOtherVote =
                 core.role() == RaftRole.FOLLOWER && parts.configurations().selfIsLearner() != (shown == Role.LEARNER);
+        node.lease().leads(role == RaftRole.LEADER ? term : 0);
         node.lease().elected(role == RaftRole.LEADER && core.appliedIndex() >= caughtUpAt ? term : 0);
         boolean hasLostLease = shown == Role.LEADER && !node.lease().holds(term);
         if (isChanged || hasOtherVote || hasLostLease || shown == Role.CANDIDATE) {

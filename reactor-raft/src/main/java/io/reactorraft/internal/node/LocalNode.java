@@ -12,6 +12,7 @@ import io.reactorraft.RaftStatus;
 import io.reactorraft.SnapshotMeta;
 import io.reactorraft.StateMachine;
 import io.reactorraft.internal.apply.Applier;
+import io.reactorraft.internal.apply.ApplierHalt;
 import io.reactorraft.internal.context.ErrorWatch;
 import io.reactorraft.internal.context.GroupLease;
 import io.reactorraft.internal.context.HostShare;
@@ -19,8 +20,10 @@ import io.reactorraft.internal.context.Lifecycle;
 import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.context.NodeServices;
 import io.reactorraft.internal.context.NodeSettings;
+import io.reactorraft.internal.log.StoreFeed;
 import io.reactorraft.internal.members.GroupMembers;
 import io.reactorraft.internal.proposal.ForwardingProtocol;
+import io.reactorraft.internal.rollout.MemberVersions;
 import io.reactorraft.internal.snapshot.Backups;
 import io.reactorraft.internal.state.Machines;
 import io.reactorraft.internal.threads.NodeThreads;
@@ -246,6 +249,21 @@ public final class LocalNode<C, R> extends PartBackedNode<C, R> {
     /** Whether this member has committed entries that its leader lacks. */
     public boolean isQuarantined() {
         return parts.reader().isQuarantined();
+    }
+
+    public StoreFeed storeFeed() {
+        return parts.storeFeed();
+    }
+
+    /** Whether all members have said that they know the latest format of the group's store. */
+    public boolean allKnowStoreFormat() {
+        return new MemberVersions(node, parts.directory(), parts.applier()::view).allKnowStoreFormat();
+    }
+
+    /** The term of the entry at which this member has halted, or 0 if it has not halted. */
+    public long haltedTerm() {
+        ApplierHalt halt = parts.applier().halt();
+        return halt == null ? 0 : node.services().log().view(node.groupId()).term(halt.index());
     }
 
     /** The lease was renewed, and requests may wait for it. */

@@ -32,7 +32,7 @@ final class LoopStart {
 
     /** On the loop's thread: from here on the core lives. */
     TickWork begin(Ticker ticker) {
-        RawNode core = recovery.core(node.threads().seed());
+        RawNode core = recovery.core(node.threads().seed(), node.lease().storesWrites());
 
         LeaseKeeping leases = new LeaseKeeping(node, parts.applier(), core);
         MessageFilter filter = new MessageFilter(parts);
@@ -65,6 +65,7 @@ final class LoopStart {
                         parts.snapshots().catchUps(),
                         survey,
                         parts.proposals(),
+                        parts.storeFeed(),
                         parts.reads(),
                         parts.status(),
                         new Eviction(node),

@@ -1,5 +1,6 @@
 package io.reactorraft.internal.node;
 
+import io.reactorraft.internal.bootstrap.BootstrapFromBackup;
 import io.reactorraft.internal.bootstrap.InitialBootstrap;
 import io.reactorraft.internal.bootstrap.NodeRecovery;
 import io.reactorraft.internal.context.NodeContext;
@@ -56,7 +57,10 @@ final class NodeStart<C, R> implements Disposable {
         running.add(ticker);
         running.add(waitingGate);
         ticker.begin();
-        return Mono.defer(() -> recovery.open(parts.applier().restoration().store()))
+        return BootstrapFromBackup.restoreIfEmpty(
+                        settings, node.services(), parts.applier().machines().program())
+                .then(Mono.defer(
+                        () -> recovery.open(parts.applier().restoration().store())))
                 .then(Mono.defer(() -> parts.applier().restoration().establishFirstStates(recovery.snapshot())))
                 .then(Mono.defer(() -> recovery.isToFindItsGroup() ? findGroup() : restoreAndBegin()));
     }

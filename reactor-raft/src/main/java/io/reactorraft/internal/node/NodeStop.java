@@ -66,7 +66,7 @@ final class NodeStop {
         parts.proposals().refuse(why);
         parts.reads().refuse(why);
         parts.streams().end(why);
-        Mono<Void> leave = node.lifecycle().hasFailed() ? Mono.empty() : leave().then(applyWhatBothHave(why));
+        Mono<Void> leave = node.lifecycle().hasFailed() ? Mono.empty() : leave();
         return run(leave, Mono.defer(this::endParts).subscribeOn(node.threads().loop()))
                 .then(
                         node.settings().policy().leavesAtStop()
@@ -196,25 +196,6 @@ final class NodeStop {
             return within(GracefulLeave.SHARES_OF_GRACE, steps)
                     .doOnTerminate(() -> isShortOfTime = node.nanoTime() - inTimeUntil > 0);
         });
-    }
-
-    /**
-     * Applies the rest of the log if this member is one of two voters and has no leader, so that the saved state and the next group have
-     * all that the missing leader has acknowledged. Waiting proposals fail first, since the other voter may begin that group without them.
-     */
-    private Mono<Void> applyWhatBothHave(RaftException.Stopped why) {
-        if (!node.lease().breaksTies()) {
-            return Mono.empty();
-        }
-        AtomicLong index = new AtomicLong();
-        Mono<Void> committed = node.loop().ask((core, sink) -> {
-            if (core.tieBreak().commitWhatBothHave()) {
-                parts.proposals().end(why);
-                index.set(core.commitIndex());
-            }
-            sink.success();
-        });
-        return within(1, committed.then(until(() -> parts.applier().view().index() >= index.get(), share(1))));
     }
 
     /** A member that is alone has nobody to wait for. */

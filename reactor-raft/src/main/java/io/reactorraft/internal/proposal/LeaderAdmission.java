@@ -3,9 +3,11 @@ package io.reactorraft.internal.proposal;
 import com.google.protobuf.ByteString;
 import io.reactorraft.RaftException;
 import io.reactorraft.core.RawNode;
+import io.reactorraft.core.StoreGate;
 import io.reactorraft.internal.apply.Applier;
 import io.reactorraft.internal.apply.ApplierHalt;
 import io.reactorraft.internal.context.GroupClock;
+import io.reactorraft.internal.context.GroupLease;
 import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.directory.MemberDirectory;
 import io.reactorraft.internal.request.Objection;
@@ -34,6 +36,7 @@ final class LeaderAdmission {
     private @Nullable ApplierHalt halt;
     private ApplierHalt.@Nullable UndoCheck undoCheck;
     private long haltedNanos;
+    private GroupLease.@Nullable NoWrites noWrites;
 
     LeaderAdmission(
             NodeContext node,
@@ -64,6 +67,11 @@ final class LeaderAdmission {
                 applier.appended().applierHalted(now);
             }
         }
+    }
+
+    /** Once a turn, so that no write overtakes an earlier one that waits for the store. */
+    void askStore(long term) {
+        noWrites = node.lease().whyNoWrites(term);
     }
 
     /** Bytes that this turn may append. Nothing waits that is going to be refused. */
@@ -101,6 +109,12 @@ final class LeaderAdmission {
         }
         if (halt == null && !node.lease().holds(core.term())) {
             return Objection.waitForGroup(() -> budget.overloaded(node.lease().whyNotHeld()));
+        }
+        GroupLease.NoWrites ofStore = noWrites;
+        if (halt == null && ofStore != null && StoreGate.mustBeStored(first)) {
+            return ofStore.isBrief()
+                    ? Objection.waitForWork(() -> budget.overloaded(ofStore.reason()))
+                    : Objection.refuse(budget.overloaded(ofStore.reason()));
         }
         return repairs.objection(proposal, core.term());
     }

@@ -169,6 +169,7 @@ public final class ProposalPipeline<R> implements RunLoop.Turn {
     @Override
     public boolean take(RawNode core) {
         admission.detectHalt();
+        admission.askStore(core.term());
         outgoing.follow(core.leaderId(), incoming::add);
         RaftException ended = refusal;
         boolean leads = core.role() == RaftRole.LEADER;

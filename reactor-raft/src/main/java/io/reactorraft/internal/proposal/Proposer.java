@@ -75,6 +75,11 @@ public final class Proposer<C, R> {
                     "the command has " + encoded.size() + " bytes, more than maxProposalBytes=" + limit);
         }
         Payload draft = machine.draft(encoded);
+        if (node.lease().storesWrites()
+                && machine.state() instanceof BuiltInMachine builtIn
+                && builtIn.endsWithGroup(command)) {
+            draft = draft.toBuilder().setEndsWithGroup(true).build();
+        }
         int needed = versionOf(command);
         // A version in force stays in force, so the usual draft names none, and is stamped the quick way.
         return needed > RuntimeState.FIRST_RULES && needed > MemberVersions.inForce(applier.view(), machine.part())

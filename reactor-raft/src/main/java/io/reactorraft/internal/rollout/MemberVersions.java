@@ -1,6 +1,7 @@
 package io.reactorraft.internal.rollout;
 
 import io.reactorraft.RaftStatus;
+import io.reactorraft.internal.context.GroupLease;
 import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.directory.MemberDirectory;
 import io.reactorraft.internal.state.AppliedView;
@@ -48,6 +49,7 @@ public final class MemberVersions {
         return Standing.newBuilder()
                 .setRulesVersion(program.knownRules())
                 .setRuntimeVersion(RUNTIME_VERSION)
+                .setStoreFormat(GroupLease.STORE_FORMAT)
                 .setStateMachine(program.kind())
                 .addAllParts(program.parts());
     }
@@ -188,6 +190,11 @@ public final class MemberVersions {
         }
         versions.remove(node.settings().id());
         return versions;
+    }
+
+    /** Whether all members know the latest format of a group's store. Any thread. */
+    public boolean allKnowStoreFormat() {
+        return leastOfOthers(Standing::getStoreFormat, id -> 0) >= GroupLease.STORE_FORMAT;
     }
 
     /** Whether this member has said that it knows the part. */

@@ -37,7 +37,16 @@ public final class BackupFile {
      *
      * @param versions of the rules that were in effect when the states were captured
      */
-    public record Backup(SortedMap<String, Flux<ByteBuffer>> states, Map<String, Integer> versions) {}
+    public record Backup(SortedMap<String, Flux<ByteBuffer>> states, Map<String, Integer> versions) {
+
+        public Flux<ByteBuffer> application() {
+            return states.getOrDefault("", Flux.empty());
+        }
+
+        public SortedMap<String, Flux<ByteBuffer>> parts() {
+            return states.tailMap("\0");
+        }
+    }
 
     /** Only the owner can read the file. */
     private BackupFile(Path directory, String prefix) throws IOException {

@@ -9,6 +9,14 @@ public interface BuiltInMachine {
     }
 
     /**
+     * Whether no later group needs this command from the log, so that its commit need not wait for a database. Such a command is still
+     * stored, in its order, before any later command that waits.
+     */
+    default boolean endsWithGroup(Object command) {
+        return false;
+    }
+
+    /**
      * Returns the index of the latest entry whose effect a caller on another member is waiting for, or 0. The node calls this after
      * applying entries. Followers normally learn the new commit index with the next entries, or up to 5 ms later. If the returned index has
      * changed, the leader notifies them immediately.

@@ -33,7 +33,8 @@ class JoinAndLeaveRequestsTest {
             List.of(),
             null,
             5,
-            0));
+            0,
+            null));
     private final List<Throwable> refusals = new ArrayList<>();
 
     @Test

@@ -4,9 +4,12 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,6 +21,8 @@ enum Dialect {
     // Some versions give these variables as numbers, and others as words.
     MYSQL("CONCAT(@@global.read_only) IN ('0', 'OFF') AND CONCAT(@@global.innodb_read_only) IN ('0', 'OFF')"),
     H2("NOT READONLY()");
+
+    private static final String ROW = "(version, content, group_name, record_name)";
 
     /** An SQL condition that is true on a primary server, and false on a replica or a read-only server. */
     private final String isPrimary;
@@ -87,6 +92,65 @@ enum Dialect {
 
     private String selectWithRole(String columns) {
         return "SELECT CASE WHEN " + isPrimary + " THEN 'primary' END AS server_role, " + columns;
+    }
+
+    /**
+     * Returns a condition for each statement that writes. On PostgreSQL it is always true, and makes this one commit synchronous, also
+     * behind a pooler. On MySQL it is false on a read-only server, to which a privileged user could still write.
+     */
+    String mayWrite() {
+        return switch (this) {
+            case POSTGRESQL ->
+                "CASE WHEN current_setting('synchronous_commit') = 'off'"
+                        + " THEN set_config('synchronous_commit', 'on', true) ELSE '' END IS NOT NULL";
+            case MYSQL -> isPrimary;
+            case H2 -> "TRUE";
+        };
+    }
+
+    /** Returns an insert of one row. Its parameters are the version, the content, the group and the name. */
+    String insertRow() {
+        return insert(ROW + (this == H2 ? " VALUES (?, ?, ?, ?)" : selectRow(this == MYSQL ? " FROM DUAL" : "")));
+    }
+
+    /**
+     * The same, but only if other rows have the expected versions. Their locks keep them from changing until the commit. The further
+     * parameters are the group, the name and the version of each. H2 has no shared locks.
+     */
+    String insertRowIf(int others) {
+        List<String> tables = IntStream.range(0, others).mapToObj(i -> "r" + i).toList();
+        return insert(ROW
+                + selectRow(tables.stream()
+                        .map(table -> "reactor_raft " + table)
+                        .collect(Collectors.joining(", ", " FROM ", "")))
+                + tables.stream()
+                        .map(table -> " AND %1$s.group_name = ? AND %1$s.record_name = ? AND %1$s.version = ?"
+                                .formatted(table))
+                        .collect(Collectors.joining())
+                + (this == MYSQL ? " LOCK IN SHARE MODE" : " FOR SHARE"));
+    }
+
+    private String selectRow(String from) {
+        return " SELECT ?, ?, ?, ?" + from + " WHERE " + mayWrite();
+    }
+
+    /** Returns a query for a text that says why a crash could lose commits. The text is null if none could. */
+    String lossQuery() {
+        return switch (this) {
+            case POSTGRESQL ->
+                "SELECT CASE WHEN (SELECT relpersistence FROM pg_class WHERE oid = to_regclass('reactor_raft')) <> 'p'"
+                        + " THEN 'the table reactor_raft is unlogged. Run ALTER TABLE reactor_raft SET LOGGED' END";
+            // MariaDB's value 3 also flushes the commit itself, so that it does not depend on the binary log.
+            case MYSQL ->
+                "SELECT CASE WHEN @@global.innodb_flush_log_at_trx_commit NOT IN (1, 3)"
+                        + " THEN 'commits are not flushed. Set innodb_flush_log_at_trx_commit=1'"
+                        + " WHEN @@global.innodb_flush_log_at_trx_commit = 1 AND @@global.sync_binlog <> 1"
+                        + " AND CONCAT(@@global.log_bin) IN ('1', 'ON') THEN 'the binary log is not flushed. Set sync_binlog=1'"
+                        + " WHEN EXISTS (SELECT 1 FROM information_schema.tables WHERE table_schema = DATABASE()"
+                        + " AND table_name = 'reactor_raft' AND engine IN ('MyISAM', 'MEMORY'))"
+                        + " THEN 'the table reactor_raft has no transactions. Run ALTER TABLE reactor_raft ENGINE=InnoDB' END";
+            case H2 -> "SELECT CAST(NULL AS VARCHAR)";
+        };
     }
 
     /**

@@ -10,8 +10,8 @@ import reactor.core.publisher.Mono;
  *
  * <p>The store obtains one connection on first use and keeps it, so an exhausted pool does not delay later calls. It
  * replaces a connection that fails, hangs, or is 30 minutes old. Statements are auto-committed, outside the caller's
- * transaction. On MySQL and MariaDB, the user must not have the privilege to write to a read-only server. Otherwise,
- * the leader continues to write to the former primary after a failover.
+ * transaction. A read-only server confirms no write, whatever the user's privileges. On PostgreSQL, each write is
+ * committed synchronously, even with {@code synchronous_commit=off}.
  *
  * <p>A call fails with a {@link SchemaException} if the table, its key or a privilege is missing, with an
  * {@link UnsupportedDatabaseException} if the database is not supported, and otherwise with a
@@ -26,6 +26,12 @@ public interface SqlGroupStore extends GroupStore {
 
     /** Completes if the store can read and write the table. It changes no row. */
     Mono<Void> check();
+
+    /**
+     * Emits whether the database is PostgreSQL with {@code fsync=off}, so that a crash of its machine can lose writes. Servers for tests
+     * usually have that setting, so {@link #whyNotDurable} leaves it out. Refuse it in production.
+     */
+    Mono<Boolean> skipsFsync();
 
     /** Emits whether the database is H2 and runs inside this process. */
     Mono<Boolean> isEmbedded();

@@ -4,9 +4,16 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import reactor.core.Exceptions;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -43,31 +50,92 @@ abstract class Table implements SqlGroupStore {
     private final StoreThreads threads = new StoreThreads();
     private final KeptConnection connection;
 
+    /** Null before the first call. */
+    private volatile @Nullable Dialect lastDialect;
+
     Table(Function<StoreThreads, Mono<Link>> connector) {
         connection = new KeptConnection(connector.apply(threads), threads.serial());
     }
 
     @Override
     public Mono<Versioned> read(String group, String name) {
+        return readAll(group, List.of(name)).mapNotNull(found -> found.get(name));
+    }
+
+    @Override
+    public Mono<Map<String, Versioned>> readAll(String group, List<String> names) {
         return call(link -> {
             Dialect dialect = link.dialect();
             return link.query(
-                            dialect.select("version, content", KEY),
-                            List.of(String.class, Long.class, byte[].class),
-                            dialect.encode(group),
-                            dialect.encode(name))
-                    .flatMap(rows -> requirePrimary(rows).size() > 1
-                            ? Mono.error(Diagnosis.severalRows(group, name))
-                            : Mono.just(rows.get(0)))
-                    .flatMap(row -> Mono.justOrEmpty(row.get(1, Long.class))
-                            .map(version -> new Versioned(
-                                    version,
-                                    ByteBuffer.wrap(row.get(2, byte[].class).orElseThrow()))));
+                            dialect.select("record_name, version, content", among(names)),
+                            List.of(String.class, dialect.nameType(), Long.class, byte[].class),
+                            parametersAmong(dialect, group, names))
+                    .map(rows -> byName(dialect, group, requirePrimary(rows)));
         });
+    }
+
+    private static Map<String, Versioned> byName(Dialect dialect, String group, List<Link.Row> rows) {
+        Map<String, Versioned> found = new HashMap<>();
+        for (Link.Row row : rows) {
+            row.get(1, Object.class).map(dialect::decode).ifPresent(name -> {
+                Versioned value = new Versioned(
+                        row.get(2, Long.class).orElseThrow(),
+                        ByteBuffer.wrap(row.get(3, byte[].class).orElseThrow()));
+                if (found.put(name, value) != null) {
+                    throw Diagnosis.severalRows(group, name);
+                }
+            });
+        }
+        return found;
+    }
+
+    private static String among(List<String> names) {
+        return "group_name = ? AND record_name IN (?" + ", ?".repeat(places(names) - 1) + ")";
+    }
+
+    /** A power of two, because drivers keep a prepared statement for each text. The last name fills the places that are left. */
+    private static int places(List<String> names) {
+        return Integer.highestOneBit(2 * names.size() - 1);
+    }
+
+    private static Object[] parametersAmong(Dialect dialect, String group, List<String> names) {
+        return Stream.concat(
+                        Stream.of(group),
+                        IntStream.range(0, places(names)).mapToObj(i -> names.get(Math.min(i, names.size() - 1))))
+                .map(dialect::encode)
+                .toArray();
     }
 
     @Override
     public Mono<Boolean> replace(String group, String name, long expectedVersion, Versioned next) {
+        return write(group, name, next, (link, row) -> {
+            if (expectedVersion == ABSENT) {
+                return requireKey(link).then(link.update(link.dialect().insertRow(), row.toArray()));
+            }
+            row.add(expectedVersion);
+            return link.update(
+                    "UPDATE reactor_raft SET version = ?, content = ? WHERE " + KEY + " AND version = ? AND "
+                            + link.dialect().mayWrite(),
+                    row.toArray());
+        });
+    }
+
+    /** The table's key is not checked here: the expected records show that the group has begun. */
+    @Override
+    public Mono<Boolean> createIf(String group, String name, Versioned value, Map<String, Long> expected) {
+        return Mono.defer(() -> lastDialect == null || lastDialect == Dialect.H2
+                ? SqlGroupStore.super.createIf(group, name, value, expected)
+                : write(group, name, value, (link, row) -> {
+                    Dialect dialect = link.dialect();
+                    expected.forEach((other, version) ->
+                            row.addAll(List.of(dialect.encode(group), dialect.encode(other), version)));
+                    return link.update(dialect.insertRowIf(expected.size()), row.toArray());
+                }));
+    }
+
+    /** The statement gets the parameters of the row, and may add to them. */
+    private Mono<Boolean> write(
+            String group, String name, Versioned next, BiFunction<Link, List<Object>, Mono<Long>> statement) {
         // Check the limits here, because MySQL without its strict mode would silently truncate a long value.
         if (group.length() > MAX_GROUP_LENGTH
                 || name.getBytes(StandardCharsets.UTF_8).length > MAX_NAME_LENGTH
@@ -79,25 +147,19 @@ abstract class Table implements SqlGroupStore {
             Dialect dialect = link.dialect();
             byte[] content = new byte[next.value().remaining()];
             next.value().get(content);
-            Mono<Long> changed = expectedVersion == ABSENT
-                    ? requireKey(link)
-                            .then(link.update(
-                                    dialect.insert("(version, content, group_name, record_name) VALUES (?, ?, ?, ?)"),
-                                    next.version(),
-                                    content,
-                                    dialect.encode(group),
-                                    dialect.encode(name)))
-                            .onErrorReturn(is(link, Fault.DUPLICATE), 0L)
-                    : link.update(
-                            "UPDATE reactor_raft SET version = ?, content = ? WHERE " + KEY + " AND version = ?",
-                            next.version(),
-                            content,
-                            dialect.encode(group),
-                            dialect.encode(name),
-                            expectedVersion);
-            return changed.flatMap(
-                    rows -> rows > 1 ? Mono.error(Diagnosis.severalRows(group, name)) : Mono.just(rows > 0));
+            List<Object> row =
+                    new ArrayList<>(List.of(next.version(), content, dialect.encode(group), dialect.encode(name)));
+            return statement
+                    .apply(link, row)
+                    .delayUntil(rows -> explainNone(link, rows))
+                    .onErrorReturn(is(link, Fault.DUPLICATE), 0L)
+                    .flatMap(rows -> rows > 1 ? Mono.error(Diagnosis.severalRows(group, name)) : Mono.just(rows > 0));
         });
+    }
+
+    /** On MySQL, a statement also changes no row if the server is read-only. That is an error, and no lost race. */
+    private static Mono<?> explainNone(Link link, long rows) {
+        return rows == 0 && link.dialect() == Dialect.MYSQL ? timeOf(link) : Mono.empty();
     }
 
     /**
@@ -132,11 +194,32 @@ abstract class Table implements SqlGroupStore {
 
     @Override
     public Mono<Void> remove(String group, String name) {
+        return removeAll(group, List.of(name));
+    }
+
+    @Override
+    public Mono<Void> removeAll(String group, List<String> names) {
         return call(link -> link.update(
-                        "DELETE FROM reactor_raft WHERE " + KEY,
-                        link.dialect().encode(group),
-                        link.dialect().encode(name))
+                        "DELETE FROM reactor_raft WHERE " + among(names) + " AND "
+                                + link.dialect().mayWrite(),
+                        parametersAmong(link.dialect(), group, names))
+                .delayUntil(rows -> explainNone(link, rows))
                 .then());
+    }
+
+    @Override
+    public Mono<String> whyNotDurable() {
+        return call(link -> link.query(link.dialect().lossQuery(), List.of(String.class))
+                .flatMap(rows -> Mono.justOrEmpty(rows.get(0).get(0, String.class)))
+                .map(why -> "A crash of the database could lose acknowledged writes, because " + why));
+    }
+
+    @Override
+    public Mono<Boolean> skipsFsync() {
+        return call(link -> link.dialect() == Dialect.POSTGRESQL
+                ? link.query("SELECT 1 WHERE current_setting('fsync') = 'off'", List.of())
+                        .map(rows -> !rows.isEmpty())
+                : Mono.just(false));
     }
 
     @Override
@@ -146,9 +229,13 @@ abstract class Table implements SqlGroupStore {
 
     @Override
     public Mono<Instant> time() {
-        return call(link -> link.query(link.dialect().timeQuery(), List.of(String.class, Long.class))
+        return call(Table::timeOf);
+    }
+
+    private static Mono<Instant> timeOf(Link link) {
+        return link.query(link.dialect().timeQuery(), List.of(String.class, Long.class))
                 .map(rows -> requirePrimary(rows).get(0).get(1, Long.class).orElseThrow())
-                .map(Instant::ofEpochMilli));
+                .map(Instant::ofEpochMilli);
     }
 
     @Override
@@ -214,6 +301,7 @@ abstract class Table implements SqlGroupStore {
     private <T> Mono<T> call(Function<Link, Mono<T>> statement) {
         return connection.call(link -> statement
                 .apply(link)
+                .doFirst(() -> lastDialect = link.dialect())
                 .retryWhen(Retry.max(MAX_RETRIES)
                         .filter(is(link, Fault.CONFLICT))
                         .onRetryExhaustedThrow((retry, last) -> last.failure()))

@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.harness.DatabaseServer;
 import io.reactorraft.harness.FullCampaign;
+import io.reactorraft.spi.GroupStore;
 import java.nio.file.Path;
 import java.sql.SQLException;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +39,35 @@ class MariadbTest {
             super(
                     api,
                     Database.of(Dialect.MYSQL, Objects.requireNonNull(server)).replacing("mariadb", driver));
+        }
+
+        @Test
+        void aReadOnlyServerConfirmsNoWriteOfAnAdministrator() {
+            SqlGroupStore store = unpooled(database);
+            expect(write(store, 1), true);
+            database.run("SET GLOBAL read_only = ON");
+            try {
+                expectReadOnly(write(store, 2));
+                expectReadOnly(store.replace("g", "other", GroupStore.ABSENT, value(1, "text")));
+                expectReadOnly(store.createIf("g", "other", value(1, "text"), Map.of("n", 1L)));
+                expectReadOnly(store.remove("g", "n"));
+            } finally {
+                database.run("SET GLOBAL read_only = OFF");
+            }
+            expect(store.read("g", "n"), value(1, "text"));
+            expect(store.names("g").collectList(), List.of("n"));
+        }
+
+        @Test
+        void aServerThatDoesNotFlushItsCommitsIsNamed() {
+            SqlGroupStore store = unpooled(database);
+            assertThat(store.whyNotDurable().block(SOON)).isNull();
+            database.run("SET GLOBAL innodb_flush_log_at_trx_commit = 2");
+            try {
+                assertThat(store.whyNotDurable().block(SOON)).contains("Set innodb_flush_log_at_trx_commit=1");
+            } finally {
+                database.run("SET GLOBAL innodb_flush_log_at_trx_commit = 1");
+            }
         }
 
         /** A backup holds such a lock for minutes. */

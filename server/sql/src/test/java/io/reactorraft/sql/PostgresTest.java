@@ -1,10 +1,14 @@
 package io.reactorraft.sql;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.reactorraft.harness.DatabaseServer;
 import io.reactorraft.harness.FullCampaign;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +37,37 @@ class PostgresTest {
     abstract static class OnPostgres extends ServerContract {
         OnPostgres(Api api) {
             super(api, Database.of(Dialect.POSTGRESQL, Objects.requireNonNull(server)));
+        }
+
+        @Test
+        void aCrashLosesNoWriteOfAUserWithAsynchronousCommits() {
+            Database user = userWith("ALL");
+            database.run("ALTER USER " + user.user() + " SET synchronous_commit = off");
+            SqlGroupStore store = unpooled(user);
+            for (int version = 1; version <= 20; version++) {
+                expect(write(store, version), true);
+            }
+            expect(store.createIf("g", "row", value(1, "text"), Map.of("n", 20L)), true);
+
+            Objects.requireNonNull(server).crash();
+            server.start();
+
+            expect(
+                    unpooled(user).readAll("g", List.of("n", "row")),
+                    Map.of("n", value(20, "text"), "row", value(1, "text")));
+        }
+
+        @Test
+        void anUnloggedTableIsNamed() {
+            SqlGroupStore store = unpooled(database);
+            assertThat(store.whyNotDurable().block(SOON)).isNull();
+            expect(store.skipsFsync(), false);
+            database.run("ALTER TABLE reactor_raft SET UNLOGGED");
+            try {
+                assertThat(store.whyNotDurable().block(SOON)).contains("SET LOGGED");
+            } finally {
+                database.run("ALTER TABLE reactor_raft SET LOGGED");
+            }
         }
 
         @Test

@@ -6,6 +6,7 @@ import io.reactorraft.benchmarks.compare.GroupsCommand;
 import io.reactorraft.benchmarks.compare.JoinCommand;
 import io.reactorraft.benchmarks.compare.ShardsCommand;
 import io.reactorraft.benchmarks.compare.SnapshotCommand;
+import io.reactorraft.benchmarks.database.DatabaseCommand;
 import io.reactorraft.benchmarks.load.BenchmarkException;
 import java.io.PrintStream;
 import picocli.CommandLine;
@@ -44,6 +45,7 @@ public final class BenchmarksMain {
         line.addSubcommand(new SnapshotCommand(out));
         line.addSubcommand(new WatchersCommand(out));
         line.addSubcommand(new CoordinationCommand(out));
+        line.addSubcommand(new DatabaseCommand(out));
         line.addSubcommand(new NodeCommand());
         line.setCaseInsensitiveEnumValuesAllowed(true);
         line.setExecutionExceptionHandler((failure, command, parsed) -> {

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -139,6 +140,18 @@ public final class DatabaseServer implements AutoCloseable {
                     running.destroyForcibly().waitFor();
                 }
             });
+        }
+    }
+
+    /** Kills all processes of the server, which loses what it has only in memory. */
+    public void crash() {
+        Process running = process;
+        process = null;
+        if (running != null) {
+            List<ProcessHandle> all = Stream.concat(Stream.of(running.toHandle()), running.descendants())
+                    .toList();
+            all.forEach(ProcessHandle::destroyForcibly);
+            unchecked(running::waitFor);
         }
     }
 

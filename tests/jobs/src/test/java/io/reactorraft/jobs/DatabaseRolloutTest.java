@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * An application whose group meets in a real database is rolled from the latest release to this build, and back. Each instance
+ * An application whose group meets in a real database is rolled from the latest release to this build. Each instance
  * writes until its process ends. Twelve jobs fire each second, so their claims do not fit into the record.
  */
 @Tag("campaign")
@@ -43,23 +43,22 @@ class DatabaseRolloutTest {
 
     @ParameterizedTest(name = "{0} with {1} replicas")
     @MethodSource("deployments")
-    void aRolloutAndItsRollbackLoseNoWriteAndRepeatNoFiring(Setup setup, int size) {
+    void aRolloutAndAnEarlyRollbackLoseNoWriteAndRepeatNoFiring(Setup setup, int size) {
         Path released = ReleasedLibraries.latest().build();
         try (Replicas replicas = new Replicas(setup, directory, Java.quick())) {
             replicas.addJobs(FURTHER_JOBS);
-            // The starts of processes take most of the time. So one instance of this build fills the table for the
-            // release.
-            replicas.scaleTo(1);
+            replicas.use(released);
+            replicas.scaleTo(size);
             beginWrites(replicas.running());
             awaitFurtherPieces(replicas);
-            restartAll(replicas, released, size);
 
+            rollBackOneInstance(replicas);
             roll(replicas, Form.TODAY);
-            replicas.scaleTo(size);
-            roll(replicas, released);
-            if (Campaigns.areFull()) {
-                restartAll(replicas, Form.TODAY, size);
-            }
+            Instance.await(
+                    "the change of the format",
+                    () -> replicas.running().stream().anyMatch(DatabaseRolloutTest::hasChangedTheFormat));
+            assertTheReleaseRefusesTheTable(replicas, released);
+            restartAll(replicas, Form.TODAY, size);
 
             jobs().forEach(job -> assertEachFiringRanOnceOrWasMerged(replicas, job));
             System.out.printf(
@@ -141,7 +140,34 @@ class DatabaseRolloutTest {
                 "a run of " + job, () -> replicas.runs(job).stream().anyMatch(run -> run.firing() > now)));
     }
 
-    /** The release must read the claims that do not fit into one piece. */
+    private static boolean hasChangedTheFormat(Instance instance) {
+        return Instance.lines(instance.log()).anyMatch(line -> line.contains("has changed the store to format 2"));
+    }
+
+    /** An instance of this build joins, writes and goes again. The release goes on with the table. */
+    private static void rollBackOneInstance(Replicas replicas) {
+        replicas.use(Form.TODAY);
+        Instance canary = replicas.launch();
+        canary.awaitYes(Application.READY);
+        beginWrites(List.of(canary));
+        replicas.stop(canary);
+
+        assertThat(hasChangedTheFormat(canary)).isFalse();
+        awaitEachJob(replicas);
+        assertNoWriteIsLost(replicas);
+    }
+
+    private static void assertTheReleaseRefusesTheTable(Replicas replicas, Path released) {
+        replicas.use(released);
+        Instance late = replicas.launch();
+        Instance.await(
+                "the refusal in " + late.log(),
+                () -> Instance.lines(late.log())
+                        .anyMatch(line -> line.contains("has format 2, and this release knows format 1")));
+        replicas.kill(late);
+    }
+
+    /** This build must read claims of the release that do not fit into one piece. */
     private static void awaitFurtherPieces(Replicas replicas) {
         Instance.await(
                 "a further piece of the claims", () -> replicas.database().furtherPiecesOfClaims() > 0);
@@ -169,7 +195,7 @@ class DatabaseRolloutTest {
         assertNoWriteIsLost(replicas);
     }
 
-    /** Only the table carries the state from one build to the other. */
+    /** Only the table carries the state to the next instances. */
     private static void restartAll(Replicas replicas, Path build, int size) {
         String note = replicas.ask(RaftReplica.WRITE);
         replicas.stopAll();

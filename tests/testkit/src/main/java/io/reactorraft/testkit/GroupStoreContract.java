@@ -9,8 +9,10 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.UUID;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Flux;
@@ -133,6 +135,71 @@ public abstract class GroupStoreContract {
         assertThat(store.read(group, NAME + "2").block(SOON)).isEqualTo(value(1, "stays"));
         assertThat(store.read(group + "2", NAME).block(SOON)).isEqualTo(value(1, "stays"));
         create(store, group, NAME, "again");
+    }
+
+    @Test
+    void aRecordIsCreatedOnlyBesideTheExpectedVersions() {
+        GroupStore store = store();
+        create(store, group, NAME, "guards");
+        create(store, group, "row0", "first");
+        create(store, group + "2", "missing", "of another group");
+
+        for (int row = 1; row <= 100; row++) {
+            assertThat(createIf(store, "row" + row, Map.of(NAME, 1L, "row" + (row - 1), 1L)))
+                    .isTrue();
+        }
+
+        assertThat(store().read(group, "row100").block(SOON)).isEqualTo(value(1, "row100"));
+        assertThat(createIf(store, "row100", Map.of(NAME, 1L))).isFalse();
+        assertThat(createIf(store, "fenced", Map.of(NAME, 2L, "row100", 1L))).isFalse();
+        assertThat(createIf(store, "gap", Map.of(NAME, 1L, "missing", 1L))).isFalse();
+    }
+
+    /** A takeover replaces the guard, and then reads. It must find each record whose creation is confirmed. */
+    @Test
+    void aCreationThatRacesItsGuardIsSeenOrNotConfirmed() {
+        GroupStore leader = store();
+        GroupStore successor = store();
+        create(leader, group, NAME, "guards");
+        for (long version = 1; version <= 50; version++) {
+            String row = "row" + version;
+            Mono<Boolean> isConfirmed = leader.createIf(group, row, value(1, row), Map.of(NAME, version));
+            Mono<Boolean> isSeen = successor
+                    .replace(group, NAME, version, value(version + 1, "fenced"))
+                    .then(successor.read(group, row).hasElement());
+
+            assertThat(Mono.zip(
+                                    isConfirmed.subscribeOn(Schedulers.parallel()),
+                                    isSeen.subscribeOn(Schedulers.parallel()),
+                                    (confirmed, seen) -> seen || !confirmed)
+                            .block(SOON))
+                    .isTrue();
+        }
+    }
+
+    private boolean createIf(GroupStore store, String name, Map<String, Long> expected) {
+        return store.createIf(group, name, value(1, name), expected)
+                .blockOptional(SOON)
+                .orElseThrow();
+    }
+
+    @Test
+    void manyRecordsAreReadAndRemovedAtOnce() {
+        GroupStore store = store();
+        List<String> names = IntStream.range(0, GroupStore.MAX_BATCH)
+                .mapToObj(row -> "row" + row)
+                .toList();
+        List.of("row0", "row2", "row255", "stays").forEach(name -> create(store, group, name, name));
+        create(store, group + "2", "row1", "stays");
+
+        assertThat(store.readAll(group, names.subList(0, 3)).block(SOON))
+                .isEqualTo(Map.of("row0", value(1, "row0"), "row2", value(1, "row2")));
+        assertThat(store.readAll(group, names).block(SOON)).containsOnlyKeys("row0", "row2", "row255");
+        store.removeAll(group, names).block(SOON);
+
+        assertThat(store.readAll(group, names).block(SOON)).isEmpty();
+        assertThat(names(store, group)).containsExactly("stays");
+        assertThat(names(store, group + "2")).containsExactly("row1");
     }
 
     @Test

@@ -5,6 +5,8 @@ import io.reactorraft.Applied;
 import io.reactorraft.DiscoveryStatus;
 import io.reactorraft.GroupBegan;
 import io.reactorraft.RaftException;
+import io.reactorraft.internal.context.GroupLease;
+import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.directory.Origins;
 import io.reactorraft.internal.discovery.Decision;
 import io.reactorraft.internal.discovery.DiscoveryRequests;
@@ -129,7 +131,7 @@ final class MembershipRun<C, R> {
         StoreAccess store = instanceState.store();
         GroupSource made = store == null
                 ? new ListSource(instance, instanceState, id, this::note, settledNanos)
-                : new RecordSource(instance, instanceState, store, id, this::note);
+                : new RecordSource(instance, instanceState, store, id, this::note, this::contextOfReplay);
         source = made;
         return made.ownAddress(owner::started)
                 .flatMap(own -> {
@@ -142,6 +144,11 @@ final class MembershipRun<C, R> {
                 .onErrorResume(
                         error -> isAddressRefusal(error) && made.givesPortUp(),
                         taken -> instance.pause(JoinOrTakeover.PAUSE).then(Mono.empty()));
+    }
+
+    private NodeContext contextOfReplay() {
+        MemberResources opened = Objects.requireNonNull(resources);
+        return NodeContext.of(opened.settings(List.of()), opened.services(), instance.threads(), GroupLease.NONE, null);
     }
 
     private GroupSource source() {
@@ -368,6 +375,7 @@ final class MembershipRun<C, R> {
                 .setAddress(Objects.requireNonNull(instanceState.listing().address()))
                 .setRank(instanceState.machines().rank().setId(id).setBarred(isBarred))
                 .setTerm(owner.highestTerm())
+                .setStoreFormat(GroupLease.STORE_FORMAT)
                 .setStateVersion(program.stateVersion())
                 .addAllParts(program.parts())
                 .addAllWaived(instanceState.waivers().toPassOn());

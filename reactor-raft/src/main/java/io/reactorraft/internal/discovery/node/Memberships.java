@@ -361,6 +361,14 @@ final class Memberships<C, R> implements SelfManagedGroup, MembershipRun.Owner<C
     }
 
     @Override
+    public boolean refusesWrites() {
+        InstanceSettings settings = instance.settings();
+        return instanceState.store() == null
+                && !settings.isStandalone()
+                && !settings.durability().mayBeLost();
+    }
+
+    @Override
     public boolean hasAllClaims() {
         return current.origin().filter(GroupOrigin::getHasAllClaims).isPresent();
     }
@@ -443,6 +451,18 @@ final class Memberships<C, R> implements SelfManagedGroup, MembershipRun.Owner<C
                 })
                 .subscribeOn(instance.control());
         return instance.lifecycle().whileRunning(() -> waived).publishOn(instance.signals());
+    }
+
+    /** Emits whether this instance cannot begin a group because of the stored entry at this index, and will now pass over it. */
+    Mono<Boolean> skipInReplay(long index) {
+        StoreAccess store = instanceState.store();
+        return Mono.defer(() -> store == null
+                        || current.member() != null
+                        || instance.lifecycle().refusal() != null
+                ? Mono.just(false)
+                : Mono.fromSupplier(() -> store.loader().skip(index))
+                        .subscribeOn(instance.control())
+                        .publishOn(instance.signals()));
     }
 
     Flux<Leadership> leadership() {

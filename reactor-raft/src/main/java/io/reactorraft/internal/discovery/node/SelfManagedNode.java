@@ -189,7 +189,10 @@ public final class SelfManagedNode<C, R> extends PartBackedNode<C, R> {
         if (index < 1) {
             throw new IllegalArgumentException("entries have an index of 1 and more, got " + index);
         }
-        return requests.mono(member -> member.skip(index, absentVoters));
+        return memberships
+                .skipInReplay(index)
+                .flatMap(isSkipped ->
+                        isSkipped ? Mono.empty() : requests.mono(member -> member.skip(index, absentVoters)));
     }
 
     @Override

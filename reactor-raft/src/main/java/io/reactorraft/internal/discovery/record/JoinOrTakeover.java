@@ -1,6 +1,7 @@
 package io.reactorraft.internal.discovery.record;
 
 import io.reactorraft.DiscoveryStatus;
+import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.discovery.Answer;
 import io.reactorraft.internal.discovery.Decision;
 import io.reactorraft.internal.discovery.DiscoveryRequests;
@@ -14,6 +15,7 @@ import io.reactorraft.internal.groupstore.UnreadableException;
 import io.reactorraft.proto.GroupOrigin;
 import io.reactorraft.proto.SearchNote;
 import io.reactorraft.proto.StatePosition;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;
@@ -94,13 +96,18 @@ public final class JoinOrTakeover {
     private record Rival(Answer answer, long nanos) {}
 
     JoinOrTakeover(
-            Instance instance, InstanceState instanceState, StoreAccess store, String id, Supplier<SearchNote> own) {
+            Instance instance,
+            InstanceState instanceState,
+            StoreAccess store,
+            String id,
+            Supplier<SearchNote> own,
+            Supplier<NodeContext> replays) {
         this.instance = instance;
         this.instanceState = instanceState;
         this.store = store;
         this.id = id;
         this.own = own;
-        this.takeover = new Takeover(instance, instanceState.machines(), store, own);
+        this.takeover = new Takeover(instance, instanceState.machines(), store, own, replays);
     }
 
     /** Returns the group that this instance enters, or null until the search has decided. */
@@ -192,7 +199,7 @@ public final class JoinOrTakeover {
                 .toList();
         // The secret comes with the group's first renewal. Without the secret, the leader would refuse the join.
         boolean hasSecret = !seen.record().getSecret().isEmpty();
-        if (!seeds.isEmpty() && seen.mayServe() && hasSecret) {
+        if (!seeds.isEmpty() && seen.mayServe() && hasSecret && takeover.backupToRestore(seen) == null) {
             instanceState.readiness().signOfGroup();
             return Mono.just(new Decision.Join(seen.record().getOrigin(), seeds));
         }
@@ -335,7 +342,13 @@ public final class JoinOrTakeover {
         if (renewalsSeen >= 2 * RENEWALS_UNTIL_WARNING && answers.stream().allMatch(each -> each.note() == null)) {
             instanceState.reachability().groupIsOutOfReach();
         }
-        if (renewalsSeen >= RENEWALS_UNTIL_WARNING) {
+        Path backup = takeover.backupToRestore(seen);
+        if (backup != null && isFresh(seen)) {
+            waits(
+                    "It is to restore the backup " + backup
+                            + ", and a group is running. Stop all instances of that group.",
+                    List.of());
+        } else if (renewalsSeen >= RENEWALS_UNTIL_WARNING) {
             instanceState
                     .reports()
                     .waits(

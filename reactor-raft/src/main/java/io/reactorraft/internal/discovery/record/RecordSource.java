@@ -2,6 +2,7 @@ package io.reactorraft.internal.discovery.record;
 
 import io.reactorraft.StoreDiscovery;
 import io.reactorraft.internal.context.GroupLease;
+import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.discovery.ChosenAddress;
 import io.reactorraft.internal.discovery.Decision;
 import io.reactorraft.internal.discovery.DiscoveryRequests;
@@ -15,6 +16,7 @@ import io.reactorraft.internal.groupstore.StoreAccess;
 import io.reactorraft.internal.node.LocalNode;
 import io.reactorraft.internal.state.AppliedView;
 import io.reactorraft.proto.SearchNote;
+import io.reactorraft.spi.SettingRefusedException;
 import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -38,12 +40,17 @@ public final class RecordSource implements GroupSource {
     private final MemberLease lease;
 
     public RecordSource(
-            Instance instance, InstanceState instanceState, StoreAccess store, String id, Supplier<SearchNote> own) {
+            Instance instance,
+            InstanceState instanceState,
+            StoreAccess store,
+            String id,
+            Supplier<SearchNote> own,
+            Supplier<NodeContext> replays) {
         this.instance = instance;
         this.instanceState = instanceState;
         this.store = store;
         this.id = id;
-        this.search = new JoinOrTakeover(instance, instanceState, store, id, own);
+        this.search = new JoinOrTakeover(instance, instanceState, store, id, own, replays);
         this.lease = new MemberLease(store, id);
     }
 
@@ -97,7 +104,22 @@ public final class RecordSource implements GroupSource {
 
     @Override
     public Mono<Decision> search(DiscoveryRequests questions) {
-        return search.run(questions);
+        return requireDurable().then(search.run(questions));
+    }
+
+    /** The store is asked until it answers. */
+    private Mono<Void> requireDurable() {
+        if (instance.settings().durability().mayBeLost()) {
+            return Mono.empty();
+        }
+        Mono<String> asked = store.whyNotDurable()
+                .defaultIfEmpty("")
+                .doOnError(search::failed)
+                .onErrorComplete();
+        return instance.untilEmitted(asked, JoinOrTakeover.PAUSE)
+                .filter(why -> !why.isEmpty())
+                .flatMap(why -> Mono.error(new SettingRefusedException(
+                        "stateMayBeLost", why, why + ". Or accept the loss with stateMayBeLost()")));
     }
 
     @Override

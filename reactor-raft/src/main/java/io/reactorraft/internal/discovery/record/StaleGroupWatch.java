@@ -87,6 +87,7 @@ public final class StaleGroupWatch {
     /** Runs rounds, and emits the reason as soon as the member must give its group up. */
     Mono<EndOfMembership> run() {
         return Mono.defer(() -> instance.pause(isHealthy() ? LeaseTimes.RENEWAL : JoinOrTakeover.PAUSE))
+                .then(Mono.defer(lease::noteHalt))
                 .then(Mono.defer(() -> lease.refresh(readsInARow >= READS_BEFORE_OFFER)))
                 .then(Mono.defer(this::readIfInDoubt))
                 .then(Mono.fromSupplier(this::check)
@@ -151,12 +152,13 @@ public final class StaleGroupWatch {
     }
 
     /**
-     * Ends the membership if another leader renews the lease, and this member can never follow that leader. Both have
-     * then continued alone, because the store has lost the write that broke their tie.
+     * Ends the membership if another leader renews the lease, and this member can never follow that leader, or if the
+     * store has entries that this leader lacks. Both voters have then continued alone, because the store has lost the write that broke their tie.
      */
     private @Nullable EndOfMembership checkHistory() {
         boolean isRenewed = store.record().latest().unrenewedFor().compareTo(LeaseTimes.OVERDUE) < 0;
-        if (!isLeaderlessForLong() || !isRenewed || !(lease.isRefused() || member.isQuarantined())) {
+        boolean hasLost = isLeaderlessForLong() && isRenewed && (lease.isRefused() || member.isQuarantined());
+        if (!hasLost && !lease.lacksStoredEntries()) {
             return null;
         }
         return new EndOfMembership(

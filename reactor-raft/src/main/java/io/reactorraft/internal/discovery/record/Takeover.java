@@ -1,27 +1,32 @@
 package io.reactorraft.internal.discovery.record;
 
-import io.reactorraft.internal.directory.Origins;
+import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.discovery.Answer;
 import io.reactorraft.internal.discovery.Decision;
 import io.reactorraft.internal.discovery.FirstSnapshot;
 import io.reactorraft.internal.discovery.Instance;
 import io.reactorraft.internal.discovery.StateBetweenGroups;
 import io.reactorraft.internal.discovery.TakeoverValues;
+import io.reactorraft.internal.groupstore.BackupLoader;
 import io.reactorraft.internal.groupstore.LeaseTimes;
 import io.reactorraft.internal.groupstore.RecordExpiry;
 import io.reactorraft.internal.groupstore.StatePositions;
 import io.reactorraft.internal.groupstore.StoreAccess;
+import io.reactorraft.internal.groupstore.UnreadableException;
+import io.reactorraft.internal.state.AppliedView;
 import io.reactorraft.proto.GroupOrigin;
 import io.reactorraft.proto.GroupRecord;
 import io.reactorraft.proto.Predecessor;
 import io.reactorraft.proto.SearchNote;
-import io.reactorraft.proto.StoredState;
-import io.reactorraft.replicated.Roster;
+import io.reactorraft.proto.StatePosition;
+import io.reactorraft.proto.StoredLog;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Mono;
@@ -31,17 +36,32 @@ import reactor.core.publisher.Mono;
  * over or that there is no record. The takeover is a single compare-and-set of the record, so only one of several
  * competing instances wins.
  *
- * <p>The new group begins with the stored claims, and with the newer of the saved state and this instance's own state.
- * Both are loaded before the write, so a program that cannot use them changes nothing in the store.
+ * <p>The new group begins with the stored claims, and with the newer of the stored state and this instance's own state.
+ * Both are loaded before any write, so a program that cannot use them changes nothing in the store.
  *
  * <p><b>Threads.</b> Runs on the control queue.
  */
-record Takeover(Instance instance, StateBetweenGroups machines, StoreAccess store, Supplier<SearchNote> own) {
+record Takeover(
+        Instance instance,
+        StateBetweenGroups machines,
+        StoreAccess store,
+        Supplier<SearchNote> own,
+        Supplier<NodeContext> replays) {
 
     private static final Logger LOG = LoggerFactory.getLogger(Takeover.class);
 
     /** Tries to take the record over. The result is empty if another write has changed the record first. */
     Mono<Decision> attempt(RecordExpiry seen, List<Answer> answers) {
+        Path backup = backupToRestore(seen);
+        if (backup != null) {
+            return loadBackup(backup, seen)
+                    .flatMap(loaded -> store.backups().store(loaded, backup, seen.record(), id()))
+                    .flatMap(record -> replace(seen, record, Map.of(), answers))
+                    .doOnNext(taken -> LOG.warn("{} has restored the backup {}", instance.logPrefix(id()), backup))
+                    // Unless the record names it, this state must not win a later takeover.
+                    .doOnSuccess(taken -> forgetUnless(taken != null))
+                    .doOnError(error -> forgetUnless(false));
+        }
         GroupRecord.Builder record = seen.record().toBuilder();
         // This instance has the state of a later group than the record names, so the store has lost writes. The stored
         // claims are out of date, and must not override the claims in that state.
@@ -52,46 +72,95 @@ record Takeover(Instance instance, StateBetweenGroups machines, StoreAccess stor
         }
         return loadIfNewer(record)
                 .then(Mono.defer(() -> store.claims().read(record.build())))
-                .flatMap(claims -> replace(seen, record, claims, answers));
+                .flatMap(claims -> fence(seen, record).flatMap(fenced -> replace(fenced, record, claims, answers)));
+    }
+
+    private void forgetUnless(boolean isNamed) {
+        if (!isNamed) {
+            machines.take(null);
+        }
+    }
+
+    /**
+     * Writes the record unchanged, and then looks for further rows of the log. A leader adds rows only under a version that it has written
+     * itself. So either the replay has every confirmed row, or the leader has written again and the takeover fails.
+     */
+    private Mono<RecordExpiry> fence(RecordExpiry seen, GroupRecord.Builder record) {
+        return record.getLog().getWriter().isEmpty() || record.getLeaseMillis() == 0
+                ? Mono.just(seen)
+                : store.record().replace(seen, seen.record()).delayUntil(fenced -> loadIfNewer(record));
     }
 
     /** Loads the state and the claims without writing, to find out early whether this program can use them. */
     Mono<Void> prepare(RecordExpiry seen) {
-        return loadIfNewer(seen.record().toBuilder())
-                .then(store.claims().read(seen.record()))
-                .then();
+        Path backup = backupToRestore(seen);
+        return backup != null
+                ? loadBackup(backup, seen)
+                        .doOnTerminate(() -> forgetUnless(false))
+                        .then()
+                : loadIfNewer(seen.record().toBuilder())
+                        .then(store.claims().read(seen.record()))
+                        .then();
+    }
+
+    /** Returns the backup with which the next group is to begin, or null. */
+    @Nullable
+    Path backupToRestore(RecordExpiry seen) {
+        Path backup = instance.settings().durability().backup();
+        return backup == null || BackupLoader.isRestored(seen.record(), backup) ? null : backup;
+    }
+
+    private Mono<AppliedView> loadBackup(Path file, RecordExpiry seen) {
+        return Mono.fromRunnable(() -> machines.take(null))
+                .then(store.backups().load(file, seen.record(), id()))
+                .doOnNext(machines::loaded);
+    }
+
+    private String id() {
+        return own.get().getRank().getId();
     }
 
     /**
-     * Loads the saved state if it is newer than this instance's state. If an operator has deleted the saved state to
+     * Loads the stored state if it is newer than this instance's state. If an operator has deleted the state to
      * reset the group, its name is removed from the next record.
      */
     private Mono<Void> loadIfNewer(GroupRecord.Builder record) {
-        if (!StatePositions.isNewer(record.getState().getPosition(), StatePositions.of(machines.held()))) {
-            return Mono.empty();
+        return Mono.defer(() -> {
+                    GroupRecord named = record.build();
+                    StatePosition held = StatePositions.of(machines.held());
+                    boolean isOfLaterGroup =
+                            held.getFirstTerm() > named.getState().getPosition().getFirstTerm();
+                    return (isOfLaterGroup
+                                    ? Mono.<StatePosition>empty()
+                                    : store.loader().end(named))
+                            .filter(end -> StatePositions.isNewer(end, held))
+                            .flatMap(end -> store.loader().load(named, this::giveStateUp, replays));
+                })
+                .doOnNext(machines::loaded)
+                .then()
+                .onErrorResume(
+                        UnreadableException.class,
+                        error -> store.loader()
+                                .isReset()
+                                .flatMap(isReset ->
+                                        isReset ? Mono.fromRunnable(() -> reset(record)) : Mono.error(error)));
+    }
+
+    private static void reset(GroupRecord.Builder record) {
+        record.clearState().clearStateIsFinal();
+        if (record.hasLog()) {
+            record.setLog(StoredLog.getDefaultInstance());
         }
-        return store.states()
-                .read(record.getState())
-                .switchIfEmpty(Mono.fromRunnable(() -> record.clearState().clearStateIsFinal()))
-                .flatMap(this::load);
     }
 
     /**
-     * Replaces this instance's state with the saved state. If the old state has writes that the saved state may lack,
-     * the old state is first saved to a file. During the load, the state machines count as empty, because a failure
-     * would leave them half restored.
+     * If this instance's state has writes that the stored state may lack, it is first saved to a file. During the load, the state machines
+     * count as empty, because a failure would leave them half restored.
      */
-    private Mono<Void> load(StoredState saved) {
-        GroupOrigin group = Origins.of(Roster.of(
-                saved.getMetadata().getConfState(), saved.getMetadata().getGroup()));
-        return machines.saveUnlessPartOf(group, own.get().getRank().getId())
+    private Mono<Void> giveStateUp(GroupOrigin ofStored) {
+        return machines.saveUnlessPartOf(ofStored, id())
                 .publishOn(instance.control())
-                .then(Mono.defer(() -> {
-                    machines.take(null);
-                    return store.states().load(saved);
-                }))
-                .doOnNext(machines::loaded)
-                .then();
+                .then(Mono.fromRunnable(() -> machines.take(null)));
     }
 
     /**
@@ -125,6 +194,10 @@ record Takeover(Instance instance, StateBetweenGroups machines, StoreAccess stor
                 answers.stream().flatMap(each -> Stream.ofNullable(each.note())).toList();
         FirstSnapshot first =
                 new FirstSnapshot(instance, machines.held(), self, others, new TakeoverValues(record.build(), claims));
+        // An instance of release 0.7 could not join a group with a log.
+        if (!record.hasLog() && others.stream().allMatch(TakeoverValues::knowsLog)) {
+            record.setLog(StoredLog.getDefaultInstance());
+        }
         record.setOrigin(first.origin())
                 .setTerm(first.origin().getFirstTerm())
                 .setTermCeiling(first.origin().getFirstTerm() + 1)
@@ -135,6 +208,7 @@ record Takeover(Instance instance, StateBetweenGroups machines, StoreAccess stor
                 .setPredecessor(Predecessor.newBuilder()
                         .setFirstTerm(first.origin().getFirstTerm())
                         .setVersion(seen.version())
+                        .setRenewals(seen.record().getRenewals())
                         .setTerm(seen.record().getTerm()))
                 .setHoldMillis(0)
                 .clearSecret()

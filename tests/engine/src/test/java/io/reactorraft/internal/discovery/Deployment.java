@@ -17,6 +17,7 @@ import io.reactorraft.internal.state.Machines;
 import io.reactorraft.internal.threads.NodeThreads;
 import io.reactorraft.spi.GroupStore;
 import io.reactorraft.spi.Metric;
+import io.reactorraft.spi.PeerStatus;
 import io.reactorraft.spi.Tracing;
 import io.reactorraft.spi.Transport;
 import io.reactorraft.testkit.internal.memory.InMemoryLogStore;
@@ -69,6 +70,10 @@ final class Deployment {
     final Map<Metric, Long> counts = new EnumMap<>(Metric.class);
     int maxVoters = 3;
     int leaderPriority;
+    InstanceSettings.Durability durability = InstanceSettings.Durability.DEFAULT;
+
+    /** Whether the members seem to each other to be of release 0.7, which knows no log in the store. */
+    boolean hidesStoreFormat;
 
     @Nullable
     GroupStore store;
@@ -126,7 +131,8 @@ final class Deployment {
                     SETTLE,
                     maxVoters,
                     false,
-                    leaderPriority);
+                    leaderPriority,
+                    durability);
         }
 
         private InstanceServices services() {
@@ -161,7 +167,29 @@ final class Deployment {
                     new Class<?>[] {Transport.class},
                     (proxy, method, arguments) -> method.getName().equals("request") && hanging.contains(arguments[1])
                             ? Mono.never().doFirst(() -> hangingRequests++).doOnCancel(() -> hangingRequests--)
-                            : method.invoke(transport, arguments));
+                            : hidingFormat(method.invoke(transport, arguments)));
+        }
+
+        private @Nullable Object hidingFormat(@Nullable Object result) {
+            if (!hidesStoreFormat || !(result instanceof List<?> peers)) {
+                return result;
+            }
+            return peers.stream()
+                    .map(each -> each instanceof PeerStatus peer && peer.standing() != null
+                            ? new PeerStatus(
+                                    peer.peerId(),
+                                    peer.reachable(),
+                                    peer.since(),
+                                    peer.address(),
+                                    peer.lastFailure(),
+                                    peer.lastFailureAt(),
+                                    peer.roundTrip(),
+                                    peer.clockSkew(),
+                                    peer.standing().toBuilder()
+                                            .clearStoreFormat()
+                                            .build())
+                            : each)
+                    .toList();
         }
 
         SelfManagedGroup group() {

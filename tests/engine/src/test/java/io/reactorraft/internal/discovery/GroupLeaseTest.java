@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.reactorraft.Alarm;
-import io.reactorraft.GroupBegan;
 import io.reactorraft.internal.discovery.Deployment.Pod;
 import io.reactorraft.internal.discovery.record.JoinOrTakeover;
 import io.reactorraft.internal.discovery.record.StaleGroupWatch;
@@ -133,7 +132,7 @@ class GroupLeaseTest {
         pass(8);
 
         assertThat(newcomer.state.words).containsExactly("kept");
-        assertThat(newcomer.groups).extracting(GroupBegan::origin).containsExactly(GroupBegan.Origin.SURVIVOR);
+        assertThat(newcomer.groups).singleElement().matches(group -> !group.byThisInstance());
     }
 
     @Test

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import io.reactorraft.Alarm;
-import io.reactorraft.GroupBegan;
 import io.reactorraft.LogLines;
 import io.reactorraft.internal.apply.HaltedState;
 import io.reactorraft.internal.discovery.Deployment.Pod;
@@ -34,7 +33,7 @@ class HaltedStateTest {
         pods.pass(Duration.ofSeconds(seconds));
     }
 
-    /** Returns the index of the write, which no periodic save has yet. */
+    /** Returns the index of the write, which no snapshot has yet. */
     private long write(Pod pod, String word) {
         return pods.await(pod.node.propose(word)).index();
     }
@@ -67,16 +66,12 @@ class HaltedStateTest {
     }
 
     @Test
-    void aHaltedLeaderSavesOnceWithoutWaitingForAStop() {
+    void aHaltedLeaderNotesItsHaltWithoutWaitingForAStop() {
         Pod pod = pods.bootstrap(1).get(0);
         write(pod, "kept");
         poison();
-        pass(4);
-        List<String> saved = List.copyOf(store.dump("state-").keySet());
-        assertThat(pod.group().store().orElseThrow().unsavedFor()).isZero();
-        pass(70);
-        assertThat(store.dump("state-")).containsOnlyKeys(saved);
-        assertThat(isHalted(pod)).isTrue();
+        pass(2);
+
         pod.kill();
 
         assertThat(wordsOfTheNextGroup()).containsExactly("kept");
@@ -96,7 +91,7 @@ class HaltedStateTest {
     }
 
     @Test
-    void aHaltedLeaderSavesOnceTheStoreIsBack() {
+    void aHaltedLeaderNotesItsHaltOnceTheStoreIsBack() {
         Pod pod = pods.bootstrap(1).get(0);
         write(pod, "kept");
         poison();
@@ -179,10 +174,10 @@ class HaltedStateTest {
 
     @ParameterizedTest
     @ValueSource(ints = {2, 3})
-    void aHaltedSurvivorBeginsTheNextGroupWithItsWrites(int count) {
+    void aHaltThatTheStoreHasNotHeardOfNeedsASkip(int count) {
         List<Pod> all = pods.bootstrap(count);
         Pod survivor = all.stream().filter(pod -> !pod.leads()).findFirst().orElseThrow();
-        write(survivor, "kept");
+        long poison = write(survivor, "kept") + 1;
         poison();
         store.isAway = true;
         pods.until(() -> isHalted(survivor));
@@ -190,9 +185,10 @@ class HaltedStateTest {
         pass(30);
         store.isAway = false;
 
+        pods.until(() -> survivor.alarm(Alarm.Kind.STORE_UNREADABLE).contains("skip(" + poison + ")"));
+        pods.await(survivor.node.skip(poison));
         pods.until(() -> survivor.groups.size() == 2);
 
-        assertThat(survivor.groups.get(1).origin()).isEqualTo(GroupBegan.Origin.SURVIVOR);
         assertThat(survivor.state.words).containsExactly("kept");
     }
 
@@ -271,16 +267,14 @@ class HaltedStateTest {
     @Test
     void aStopThatCannotWaitForTheRebuildSaysSoAndSavesNoHalfState() {
         Pod pod = pods.bootstrap(1).get(0);
-        write(pod, "saved");
-        pass(15);
-        write(pod, "lost");
+        write(pod, "kept");
         pod.state.endOfRestore = Mono.never();
         poison();
 
         assertThat(LogLines.of(HaltedState.class, () -> stop(List.of(pod))))
                 .extracting(ILoggingEvent::getFormattedMessage)
                 .anyMatch(line -> line.contains("stops before it has rebuilt its state"));
-        assertThat(wordsOfTheNextGroup()).containsExactly("saved");
+        assertThat(wordsOfTheNextGroup()).containsExactly("kept");
     }
 
     @Test
@@ -301,15 +295,15 @@ class HaltedStateTest {
     }
 
     @Test
-    void anEntryThatFailsTheSecondTimeRaisesAnAlarmAndIsNotSaved() {
+    void anEntryThatFailsTheSecondTimeRaisesAnAlarmAndIsKept() {
         Pod pod = pods.bootstrap(1).get(0);
-        long first = write(pod, "lost");
+        long first = write(pod, "kept");
         pod.state.isBroken = true;
         poison();
         pass(5);
         assertThat(pod.alarm(Alarm.Kind.STATE_NOT_SAVED)).contains("index " + first + " again", "poisoned");
         stop(List.of(pod));
 
-        assertThat(wordsOfTheNextGroup()).isEmpty();
+        assertThat(wordsOfTheNextGroup()).containsExactly("kept");
     }
 }

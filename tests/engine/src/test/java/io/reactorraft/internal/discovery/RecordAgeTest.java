@@ -124,7 +124,7 @@ class RecordAgeTest {
     void aTakeoverWithoutAClockSucceedsDespiteRareReadErrors() {
         store.clock = Mono.empty();
         Pod dead = pods.bootstrap(1).get(0);
-        dead.state.words.addAll(Collections.nCopies(16, "x".repeat(1 << 18)));
+        Collections.nCopies(16, "x".repeat(1 << 18)).forEach(word -> pods.await(dead.node.propose(word)));
         pods.await(dead.node.propose("more pieces than calls between two errors"));
         pass(15);
         dead.kill();

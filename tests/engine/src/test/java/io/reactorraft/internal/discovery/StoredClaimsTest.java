@@ -28,6 +28,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -202,8 +203,8 @@ class StoredClaimsTest {
 
     /** Each piece of the state or of the claims takes 2 s, and a stop has 10 s. */
     @ParameterizedTest
-    @CsvSource({"3, SAVED", "8, SAVED_EARLIER"})
-    void claimsAreStoredWithTheEndOfTheGroupOnASlowLink(int pieces, GroupBegan.Origin origin) {
+    @ValueSource(ints = {2, 8})
+    void claimsAreStoredWithTheEndOfTheGroupOnASlowLink(int pieces) {
         Pod pod = leaderWith(20, 100_000);
         store.aroundWrite = (name, write) ->
                 name.equals("group") ? write : write.delaySubscription(Duration.ofSeconds(2), pods.time);
@@ -216,7 +217,7 @@ class StoredClaimsTest {
         store.aroundWrite = (name, write) -> write;
         Pod next = pods.start();
         pass(1);
-        assertThat(next.groups).extracting(GroupBegan::origin).containsExactly(origin);
+        assertThat(next.groups).extracting(GroupBegan::origin).containsExactly(GroupBegan.Origin.SAVED);
         assertThat(resumed).containsExactlyEntriesOf(promised);
     }
 }

@@ -8,7 +8,6 @@ import io.reactorraft.internal.discovery.Deployment.Pod;
 import io.reactorraft.spi.GroupStore;
 import io.reactorraft.testkit.internal.memory.InMemoryGroupStore;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
@@ -56,24 +55,7 @@ class StoredStateTest {
     }
 
     @Test
-    void theStateIsSavedSoonAfterAChangeAndReplacesTheOneBefore() {
-        Pod pod = pods.bootstrap(1).get(0);
-        pods.await(pod.node.propose("kept"));
-        pass(4);
-        assertThat(pod.group().store().orElseThrow().unsavedFor()).isPositive();
-        pass(10);
-        assertThat(pod.group().store().orElseThrow().unsavedFor()).isZero();
-        assertThat(store.dump("state-")).hasSize(1);
-
-        pod.kill();
-        Pod next = pods.bootstrap(1).get(0);
-
-        assertThat(next.state.words).containsExactly("kept");
-        assertThat(next.groups).extracting(GroupBegan::origin).containsExactly(GroupBegan.Origin.SAVED_EARLIER);
-    }
-
-    @Test
-    void theStateIsSavedByASurvivorThatStopsBeforeTheTakeover() {
+    void theStateOutlastsASurvivorThatStopsBeforeTheTakeover() {
         List<Pod> two = pods.bootstrap(2);
         pods.await(two.get(0).node.propose("kept"));
         pass(1);
@@ -97,37 +79,13 @@ class StoredStateTest {
         assertThat(stop).isCompleted();
     }
 
-    @Test
-    void theStateRaisesAnAlarmBeforeItIsTooLarge() {
-        Pod pod = pods.bootstrap(1).get(0);
-        String mebibyte = "x".repeat(1 << 20);
-        pod.state.words.addAll(Collections.nCopies(25, mebibyte));
-        pods.await(pod.node.propose("fits"));
-        pass(15);
-        assertThat(pod.alarm(Alarm.Kind.STATE_NOT_SAVED)).contains("has 25 MiB");
-        assertThat(store.dump("state-").values())
-                .as("pieces that fit into a packet of 1 MiB as text")
-                .isNotEmpty()
-                .allMatch(piece -> 2 * piece.value().remaining() < 1_000_000);
-
-        pod.state.words.addAll(Collections.nCopies(8, mebibyte));
-        pods.await(pod.node.propose("too much"));
-        pass(70);
-        assertThat(pod.alarm(Alarm.Kind.STATE_NOT_SAVED)).contains("more than 32 MiB");
-        pods.await(pod.node.stop());
-
-        Pod next = pods.bootstrap(1).get(0);
-        assertThat(next.state.words.indexOf("fits")).isEqualTo(25);
-        assertThat(next.groups).extracting(GroupBegan::origin).containsExactly(GroupBegan.Origin.SAVED_EARLIER);
-    }
-
     @ParameterizedTest
     @ValueSource(strings = {"group", "state-"})
     void theStateIsNeverOverwrittenIfItIsDamaged(String prefix) {
         leaveBehind(1, "kept");
         SortedMap<String, GroupStore.Versioned> whole = store.dump(prefix);
         whole.forEach((name, row) -> store.put(
-                name, new GroupStore.Versioned(row.version(), row.value().limit(20))));
+                name, new GroupStore.Versioned(row.version(), row.value().limit(10))));
         SortedMap<String, GroupStore.Versioned> damaged = store.dump("");
 
         Pod pod = pods.start();
@@ -183,17 +141,7 @@ class StoredStateTest {
         Pod pod = pods.start();
         pass(60);
 
-        assertThat(pod.alarm(Alarm.Kind.STORE_UNREADABLE)).contains("the store has another state");
+        assertThat(pod.alarm(Alarm.Kind.STORE_UNREADABLE)).contains("it is missing");
         assertThat(store.dump("")).isEqualTo(before);
-    }
-
-    @Test
-    void theStateIsSavedWithoutAPauseOnceAllInstancesLeave() {
-        Pod pod = pods.bootstrap(1).get(0);
-        pods.await(pod.node.prepareToStop().then(pod.node.propose("kept")));
-        pass(3);
-        pod.kill();
-
-        assertThat(pods.bootstrap(1).get(0).state.words).containsExactly("kept");
     }
 }

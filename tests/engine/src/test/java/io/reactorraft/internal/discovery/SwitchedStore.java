@@ -13,6 +13,7 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -24,6 +25,10 @@ final class SwitchedStore implements GroupStore {
     final InMemoryGroupStore records;
     boolean isAway;
     int calls;
+
+    @Nullable
+    String whyNotDurable;
+
     long sentBytes;
     Mono<Instant> clock = Mono.empty();
 
@@ -63,8 +68,17 @@ final class SwitchedStore implements GroupStore {
         return clock.delayUntil(now -> call());
     }
 
+    @Override
+    public Mono<String> whyNotDurable() {
+        return Mono.justOrEmpty(whyNotDurable);
+    }
+
     private GroupStore.Versioned groupRow() {
         return records.read(GROUP, "group").blockOptional().orElseThrow();
+    }
+
+    int format() {
+        return groupRow().value().getInt();
     }
 
     /** The group's record. */
@@ -78,13 +92,15 @@ final class SwitchedStore implements GroupStore {
 
     /** Writes the next version of the group's record, as another program would. */
     void edit(UnaryOperator<GroupRecord.Builder> change) {
-        byte[] body = change.apply(record().toBuilder()).build().toByteArray();
+        GroupRecord next = change.apply(record().toBuilder()).build();
+        byte format = (byte) (next.hasLog() ? 2 : 1);
+        byte[] body = next.toByteArray();
         CRC32C sum = new CRC32C();
-        sum.update(new byte[] {0, 0, 0, 1});
+        sum.update(new byte[] {0, 0, 0, format});
         sum.update("group".getBytes(StandardCharsets.UTF_8));
         sum.update(body);
         ByteBuffer sealed = ByteBuffer.allocate(8 + body.length)
-                .putInt(1)
+                .putInt(format)
                 .putInt((int) sum.getValue())
                 .put(body)
                 .flip();

@@ -104,8 +104,6 @@ class TwoReplicasTest {
     void theLoserOfAFailoverWithinTheWindowDoesNotReplaceTheSavedStateAtItsStop() {
         List<Pod> two = startTwo();
         failOver(two, 0, 0);
-        List.of("a", "b", "c", "d", "e")
-                .forEach(word -> pods.await(two.get(0).node.propose(word)));
 
         ways.get(0).isAway = false;
         pods.await(two.get(0).node.stop());

@@ -28,7 +28,7 @@ class UnsavedStateTest {
         pods.parts = () -> Map.of("notes", new Notes(states));
     }
 
-    /** The store has "saved", and the members have "saved?". */
+    /** The state "saved?" is only in the stored log, and the leader has tried to encode it. */
     private List<Pod> spoiled(int count) {
         pods.store = new InMemoryGroupStore();
         release(new PickyCodec());
@@ -111,18 +111,18 @@ class UnsavedStateTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2})
-    void survivorsThatCannotSaveTheirStateTakeOverWithTheSavedState(int survivors) {
+    void survivorsThatCannotSaveTheirStateWaitForAReleaseThatCan(int survivors) {
         pods.maxVoters = 5;
         List<Pod> all = spoiled(2 * survivors + 1);
         List<Pod> left = all.subList(0, survivors);
         all.subList(survivors, all.size()).forEach(Pod::delete);
-        pods.until(() -> left.stream().allMatch(pod -> pod.groups.size() == 2));
-        pods.awaitGroup(left);
 
-        assertThat(left.get(0).groups.get(1).origin()).isEqualTo(GroupBegan.Origin.SAVED_EARLIER);
-        assertThat(left).allMatch(pod -> text(pod).equals("saved"));
-        pods.await(notes(left.get(0)).propose("repair"));
-        assertOutlastsAStop(left, "saved");
+        pods.until(() -> left.stream()
+                .allMatch(pod -> pod.alarm(Alarm.Kind.STORE_UNREADABLE).contains(PickyCodec.PATH)));
+        left.forEach(Pod::delete);
+        release(Codec.utf8());
+
+        assertOutlastsAStop(pods.bootstrap(1), "saved?");
     }
 
     @Test
@@ -133,7 +133,7 @@ class UnsavedStateTest {
         List<Pod> next = List.of(pods.start(), all.get(0));
         pods.awaitGroup(next);
 
-        assertOutlastsAStop(next, "saved");
+        assertOutlastsAStop(next, "saved?");
     }
 
     @Test

@@ -34,9 +34,9 @@ class RecordEnvelopeTest {
     @Test
     void anEnvelopeNamesALaterFormat() {
         ByteBuffer later =
-                RecordEnvelope.seal("group", BODY).putInt(0, 2).putInt(4, RecordEnvelope.checksum(2, "group", BODY));
+                RecordEnvelope.seal("group", BODY).putInt(0, 3).putInt(4, RecordEnvelope.checksum(3, "group", BODY));
 
         assertThatThrownBy(() -> RecordEnvelope.open("group", later))
-                .hasMessageContaining("has format 2, and this release knows format 1");
+                .hasMessageContaining("has format 3, and this release knows format 2");
     }
 }

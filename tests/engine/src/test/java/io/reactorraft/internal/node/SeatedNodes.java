@@ -74,7 +74,8 @@ final class SeatedNodes {
                     seeds,
                     null,
                     5,
-                    0);
+                    0,
+                    null);
             NodeServices services = new NodeServices(
                     group.network.transport(self.id()),
                     true,

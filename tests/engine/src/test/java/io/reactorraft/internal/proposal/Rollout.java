@@ -135,7 +135,8 @@ final class Rollout {
                 List.of(),
                 null,
                 0,
-                0);
+                0,
+                null);
         Flux<ByteBuffer> state = Flux.just(command).map(Codec.utf8()::encode);
         BootstrapFromBackup founding = new BootstrapFromBackup(settings, version, Map.of("hall", state));
         assertThat(await(founding.write(log(id), true, snapshots(id), true, state))

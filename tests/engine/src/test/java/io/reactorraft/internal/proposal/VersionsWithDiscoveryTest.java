@@ -58,7 +58,8 @@ class VersionsWithDiscoveryTest {
                         Duration.ofSeconds(10),
                         3,
                         false,
-                        0),
+                        0,
+                        InstanceSettings.Durability.DEFAULT),
                 new InstanceServices(
                         id -> network.transport(),
                         id -> new InMemoryLogStore(),

@@ -6,19 +6,17 @@ import io.reactorraft.testkit.internal.processes.SimulatedWorld;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * One seed in which an instance, the canary, has a changed rule under the same version. Those who differ from the leader must halt in
- * time. Then the operator takes one of the ways out, which must restore service. Only a kill of the canary may lose writes.
+ * time. Then the operator takes one of the ways out, which must restore service. None of them may lose a write.
  */
 public final class CanaryRun {
     private static final long OUTCOME_MILLIS = 3_000;
     private static final long LONGEST_PRE_STOP_MILLIS = 30_000;
-
-    /** What a kill may cost once the others have halted. The canary then saves after each renewal, and publishes with the next. */
-    private static final long UNSAVED_MILLIS = 3_000;
 
     private final SimulatedWorld world;
     private final Plan plan;
@@ -31,6 +29,8 @@ public final class CanaryRun {
 
     /** The first disputed command if the group has rejected it, and otherwise 0. */
     private long rejected;
+
+    private long disputedNanos;
 
     private enum Plan {
         CANARY_FOLLOWS,
@@ -86,19 +86,18 @@ public final class CanaryRun {
         }
         stage.pass(world.between(2_000, 12_000));
         List<Instance> halted = dispute(canary);
-        long haltedNanos = world.now();
         writes.disputeFurther(world.percent(50) ? 0 : 10);
         stage.passUpTo(20_000);
-        long leftNanos = world.now();
         world.tell("operator", () -> "follows the plan " + plan);
         takeWayOut(canary, halted);
         stage.await(Long.MAX_VALUE, () -> stage.running().stream().noneMatch(Instance::isStopping));
         controller.scaleTo(
                 world.percent(30) ? Math.max(1, stage.running().size()) : size); // a canary may have no successor
         restartWhoStaysHalted();
+        replayWithTheCanarysCode();
         recovery.afterFaults();
         if (!world.hasEnded()) {
-            judge(haltedNanos, leftNanos);
+            judge();
         }
     }
 
@@ -107,13 +106,13 @@ public final class CanaryRun {
         List<Instance> others =
                 stage.running().stream().filter(each -> !each.equals(canary)).toList();
         List<Instance> differing = canary.leads() ? others : List.of(canary);
-        long sent = world.now();
+        disputedNanos = world.now();
         checks.writes().allowFork();
         long command = writes.send(world.oneOf(stage.running()), true);
         if (!stage.awaitMoment(OUTCOME_MILLIS, () -> differing.stream().allMatch(CanaryRun::hasHalted))) {
             world.violation("another outcome is not reported within " + OUTCOME_MILLIS + " ms: " + stage.running());
         }
-        measure("another outcome is reported", world.now() - sent);
+        measure("another outcome is reported", world.now() - disputedNanos);
         if (stage.running().stream().anyMatch(each -> hasHalted(each) && !differing.contains(each))) {
             world.violation("a false halt: " + stage.running());
         }
@@ -143,6 +142,8 @@ public final class CanaryRun {
                 });
             case KILL_THE_CANARY -> {
                 stage.count(Reached.CANARY_KILLED);
+                // A replay cannot know a decision whose check is not stored yet.
+                rejected = world.now() - disputedNanos < Stage.nanos(CanaryWrites.VOUCHING_MILLIS) ? 0 : rejected;
                 controller.kill(canary);
             }
         }
@@ -209,7 +210,23 @@ public final class CanaryRun {
         }
     }
 
-    private void judge(long haltedNanos, long leftNanos) {
+    /** The stored log has decisions that only the canary's code repeats. The others say so, and wait for an instance with that code. */
+    private void replayWithTheCanarysCode() {
+        BooleanSupplier isRefused =
+                () -> stage.running().stream().anyMatch(each -> each.hasAlarm(Alarm.Kind.STORE_UNREADABLE));
+        stage.await(
+                StoreScene.RECOVERY_MILLIS,
+                () -> isRefused.getAsBoolean() || stage.running().stream().anyMatch(Instance::leads));
+        if (isRefused.getAsBoolean()) {
+            stage.count(Reached.REPLAY_REFUSED_WITHOUT_THE_CANARY);
+            writes.disputeFurther(0);
+            Instance canary = controller.start();
+            canary.ledger().beCanary();
+            stage.expect("the canary's code begins a group", StoreScene.RECOVERY_MILLIS, canary::leads);
+        }
+    }
+
+    private void judge() {
         Instance leader =
                 stage.running().stream().filter(Instance::leads).findFirst().orElseThrow();
         Line state = leader.ledger().whole("the end");
@@ -217,19 +234,8 @@ public final class CanaryRun {
             world.violation("a differing state wins: it has command " + rejected + ", which the group has rejected");
         }
         List<CanaryWrites.Acknowledged> lost = writes.lostIn(state);
-        if (lost.isEmpty()) {
-            return;
-        }
-        if (plan != Plan.KILL_THE_CANARY) {
+        if (!lost.isEmpty()) {
             world.violation("a write is lost: " + lost.get(0) + ", and " + (lost.size() - 1) + " more");
-            return;
-        }
-        stage.count(Reached.WRITE_LOST_WITH_A_KILLED_CANARY, lost.size());
-        long unsaved = leftNanos - lost.get(0).nanos();
-        boolean isEarly = leftNanos - haltedNanos < Stage.nanos(UNSAVED_MILLIS);
-        measure("writes are lost by a kill " + (isEarly ? "right" : "long") + " after the halts", unsaved);
-        if (unsaved > Stage.nanos(isEarly ? StoreScene.SAVE_MILLIS : UNSAVED_MILLIS)) {
-            world.violation("a write is lost that was " + unsaved + " ns old at the kill: " + lost.get(0));
         }
     }
 

@@ -16,8 +16,8 @@ import java.util.Set;
 final class CanaryWrites {
     private static final long LONGEST_PAUSE_MILLIS = 400;
 
-    /** A check follows its command after a second and two ticks. */
-    private static final long VOUCHING_MILLIS = 2_000;
+    /** A check follows its command after a second and two ticks, and is stored soon after. */
+    static final long VOUCHING_MILLIS = 2_000;
 
     private final Stage stage;
     private final SimulatedWorld world;

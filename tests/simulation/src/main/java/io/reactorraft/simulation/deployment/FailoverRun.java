@@ -54,7 +54,6 @@ public final class FailoverRun {
         Instance leader = scene.leader();
         Instance follower = scene.allBut(leader).get(0);
         scene.keepWrites(() -> {
-            scene.store.fail(scene.anyOutage());
             boolean[] isAcknowledged = {false};
             scene.world.longestTravel(Stage.nanos(100));
             leader.process()
@@ -66,6 +65,7 @@ public final class FailoverRun {
                                     .onErrorComplete()
                                     .subscribe());
             scene.stage.awaitMoment(1_000, () -> isAcknowledged[0]);
+            scene.store.fail(scene.anyOutage());
             scene.faults.moveTo(follower, 1, false);
             scene.lose(List.of(leader));
             scene.stage.pass(scene.world.between(0, 12_000));

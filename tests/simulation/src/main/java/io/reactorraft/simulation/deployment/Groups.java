@@ -65,7 +65,7 @@ final class Groups {
                 switch (group.origin()) {
                     case EMPTY -> Reached.EMPTY_GROUP;
                     case SURVIVOR -> Reached.GROUP_FROM_A_SURVIVOR;
-                    case SAVED -> Reached.GROUP_AFTER_AN_ORDERLY_END;
+                    case SAVED -> Reached.GROUP_FROM_THE_STORE;
                     case SAVED_EARLIER -> Reached.GROUP_FROM_AN_EARLIER_SAVE;
                 });
         if (whyNoNewGroup != null) {

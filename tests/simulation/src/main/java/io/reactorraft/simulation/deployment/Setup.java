@@ -56,7 +56,7 @@ record Setup(
                 any.zones,
                 skew,
                 world.percent(80),
-                any.config,
+                world.percent(60) ? any.config.withSnapshotLogBytes(6_000) : any.config,
                 true,
                 isTimed ? 500 : SLOW_RESTORE_MILLIS);
     }

@@ -33,12 +33,15 @@ final class SimulatedStore {
     private final List<Consumer<Write>> watchers = new ArrayList<>();
     private final List<Runnable> held = new ArrayList<>();
     private final Set<SimulatedProcess> ofOldRelease = new HashSet<>();
+    private final List<Consumer<Write>> confirmations = new ArrayList<>();
+    private final boolean hasCreateIf;
     private boolean hasClock;
     private boolean mixesReleases;
     private Instant clockAtStart;
     private Predicate<Write> holds = write -> false;
     private Fault fault = Fault.NONE;
     private long calls;
+    private long effects;
     private long slowCallNanos;
 
     /** Counts the primaries that were lost. A call that is on its way to a lost primary has no effect. */
@@ -70,11 +73,16 @@ final class SimulatedStore {
         boolean isOfRecord() {
             return name.equals(RECORD);
         }
+
+        boolean isOfLog() {
+            return name.startsWith(StoredRecords.LOG);
+        }
     }
 
     SimulatedStore(Stage stage) {
         this.stage = stage;
         this.world = stage.world();
+        this.hasCreateIf = world.percent(75);
         this.hasClock = world.percent(80);
         this.mixesReleases = world.percent(25);
         this.clockAtStart = Instant.ofEpochSecond(world.between(1_600_000_000, 1_800_000_000));
@@ -155,6 +163,16 @@ final class SimulatedStore {
         watchers.add(watcher);
     }
 
+    /** The watcher is told each row of the log that the store confirms in one call. */
+    void watchConfirmed(Consumer<Write> watcher) {
+        confirmations.add(watcher);
+    }
+
+    /** Counts the calls that have taken effect, reads included. */
+    long effects() {
+        return effects;
+    }
+
     /** Such writes stay on their way until {@link #release}. */
     void hold(Predicate<Write> which) {
         holds = which;
@@ -215,17 +233,48 @@ final class SimulatedStore {
         }
 
         @Override
+        public Mono<Boolean> createIf(String group, String name, Versioned value, Map<String, Long> expected) {
+            if (!hasCreateIf) {
+                return GroupStore.super.createIf(group, name, value, expected);
+            }
+            Write write = new Write(process, name, value);
+            return call(true, write, () -> {
+                boolean isCreated = expected.entrySet().stream()
+                                .allMatch(each -> records.containsKey(each.getKey())
+                                        && records.get(each.getKey()).version() == each.getValue())
+                        && write(write, ABSENT);
+                confirmations.stream().filter(any -> isCreated).forEach(watcher -> watcher.accept(write));
+                return isCreated;
+            });
+        }
+
+        @Override
+        public Mono<Map<String, Versioned>> readAll(String group, List<String> names) {
+            return call(false, null, () -> {
+                Map<String, Versioned> found = new TreeMap<>(records);
+                found.keySet().retainAll(names);
+                return found;
+            });
+        }
+
+        @Override
+        public Mono<Void> removeAll(String group, List<String> names) {
+            return call(true, null, () -> {
+                        world.tell("store", () -> "removes " + names + " for " + process.address());
+                        names.forEach(records::remove);
+                        return true;
+                    })
+                    .then();
+        }
+
+        @Override
         public Flux<String> names(String group) {
             return call(false, null, () -> List.copyOf(records.keySet())).flatMapIterable(names -> names);
         }
 
         @Override
         public Mono<Void> remove(String group, String name) {
-            return call(true, null, () -> {
-                        world.tell("store", () -> "removes " + name + " for " + process.address());
-                        return records.remove(name) != null;
-                    })
-                    .then();
+            return removeAll(group, List.of(name));
         }
 
         @Override
@@ -236,7 +285,11 @@ final class SimulatedStore {
         }
 
         /** A call that is on its way arrives, even if it is cancelled or its process ends. */
-        private <T> Mono<T> call(boolean changes, @Nullable Write write, Supplier<T> effect) {
+        private <T> Mono<T> call(boolean changes, @Nullable Write write, Supplier<T> work) {
+            Supplier<T> effect = () -> {
+                effects++;
+                return work.get();
+            };
             return Mono.create(sink -> {
                 calls++;
                 Fault now = ownFaults.getOrDefault(process, fault);

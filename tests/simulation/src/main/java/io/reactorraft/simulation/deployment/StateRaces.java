@@ -18,7 +18,7 @@ final class StateRaces {
         Instance voter = scene.leader();
         Instance survivor = scene.allBut(voter).get(0);
         scene.faults.moveTo(survivor, 1, false);
-        Line saved = scene.writeAndAwaitSave();
+        Line saved = scene.write();
         boolean lags = !survivor.ledger().whole("a race").includes(saved);
         scene.lose(List.of(voter));
         scene.expectTakeover(TAKEOVER_MILLIS);
@@ -60,9 +60,8 @@ final class StateRaces {
     /** Only the shared map changes before all die. */
     static boolean mapOutlastsACrash(StoreScene scene) {
         scene.stopRequests();
-        scene.writeAndAwaitSave();
+        scene.write();
         scene.succeed("a put", instance -> mapOf(instance).put("key", 1L).thenReturn(true));
-        scene.stage.pass(StoreScene.SAVE_MILLIS);
         scene.lose(scene.stage.running());
         scene.recover();
         scene.succeed(
@@ -74,14 +73,13 @@ final class StateRaces {
         return instance.coordination().map("settings", Codec.int64());
     }
 
-    /** Right after its replace, or after a write and before the next save. */
+    /** Right after its replace, or right after its first write. */
     static boolean founderDies(StoreScene scene) {
         boolean serves = scene.world.percent(50);
         Line saved = serves ? endInOrder(scene) : endOrCrash(scene);
         Instance founder = scene.controller.start();
         scene.expectTakeover(TAKEOVER_MILLIS);
         if (serves) {
-            scene.store.hold(write -> write.name().startsWith(StoredRecords.STATE));
             scene.write();
         }
         scene.lose(List.of(founder));
@@ -103,7 +101,7 @@ final class StateRaces {
         return isHeld;
     }
 
-    /** A leader that was cut off stops, and its save arrives after a newer one. */
+    /** A leader that was cut off stops, and its last writes arrive after those of the next leader. */
     static boolean saveLandsLate(StoreScene scene) {
         Instance deposed = scene.leader();
         scene.write();
@@ -118,7 +116,7 @@ final class StateRaces {
         scene.stage.pass(scene.world.between(2_000, 8_000));
         scene.store.release();
         scene.awaitStops();
-        scene.recoverWith(crashAfterSave(scene));
+        scene.recoverWith(crashAfterAWrite(scene));
         return isHeld;
     }
 
@@ -180,7 +178,7 @@ final class StateRaces {
 
     /** Leaves no instance, and answers a state that is saved. */
     static Line endOrCrash(StoreScene scene) {
-        Line saved = scene.world.percent(50) ? crashAfterSave(scene) : endInOrder(scene);
+        Line saved = scene.world.percent(50) ? crashAfterAWrite(scene) : endInOrder(scene);
         scene.stage.pass(100); // the last writes of the dead arrive
         return saved;
     }
@@ -192,8 +190,8 @@ final class StateRaces {
         return written;
     }
 
-    private static Line crashAfterSave(StoreScene scene) {
-        Line saved = scene.writeAndAwaitSave();
+    private static Line crashAfterAWrite(StoreScene scene) {
+        Line saved = scene.write();
         scene.lose(scene.stage.running());
         return saved;
     }

@@ -12,7 +12,7 @@ import java.util.Objects;
 final class StoreMishaps {
     private StoreMishaps() {}
 
-    /** A record is damaged, of a later release, or from another backup. Then an operator puts it back, or resets the state. */
+    /** A record is damaged, missing, of a later release, or from another backup. Then an operator puts it back, or resets the state. */
     static boolean unreadable(StoreScene scene) {
         Line saved = StateRaces.endOrCrash(scene);
         Map<String, GroupStore.Versioned> records = scene.store.records();
@@ -23,6 +23,8 @@ final class StoreMishaps {
                 .toList());
         if (isOfOtherBackup) {
             records.put(StoredRecords.STATE + "1-1-other.1-0", Objects.requireNonNull(records.remove(name)));
+        } else if (name.startsWith(StoredRecords.STATE) && scene.world.percent(40)) {
+            records.remove(name);
         } else {
             scene.records.makeUnreadable(name, scene.world.percent(50));
         }
@@ -87,7 +89,7 @@ final class StoreMishaps {
                 () -> scene.stage.running().stream().anyMatch(each -> each.hasAlarm(Alarm.Kind.STORE_TURNED_BACK)));
         scene.stage.pass(8_000);
         scene.recover();
-        scene.writeAndAwaitSave();
+        scene.write();
         return true;
     }
 }

@@ -60,6 +60,11 @@ public final class StoreRun {
             new Scenario(Reached.CLOCKS_JUMP, ANY_SIZE, false, StateRaces::clocksJump),
             new Scenario(Reached.CLAIMS_OUTLAST_A_CRASH, ANY_SIZE, false, StateRaces::claimsOutlastACrash),
             new Scenario(Reached.OUTCOME_OUTLASTS_A_CRASH, ANY_SIZE, false, StateRaces::outcomeOutlastsACrash),
+            new Scenario(Reached.ALL_DIE_AT_A_CALL, ANY_SIZE, false, LogRaces::allDieAtACall),
+            new Scenario(Reached.ROW_RACES_THE_TAKEOVER, 1, false, LogRaces::rowRacesTheTakeover),
+            new Scenario(Reached.ROW_LANDS_AFTER_AN_ELECTION, 3, false, LogRaces::rowLandsAfterAnElection),
+            new Scenario(Reached.NEXT_LEADER_LACKS_THE_STORE, 3, false, LogRaces::nextLeaderLacksTheStore),
+            new Scenario(Reached.LAST_ROWS_LOST, ANY_SIZE, false, LogRaces::lastRowsAreLost),
             new Scenario(Reached.UNREADABLE_RECORD, ANY_SIZE, false, StoreMishaps::unreadable),
             new Scenario(Reached.OLD_COPY_OF_THE_STORE, ANY_SIZE, false, StoreMishaps::oldCopy),
             new Scenario(Reached.STORE_TURNED_BACK, ANY_SIZE, false, StoreMishaps::turnedBack));
@@ -119,6 +124,11 @@ public final class StoreRun {
         }
         scene.expectFiring("the recovery", scene.recoveryMillis());
         scene.succeed("the list of jobs", scene.firings::audit);
+        // A new leader lists the store, and finds what late writes have left.
+        scene.stage.pass(scene.stage.reached().containsKey(Reached.LATE_WRITE) ? 45_000 : 0);
+        scene.stopAll();
+        scene.awaitStops();
+        scene.recover();
         scene.stage.expect(
                 "the store has no garbage",
                 StoreScene.RECOVERY_MILLIS,

@@ -13,9 +13,6 @@ final class StoreScene {
     /** For a lease and a session, for yielding, and for the removal of the dead. */
     static final long RECOVERY_MILLIS = 75_000;
 
-    /** Until a change is in the saved state. */
-    static final long SAVE_MILLIS = 14_000;
-
     /** So many do not fit the record. */
     private static final int MANY_JOBS = 14;
 
@@ -30,6 +27,7 @@ final class StoreScene {
     final Recovery recovery;
     final Faults faults;
     private final Succession succession;
+    private final Durability durability;
     private long longestSessionMillis;
     private boolean isQuiet;
 
@@ -40,6 +38,7 @@ final class StoreScene {
         this.store = new SimulatedStore(stage);
         this.records = new StoredRecords(stage, store);
         this.succession = new Succession(stage, checks, store, records);
+        this.durability = new Durability(stage, checks.writes(), store, records);
         this.firings = new Firings(stage, checks.holders(), store, records, world.percent(15) ? MANY_JOBS : 0);
         this.platform = new StorePlatform(world, store, instance -> {
             succession.watch(instance);
@@ -78,6 +77,9 @@ final class StoreScene {
         store.heal();
         faults.end();
         recovery.within(recoveryMillis());
+        if (!world.hasEnded()) {
+            durability.requireAllIn(checks.writes().knownOf(leader().servedGroup()));
+        }
         firings.runs().expectOutcomes();
         succeed("the list of jobs", firings::audit);
     }
@@ -94,15 +96,6 @@ final class StoreScene {
         Instance leader = leader();
         recovery.succeed("a write", leader.client()::write);
         return checks.writes().knownOf(leader.servedGroup());
-    }
-
-    Line writeAndAwaitSave() {
-        Line written = write();
-        stage.expect(
-                "the state is saved",
-                SAVE_MILLIS,
-                () -> checks.writes().line(records.savedLine()).includes(written));
-        return written;
     }
 
     /** The group has to outlast these steps, for this reason. */

@@ -72,7 +72,7 @@ final class StoreTimes {
     }
 
     static boolean allDie(StoreScene scene) {
-        Line saved = scene.writeAndAwaitSave();
+        Line saved = scene.write();
         scene.lose(scene.stage.running());
         boolean hasErrors = scene.world.percent(50);
         scene.store.fail(hasErrors ? SimulatedStore.Fault.RARE_ERRORS : SimulatedStore.Fault.NONE);
@@ -86,7 +86,7 @@ final class StoreTimes {
     static boolean allDiedLongAgo(StoreScene scene) {
         scene.store.tellAge();
         scene.stage.pass(12_000);
-        Line saved = scene.writeAndAwaitSave();
+        Line saved = scene.write();
         boolean portsRefuse = scene.world.percent(50);
         scene.stage.running().forEach(portsRefuse ? scene.controller::kill : scene.controller::vanish);
         scene.stage.pass(60_000);
@@ -138,7 +138,7 @@ final class StoreTimes {
         for (String job : List.of(Firings.OFTEN, Firings.SELDOM)) {
             scene.succeed("a pause", instance -> scene.firings.pause(instance, job, true));
         }
-        scene.writeAndAwaitSave();
+        scene.write();
         scene.stage.pass(16_000); // an open run ends
         long before = scene.store.calls();
         scene.stage.pass(10_000);

@@ -3,13 +3,16 @@ package io.reactorraft.simulation.deployment;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Parser;
+import com.google.protobuf.UnknownFieldSet;
 import io.reactorraft.coordination.proto.StoredJob;
 import io.reactorraft.proto.BlobName;
+import io.reactorraft.proto.Entry;
 import io.reactorraft.proto.GroupRecord;
+import io.reactorraft.proto.LogRow;
 import io.reactorraft.proto.PartClaims;
 import io.reactorraft.proto.StatePosition;
 import io.reactorraft.proto.StoredClaims;
-import io.reactorraft.proto.StoredState;
+import io.reactorraft.proto.StoredLog;
 import io.reactorraft.spi.GroupStore;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -27,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 final class StoredRecords {
     static final String STATE = "state-";
     static final String CLAIMS = "claims-";
+    static final String LOG = "state-log-";
 
     private static final int HEAD_BYTES = 8;
 
@@ -70,6 +74,9 @@ final class StoredRecords {
         if (flaw != null) {
             stage.world().violation("the record " + flaw);
         }
+        if (next.getLog().getFirstRow() > latest.getLog().getFirstRow()) {
+            stage.count(Reached.STORED_LOG_COMPACTED);
+        }
         latest = next;
     }
 
@@ -112,8 +119,10 @@ final class StoredRecords {
 
     private static List<String> namesIn(GroupRecord record) {
         List<String> names = new ArrayList<>(List.of(SimulatedStore.RECORD));
-        if (record.hasState()) {
-            names.add(nameOf(STATE, record.getState()));
+        piecesOf(STATE, record.getState()).forEach(names::add);
+        StoredLog log = record.getLog();
+        for (long row = log.getFirstRow(); !log.getWriter().isEmpty() && row <= log.getLastRow(); row++) {
+            names.add(nameOf(log, row));
         }
         piecesOf(CLAIMS, record.getClaimsBase()).forEach(names::add);
         return names;
@@ -124,7 +133,22 @@ final class StoredRecords {
         return namesIn(latest);
     }
 
-    /** A simulated state has one piece. */
+    static String nameOf(StoredLog log, long row) {
+        return LOG + log.getTerm() + "-" + log.getWriter() + "-" + row;
+    }
+
+    /** A simulated batch has one row. Its data reads like the entries of a message. */
+    static List<Entry> entriesOf(GroupStore.Versioned row) {
+        return parse(
+                        UnknownFieldSet.getDefaultInstance().getParserForType(),
+                        parse(LogRow.parser(), row).getData().asReadOnlyByteBuffer())
+                .getField(1)
+                .getLengthDelimitedList()
+                .stream()
+                .map(bytes -> parse(Entry.parser(), bytes.asReadOnlyByteBuffer()))
+                .toList();
+    }
+
     private static String nameOf(String kind, BlobName name) {
         return nameOf(kind, name, 0);
     }
@@ -136,17 +160,6 @@ final class StoredRecords {
     private static String nameOf(String kind, BlobName name, int piece) {
         return kind + name.getPosition().getFirstTerm() + "-"
                 + name.getPosition().getIndex() + "-" + name.getWriter() + "-" + piece;
-    }
-
-    /** The number of the {@link Line} that is saved, which ends the state's bytes; 0: none is saved. */
-    long savedLine() {
-        GroupStore.Versioned piece = records.get(nameOf(STATE, latest.getState()));
-        if (piece == null) {
-            return 0;
-        }
-        ByteString bytes =
-                ByteString.copyFrom(parse(StoredState.parser(), piece).getBuffersList());
-        return bytes.substring(bytes.size() - Long.BYTES).asReadOnlyByteBuffer().getLong();
     }
 
     /** Whether this write claims a run of the job. */
@@ -161,7 +174,10 @@ final class StoredRecords {
     /** The reset that keeps the ceilings and the claims. */
     void deleteStates() {
         records.keySet().removeIf(name -> name.startsWith(STATE));
-        latest = latest.toBuilder().clearState().build();
+        latest = latest.toBuilder()
+                .clearState()
+                .setLog(StoredLog.getDefaultInstance())
+                .build();
     }
 
     /** Gives a record the format of a later release, or else a wrong checksum. */
@@ -170,7 +186,7 @@ final class StoredRecords {
         ByteBuffer bytes = ByteBuffer.allocate(before.value().remaining())
                 .put(before.value())
                 .flip();
-        bytes.putInt(0, bytes.getInt(0) + (isOfLaterRelease ? 1 : 0));
+        bytes.putInt(0, bytes.getInt(0) + (isOfLaterRelease ? 2 : 0));
         bytes.putInt(Integer.BYTES, checksum(name, bytes) + (isOfLaterRelease ? 0 : 1));
         records.put(name, new GroupStore.Versioned(before.version(), bytes));
     }

@@ -12,8 +12,8 @@ import java.util.function.Supplier;
 import reactor.core.publisher.Mono;
 
 /**
- * Checks how groups follow one another in a store. From a takeover on, no earlier group serves or works. The next group lacks nothing of the
- * saved state, and after an orderly end nothing that a client knows of. Terms and tokens stay below the stored ceilings.
+ * Checks how groups follow one another in a store. From a takeover on, no earlier group serves or works. The next group lacks nothing that a
+ * client knows of. Terms and tokens stay below the stored ceilings.
  */
 final class Succession {
     /** A leader notices the end of its lease at its next tick. */
@@ -49,16 +49,11 @@ final class Succession {
         GroupOrigin origin = record.getOrigin();
         if (!stage.hasSourceLied()) {
             checks.writes().replaced(recorded);
-            String source =
-                    origin.getSourcesCount() == 0 ? "" : origin.getSources(0).getFounder();
-            boolean isOfLaterGroup = firstTerms.getOrDefault(source, 0L)
-                    > record.getState().getPosition().getFirstTerm();
-            Line saved = checks.writes().line(isOfLaterGroup ? 0 : records.savedLine());
-            if (origin.getIsWhole() && !saved.includes(checks.writes().knownOf(recorded))) {
-                world.violation("a write is lost: " + saved + " is said to be whole, and clients know of "
-                        + checks.writes().knownOf(recorded));
-            }
-            owed.put(origin.getFounder(), saved);
+            owed.put(
+                    origin.getFounder(),
+                    record.hasState()
+                            ? checks.writes().knownOf(recorded)
+                            : checks.writes().line(0));
         }
         recorded = origin.getFounder();
         firstTerms.put(recorded, origin.getFirstTerm());
@@ -71,7 +66,7 @@ final class Succession {
             Line state = instance.ledger().state();
             if (saved != null && state != null && !state.includes(saved)) {
                 world.violation(
-                        "an older state wins: " + instance.name() + " has " + state + ", and the store had " + saved);
+                        "an older state wins: " + instance.name() + " has " + state + ", and clients knew of " + saved);
             }
         });
         instance.node().whileLeader(leadership -> lead(instance, leadership)).subscribe();

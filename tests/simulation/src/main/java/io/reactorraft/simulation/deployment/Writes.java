@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 
 /**
  * Checks the user's state. Replicas agree on every entry, and apply a command once. Within a group no answer is ever taken back. A new group
@@ -30,6 +31,7 @@ final class Writes {
     private final Set<Long> disputed = new HashSet<>(); // commands that a canary decides otherwise
     private long commands;
     private boolean mayFork;
+    private Consumer<Committed<Long>> firstApply = entry -> {};
 
     private record Place(long term, long index) {}
 
@@ -48,6 +50,11 @@ final class Writes {
 
     boolean mayFork() {
         return mayFork;
+    }
+
+    /** The watcher is told each command when the first instance applies it. */
+    void beforeFirstApply(Consumer<Committed<Long>> watcher) {
+        firstApply = watcher;
     }
 
     long nextCommand() {
@@ -96,6 +103,7 @@ final class Writes {
             return forks.computeIfAbsent(new Fork(state, command), fork -> newLine(state, entry));
         }
         Step step = steps.computeIfAbsent(new Place(entry.term(), entry.index()), place -> {
+            firstApply.accept(entry);
             if (!applied.add(command)) {
                 world.violation(instance + " applies command " + command + " a second time");
             } else if (refused.containsKey(command)) {

@@ -88,7 +88,8 @@ final class Group {
                 isFounder ? List.of() : founders.stream().map(Member::address).toList(),
                 null,
                 0,
-                host == preferred ? 1 : 0);
+                host == preferred ? 1 : 0,
+                null);
     }
 
     long millis(double timeouts) {

@@ -2,6 +2,7 @@ package io.reactorraft.coordination.internal.replica;
 
 import io.reactorraft.Applied;
 import io.reactorraft.Consistency;
+import io.reactorraft.RaftException;
 import io.reactorraft.RaftNode;
 import io.reactorraft.RaftPart;
 import io.reactorraft.SelfManagedGroup;
@@ -29,6 +30,14 @@ public final class PartGroup implements Group {
 
     private static final Context OWN_WRITE = Context.of(Tracing.BEGINS_NO_TRACE, true);
 
+    private static final String OWN_MAPS = "reactor-raft.";
+
+    private static final String NO_DURABLE_PLACE =
+            "with discovery by a list, the shared map and paused jobs are lost with the last instance. Use a database, fixed members"
+                    + " with data directories, or servers. Or accept the loss with stateMayBeLost(), which is"
+                    + " reactor-raft.discovery.state-may-be-lost=true in Spring";
+
+    private final boolean refusesWrites;
     private final RaftNode<?, ?> node;
     private final RaftPart<CoordinationState, Command, Result> part;
     private final @Nullable SelfManagedGroup store;
@@ -36,6 +45,8 @@ public final class PartGroup implements Group {
     /** @throws IllegalArgumentException if the node was built without the coordination */
     public PartGroup(RaftNode<?, ?> node) {
         this.node = node;
+        this.refusesWrites =
+                node.selfManaged().filter(SelfManagedGroup::refusesWrites).isPresent();
         this.part = node.part(CoordinationState.class);
         this.store =
                 node.selfManaged().filter(group -> group.store().isPresent()).orElse(null);
@@ -92,7 +103,17 @@ public final class PartGroup implements Group {
 
     @Override
     public Mono<Result> propose(Command command) {
+        if (refusesWrites && mustLast(command)) {
+            return Mono.error(() -> new RaftException.Rejected(NO_DURABLE_PLACE));
+        }
         return applyAndStore(command).map(Applied::result).contextWrite(OWN_WRITE);
+    }
+
+    /** Whether the application writes to a map, or pauses a job. The coordination fills its own maps again in each group. */
+    private static boolean mustLast(Command command) {
+        return command.getKeys().hasTransaction()
+                || (command.hasPut() && !command.getPut().getKey().startsWith(OWN_MAPS))
+                || command.getJob().getPause();
     }
 
     @Override

@@ -368,10 +368,16 @@ public final class CoordinationState implements StateMachine<Command, Result>, C
         map.clear();
     }
 
-    /** Whoever chooses discovery accepts that this state is lost with the last instance. */
+    /** Locks and jobs need no consent. Writes to the map are refused one by one. */
     @Override
     public boolean acceptsLoss() {
         return true;
+    }
+
+    /** Sessions and locks end with their group, and jobs outlast it as {@link #claims}. So only the map needs the log. */
+    @Override
+    public boolean endsWithGroup(Object command) {
+        return command instanceof Command own && !own.hasKeys() && !own.hasPut();
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.reactorraft.spring.boot.internal.groups.HostRunner;
 import io.reactorraft.spring.boot.internal.monitoring.EndpointAccess;
 import io.reactorraft.spring.boot.internal.monitoring.HostEndpoint;
 import io.reactorraft.spring.boot.internal.monitoring.RaftEndpoint;
+import io.reactorraft.spring.boot.internal.properties.BackupProperties;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;
 import org.springframework.boot.actuate.endpoint.web.annotation.WebEndpoint;
@@ -40,6 +41,7 @@ public class RaftEndpointAutoConfiguration {
                 context,
                 node.selfManaged().isPresent() ? "move the leadership and force a bootstrap" : "remove members");
         HostRunner runner = hosts.getIfAvailable();
-        return new RaftEndpoint(node, runner == null ? null : runner.host(), access);
+        return new RaftEndpoint(
+                node, runner == null ? null : runner.host(), access, BackupProperties.of(context.getEnvironment()));
     }
 }

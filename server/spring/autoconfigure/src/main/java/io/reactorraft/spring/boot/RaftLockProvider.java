@@ -1,5 +1,7 @@
 package io.reactorraft.spring.boot;
 
+import io.reactorraft.RaftNode;
+import io.reactorraft.SelfManagedGroup;
 import io.reactorraft.coordination.Coordination;
 import io.reactorraft.spring.boot.internal.form.Form;
 import io.reactorraft.spring.boot.internal.host.ContextClosing;
@@ -13,16 +15,15 @@ import io.reactorraft.spring.boot.internal.shedlock.OnlyWrappingLockProviders;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.LockProvider;
 import net.javacrumbs.shedlock.core.SimpleLock;
 import net.javacrumbs.shedlock.support.LockException;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.event.ContextRefreshedEvent;
@@ -47,15 +48,10 @@ import org.springframework.util.StringUtils;
  * is granted once the context has started to close.
  */
 public final class RaftLockProvider implements ExtensibleLockProvider {
-    private static final Logger LOG = LoggerFactory.getLogger(RaftLockProvider.class);
-
     /** The default of Spring Boot. */
     private static final Duration SHUTDOWN_PHASE = Duration.ofSeconds(30);
 
     private final MapLockProvider locks;
-
-    /** The first take warns, since the provider also exists in an application that has no {@code @SchedulerLock} any more. */
-    private final AtomicBoolean owesWarning;
 
     /** Creates a provider that looks up the {@link Coordination} bean when the first lock is requested. */
     public RaftLockProvider(ConfigurableApplicationContext context) {
@@ -72,8 +68,7 @@ public final class RaftLockProvider implements ExtensibleLockProvider {
                     .orElse(SHUTDOWN_PHASE);
             shutdown.beforeNodeStops(() -> locks.drain(limit));
         }
-        this.owesWarning = new AtomicBoolean(Form.hasDatabase(context.getEnvironment())
-                && Form.of(context.getEnvironment(), context.getBeanFactory()) == Form.DISCOVERY);
+        context.addApplicationListener(new DurabilityCheck());
         if (locks.hasSavedUnlocks()) { // other instances wait for these unlocks, also if no job is due here
             context.addApplicationListener(new Resumption());
         }
@@ -94,13 +89,31 @@ public final class RaftLockProvider implements ExtensibleLockProvider {
 
     @Override
     public Optional<SimpleLock> lock(LockConfiguration wanted) {
-        if (owesWarning.getAndSet(false)) {
-            LOG.warn(
-                    "ShedLock keeps its locks in the group's map, and a crash may take the map's last writes. A job may then run twice."
-                            + " Keep ShedLock's own table and LockProvider, or replace @SchedulerLock with @LeaderOnly. In that case remove"
-                            + " the calls of LockAssert and LockExtender, which fail without a lock of ShedLock");
-        }
         return locks.lock(wanted);
+    }
+
+    /** The provider also exists in an application that has ShedLock's libraries, but does not enable its locks. */
+    private static final class DurabilityCheck implements ApplicationListener<ContextRefreshedEvent> {
+
+        @Override
+        public void onApplicationEvent(ContextRefreshedEvent event) {
+            ApplicationContext context = event.getApplicationContext();
+            RaftNode<?, ?> node = Stream.of(context.getBeanDefinitionNames())
+                            .anyMatch(name -> name.startsWith("net.javacrumbs.shedlock.spring."))
+                    ? context.getBeanProvider(RaftNode.class).getIfUnique()
+                    : null;
+            if (node != null
+                    && node.selfManaged()
+                            .filter(SelfManagedGroup::refusesWrites)
+                            .isPresent()) {
+                throw InvalidRaftPropertyException.of(
+                        Form.ACCEPT_LOSS_PROPERTY,
+                        "is not true: with discovery by a list, ShedLock's locks are lost with the last instance, and a job may then run twice",
+                        "Set " + Form.DATABASE_PROPERTY
+                                + "=true, use fixed members with data directories, or use servers. Or set "
+                                + Form.ACCEPT_LOSS_PROPERTY + "=true to accept that.");
+            }
+        }
     }
 
     private final class Resumption implements ApplicationListener<ContextRefreshedEvent> {

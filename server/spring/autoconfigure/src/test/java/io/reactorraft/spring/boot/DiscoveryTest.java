@@ -16,6 +16,7 @@ import io.reactorraft.spring.boot.internal.form.HealthReport;
 import io.reactorraft.spring.boot.internal.monitoring.EndpointAccess;
 import io.reactorraft.spring.boot.internal.monitoring.RaftEndpoint;
 import io.reactorraft.spring.boot.internal.node.NodeRunner;
+import io.reactorraft.spring.boot.internal.properties.BackupProperties;
 import io.reactorraft.testkit.internal.fixtures.FreePorts;
 import io.reactorraft.testkit.internal.memory.InMemoryNetwork;
 import java.nio.file.Path;
@@ -242,8 +243,11 @@ class DiscoveryTest {
 
         assertThat(first.health().details().get("reason")).asString().startsWith("this instance has no group");
 
-        RaftEndpoint endpoint =
-                new RaftEndpoint(first.node, null, EndpointAccess.ofRaft(first.context.getEnvironment()));
+        RaftEndpoint endpoint = new RaftEndpoint(
+                first.node,
+                null,
+                EndpointAccess.ofRaft(first.context.getEnvironment()),
+                new BackupProperties(null, null));
         assertThat(endpoint.act("bootstrap-without", "127.0.0.1:1", null).getStatus())
                 .isEqualTo(422);
         assertThat(endpoint.act("bootstrap-without", silent, null).getStatus()).isEqualTo(200);

@@ -69,7 +69,8 @@ public final class VirtualInstance {
                         settings.settle(),
                         settings.maxVoters(),
                         false,
-                        0),
+                        0,
+                        new InstanceSettings.Durability(true, null)),
                 new InstanceServices(
                         id -> process.newTransport(),
                         id -> logs.get(),

@@ -13,6 +13,7 @@ import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.SpringProperties;
 import org.springframework.core.env.Environment;
 import reactor.core.publisher.Mono;
@@ -62,7 +63,14 @@ public final class ApplicationStore implements SmartInitializingSingleton, Dispo
         GroupStore store = bean instanceof GroupStore own ? own : inDatabase(name, bean);
         boolean isTest = TestWithoutGroup.isTest(beans);
         if (DatabaseChoice.isPresent(SQL)) {
-            table = TableSetup.of(store, properties.initializeSchema(), isTest, Migrations.schemaAdvice(environment));
+            table = TableSetup.of(
+                    store,
+                    properties.initializeSchema(),
+                    isTest,
+                    Binder.get(environment)
+                            .bind(Form.ACCEPT_LOSS_PROPERTY, Boolean.class)
+                            .orElse(false),
+                    Migrations.schemaAdvice(environment));
         }
         LOG.info("The group meets in the bean '{}'", name);
         if (!TestWithoutGroup.hasOwnRecords(beans, environment)) {

@@ -36,14 +36,21 @@ final class TableSetup {
     /** Whether the context belongs to a test, in which an embedded database needs no warning. */
     private final boolean isTest;
 
+    private final boolean acceptsLoss;
     private final String schemaAdvice;
     private final Sinks.Empty<Void> ended = Sinks.empty();
     private final Mono<Void> first;
 
-    TableSetup(SqlGroupStore store, DatabaseProperties.Initialization mode, boolean isTest, String schemaAdvice) {
+    TableSetup(
+            SqlGroupStore store,
+            DatabaseProperties.Initialization mode,
+            boolean isTest,
+            boolean acceptsLoss,
+            String schemaAdvice) {
         this.store = store;
         this.mode = mode;
         this.isTest = isTest;
+        this.acceptsLoss = acceptsLoss;
         this.schemaAdvice = schemaAdvice;
         this.first = Mono.defer(this::attempt)
                 .onErrorResume(TableSetup::isTransient, failed -> Mono.fromRunnable(() -> retryInBackground(failed)))
@@ -52,13 +59,17 @@ final class TableSetup {
 
     /** Returns the setup for an SQL store, or null for any other store. */
     static @Nullable TableSetup of(
-            GroupStore store, DatabaseProperties.Initialization mode, boolean isTest, String schemaAdvice) {
-        return store instanceof SqlGroupStore sql ? new TableSetup(sql, mode, isTest, schemaAdvice) : null;
+            GroupStore store,
+            DatabaseProperties.Initialization mode,
+            boolean isTest,
+            boolean acceptsLoss,
+            String schemaAdvice) {
+        return store instanceof SqlGroupStore sql ? new TableSetup(sql, mode, isTest, acceptsLoss, schemaAdvice) : null;
     }
 
     /**
      * Returns the first attempt, which all subscribers share. It fails only if the database has answered, and is
-     * unsupported or lacks the table, the key or a right.
+     * unsupported, not durable, or lacks the table, the key or a right.
      */
     Mono<Void> firstAttempt() {
         return first;
@@ -75,12 +86,25 @@ final class TableSetup {
                                     missing -> creates && missing instanceof SchemaException,
                                     missing -> store.createTable().then(store.check()))
                             .onErrorMap(SchemaException.class, missing -> refusal(missing, creates))
+                            .then(isTest || acceptsLoss ? Mono.<Void>empty() : requireDurable())
                             .doOnSuccess(checked -> warnIf(isEmbedded && !isTest));
                 })
                 .onErrorMap(UnsupportedOperationException.class, TableSetup::unsupported)
                 .timeout(
                         MAX_ATTEMPT,
                         Mono.error(() -> new TimeoutException("no answer in " + MAX_ATTEMPT.toSeconds() + " s")));
+    }
+
+    private Mono<Void> requireDurable() {
+        return store.whyNotDurable()
+                .switchIfEmpty(store.skipsFsync()
+                        .filter(skips -> skips)
+                        .map(skips -> "A crash of the database's machine could lose acknowledged writes. Set fsync=on"))
+                .flatMap(why -> Mono.error(InvalidRaftPropertyException.of(
+                        Form.DATABASE_PROPERTY,
+                        why,
+                        "Change that in the database. Or set " + Form.ACCEPT_LOSS_PROPERTY
+                                + "=true if the application can bear the loss.")));
     }
 
     private void retryInBackground(Throwable failed) {

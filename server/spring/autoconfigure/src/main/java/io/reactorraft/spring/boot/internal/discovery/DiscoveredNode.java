@@ -35,9 +35,6 @@ import org.springframework.util.StringUtils;
  */
 public final class DiscoveredNode {
 
-    /** The property by which an application accepts that the state of its own state machines may be lost. */
-    public static final String ACCEPT_LOSS = "reactor-raft.discovery.state-may-be-lost";
-
     private static final Logger LOG = LoggerFactory.getLogger(DiscoveredNode.class);
     private static final String PREFIX = "reactor-raft.discovery.";
     private static final int MAX_PORT = 65_535;

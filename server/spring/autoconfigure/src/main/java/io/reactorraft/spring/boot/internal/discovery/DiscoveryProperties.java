@@ -26,8 +26,9 @@ import org.springframework.context.annotation.Lazy;
  *     If neither property is set, this time is 8m.
  * @param voters Maximum number of voting members, either 3 or 5.
  * @param zone Availability zone of this instance. The group spreads its voters across zones.
- * @param stateMayBeLost Whether the application accepts that its replicated state is lost when the last instance stops,
- *     and that the latest acknowledged writes may be lost if a majority fails.
+ * @param stateMayBeLost Whether the application accepts that acknowledged writes may be lost. DNS discovery needs this
+ *     for a state machine, the shared map, ShedLock and pausing jobs. Database discovery needs it only if the database
+ *     is not durable.
  */
 @Lazy
 @ConfigurationProperties("reactor-raft.discovery")

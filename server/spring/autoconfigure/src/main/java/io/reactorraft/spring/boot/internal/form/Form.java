@@ -30,6 +30,10 @@ public enum Form {
     public static final String SERVERS_PROPERTY = "reactor-raft.servers";
     public static final String DISCOVERY_PROPERTY = "reactor-raft.discovery.name";
     public static final String DATABASE_PROPERTY = "reactor-raft.discovery.database";
+
+    /** The property by which an application accepts that its state may be lost. */
+    public static final String ACCEPT_LOSS_PROPERTY = "reactor-raft.discovery.state-may-be-lost";
+
     public static final String MEMORY_PROPERTY = "reactor-raft.jobs.memory";
 
     /** The node of {@code @AutoConfigureTestRaft}, which also takes the place of servers. */

@@ -13,6 +13,7 @@ import io.reactorraft.RaftStatus;
 import io.reactorraft.RaftVersion;
 import io.reactorraft.SnapshotMeta;
 import io.reactorraft.spring.boot.internal.discovery.DiscoveryReport;
+import io.reactorraft.spring.boot.internal.properties.BackupProperties;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +32,7 @@ import org.springframework.boot.actuate.endpoint.web.annotation.WebEndpoint;
 import reactor.core.publisher.Mono;
 
 /**
- * Shows the node and its group, hands leadership over, takes snapshots, has a bad entry skipped, and replaces, removes and adds
+ * Shows the node and its group, hands leadership over, takes snapshots and backups, has a bad entry skipped, and replaces, removes and adds
  * members.
  *
  * <p>Each operation takes a reason for the log. Since that comes in a body, Spring Boot demands the content type of JSON, which a foreign
@@ -46,8 +47,10 @@ public final class RaftEndpoint {
     private final RaftNode<?, ?> node;
     private final @Nullable RaftHost host;
     private final EndpointAccess access;
+    private final BackupOperation backup;
 
-    public RaftEndpoint(RaftNode<?, ?> node, @Nullable RaftHost host, EndpointAccess access) {
+    public RaftEndpoint(RaftNode<?, ?> node, @Nullable RaftHost host, EndpointAccess access, BackupProperties backups) {
+        this.backup = new BackupOperation(node, backups);
         this.node = node;
         this.host = host;
         this.access = access;
@@ -150,7 +153,7 @@ public final class RaftEndpoint {
         return document;
     }
 
-    /** {@code POST /actuator/raft/snapshot} takes a snapshot of this node's state now. */
+    /** {@code POST /actuator/raft/snapshot} takes a snapshot of this node's state now, and {@code backup} writes a backup. */
     @WriteOperation
     WebEndpointResponse<Map<String, Object>> act(
             @Selector String action, @org.springframework.lang.Nullable @Nullable String reason) {
@@ -158,7 +161,11 @@ public final class RaftEndpoint {
             return access.refusal();
         }
         log(reason, action);
-        return action.equals("snapshot") ? answer(() -> node.snapshot().map(RaftEndpoint::taken)) : unknown(action);
+        return switch (action) {
+            case "snapshot" -> answer(() -> node.snapshot().map(RaftEndpoint::taken));
+            case "backup" -> answer(backup::run);
+            default -> unknown(action);
+        };
     }
 
     private static void log(@Nullable String reason, String... request) {
@@ -247,7 +254,7 @@ public final class RaftEndpoint {
         return refusal(
                 WebEndpointResponse.STATUS_NOT_FOUND,
                 "'" + action
-                        + "' is no action: post to snapshot, leader/{id}, replace/{id}, remove/{id}, skip/{index},"
+                        + "' is no action: post to snapshot, backup, leader/{id}, replace/{id}, remove/{id}, skip/{index},"
                         + " skip/{index}/{absent voters}, bootstrap-without/{address} or add/{id}/{host:port}");
     }
 

@@ -6,9 +6,9 @@ import io.reactorraft.StateMachine;
 import io.reactorraft.spi.SettingRefusedException;
 import io.reactorraft.spring.boot.InvalidRaftPropertyException;
 import io.reactorraft.spring.boot.RaftNodeBuilderCustomizer;
-import io.reactorraft.spring.boot.internal.discovery.DiscoveredNode;
 import io.reactorraft.spring.boot.internal.form.Exclusions;
 import io.reactorraft.spring.boot.internal.form.Form;
+import io.reactorraft.spring.boot.internal.properties.BackupProperties;
 import io.reactorraft.spring.boot.internal.properties.RaftProperties;
 import java.nio.file.Path;
 import java.util.List;
@@ -41,6 +41,7 @@ public final class NodeAssembly {
         founders(builder, addresses);
         join(builder, addresses.seeds());
         addresses(builder, addresses.address(), addresses.listen());
+        BackupProperties.of(environment).fileToRestore().ifPresent(builder::restore);
         return builder.foundWithout(properties.foundWithout().toArray(String[]::new));
     }
 
@@ -59,6 +60,7 @@ public final class NodeAssembly {
         if (isOfOneTest) {
             return builder.listen("127.0.0.1:0");
         }
+        BackupProperties.of(environment).fileToRestore().ifPresent(builder::restore);
         addresses(builder, MemberAddresses.tidy(properties.address()), MemberAddresses.tidy(properties.listen()));
         return builder;
     }
@@ -133,14 +135,21 @@ public final class NodeAssembly {
     private RuntimeException explained(SettingRefusedException refused) {
         if (refused.setting().equals("stateMayBeLost")) {
             return new InvalidRaftPropertyException(
-                    DiscoveredNode.ACCEPT_LOSS,
+                    Form.ACCEPT_LOSS_PROPERTY,
                     "is not true: " + refused.reason(),
-                    "Set " + DiscoveredNode.ACCEPT_LOSS + "=true if the application can fill that state again."
-                            + " Otherwise give each instance a volume, and use reactor-raft.dns.service or reactor-raft.members.",
+                    "Set " + Form.ACCEPT_LOSS_PROPERTY + "=true if the application can fill that state again."
+                            + " Otherwise set " + Form.DATABASE_PROPERTY
+                            + "=true. Or give each instance a volume, and use reactor-raft.dns.service or reactor-raft.members.",
                     refused);
         }
         if (refused.setting().equals("syncEntries")) {
             return refused; // the application's own LogStore has this setting, and no property does
+        }
+        if (refused.setting().equals("restore")) {
+            return InvalidRaftPropertyException.of(
+                    BackupProperties.RESTORE,
+                    refused.reason(),
+                    "Remove " + BackupProperties.RESTORE + ", or change the deployment.");
         }
         String property = PREFIX + NodeConfig.propertyName(refused.setting());
         boolean isMadeOfDns = List.of("members", "join", "address").contains(refused.setting())

@@ -74,11 +74,11 @@ class TableSetupTest {
         SqlGroupStore real = new JdbcGroupStore(database.plain);
         SqlGroupStore server = mock(SqlGroupStore.class, AdditionalAnswers.delegatesTo(real));
         when(server.isEmbedded()).thenReturn(Mono.just(false));
-        StepVerifier.create(
-                        new TableSetup(server, DatabaseProperties.Initialization.EMBEDDED, false, "").firstAttempt())
+        StepVerifier.create(new TableSetup(server, DatabaseProperties.Initialization.EMBEDDED, false, false, "")
+                        .firstAttempt())
                 .expectError(InvalidRaftPropertyException.class)
                 .verify(Soon.LIMIT);
-        new TableSetup(server, DatabaseProperties.Initialization.ALWAYS, false, "")
+        new TableSetup(server, DatabaseProperties.Initialization.ALWAYS, false, false, "")
                 .firstAttempt()
                 .then(real.close())
                 .block(Soon.LIMIT);
@@ -89,7 +89,7 @@ class TableSetupTest {
     void aSilentDatabaseHoldsTheStartUpForOneAttempt() {
         SqlGroupStore silent = mock(SqlGroupStore.class);
         when(silent.isEmbedded()).thenReturn(Mono.never());
-        TableSetup setup = new TableSetup(silent, DatabaseProperties.Initialization.ALWAYS, false, "");
+        TableSetup setup = new TableSetup(silent, DatabaseProperties.Initialization.ALWAYS, false, false, "");
         StepVerifier.withVirtualTime(setup::firstAttempt)
                 .expectSubscription()
                 .expectNoEvent(TableSetup.MAX_ATTEMPT)

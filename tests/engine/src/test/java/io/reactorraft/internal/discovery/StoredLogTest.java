@@ -1,0 +1,250 @@
+package io.reactorraft.internal.discovery;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.reactorraft.Alarm;
+import io.reactorraft.Consistency;
+import io.reactorraft.GroupBegan;
+import io.reactorraft.RaftException;
+import io.reactorraft.internal.discovery.Deployment.Pod;
+import io.reactorraft.spi.GroupStore;
+import io.reactorraft.testkit.internal.memory.InMemoryGroupStore;
+import java.time.Duration;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import reactor.core.publisher.Mono;
+
+/** A group in a store commits a write only once the store has it, and the next group replays it. */
+class StoredLogTest {
+    private static final String MEBIBYTE = "x".repeat(1 << 20);
+
+    private final Deployment pods = new Deployment();
+    private final SwitchedStore store = new SwitchedStore(new InMemoryGroupStore());
+
+    @BeforeEach
+    void useTheStore() {
+        pods.store = store;
+    }
+
+    private void pass(int seconds) {
+        pods.pass(Duration.ofSeconds(seconds));
+    }
+
+    private long write(Pod pod, String word) {
+        long index = pods.await(pod.node.propose(word)).index();
+        pods.pass(Duration.ofMillis(50));
+        return index;
+    }
+
+    private List<String> wordsAfterACrash() {
+        pods.pods.forEach(Pod::kill);
+        return pods.bootstrap(1).get(0).state.words;
+    }
+
+    private void failWritesOf(String pattern) {
+        store.aroundWrite =
+                (name, write) -> name.matches(pattern) ? Mono.error(new IllegalStateException("disk full")) : write;
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3})
+    void aWriteOutlastsACrashOfAllRightAfterItsAnswer(int count) {
+        List<Pod> all = pods.bootstrap(count);
+        pods.await(all.get(count - 1).node.propose("kept").doOnNext(applied -> all.forEach(Pod::kill)));
+
+        Pod next = pods.bootstrap(1).get(0);
+
+        assertThat(next.state.words).containsExactly("kept");
+        assertThat(next.groups).extracting(GroupBegan::origin).containsExactly(GroupBegan.Origin.SAVED);
+    }
+
+    @Test
+    void nobodySeesAWriteBeforeTheStoreHasIt() {
+        List<Pod> all = pods.bootstrap(3);
+        failWritesOf("state-log-.*");
+
+        CompletableFuture<?> write = all.get(1).node.propose("late").toFuture();
+        pass(4);
+
+        assertThat(write).isNotDone();
+        assertThat(all).allMatch(pod -> pod.state.words.isEmpty());
+        assertThat(pods.await(all.get(2).node.read(Consistency.LINEARIZABLE, () -> true)))
+                .isTrue();
+        assertThat(all).allMatch(pod -> pod.alarm(Alarm.Kind.STATE_NOT_SAVED).contains("disk full"));
+
+        failWritesOf("");
+        pass(3);
+
+        assertThat(write).isCompleted();
+        assertThat(all)
+                .allMatch(pod -> pod.state.words.equals(List.of("late"))
+                        && pod.node.status().alarms().isEmpty());
+    }
+
+    @Test
+    void aSmallWriteCostsTheStoreLittleHoweverLargeTheStateIs() {
+        Pod pod = pods.bootstrap(1).get(0);
+        IntStream.range(0, 3).forEach(each -> write(pod, MEBIBYTE));
+        pass(5);
+        store.sentBytes = 0;
+
+        for (int second = 0; second < 60; second++) {
+            write(pod, "small");
+            pass(1);
+        }
+
+        assertThat(store.sentBytes).isLessThan(60 * 1_000);
+    }
+
+    @Test
+    void snapshotsReplaceTheLogAndHaveNoLimitOfTheirOwn() {
+        Pod pod = pods.bootstrap(1).get(0);
+
+        IntStream.range(0, 70).forEach(each -> write(pod, each + MEBIBYTE));
+        pass(2);
+
+        long bytes = store.dump("state-").values().stream()
+                .mapToLong(row -> row.value().remaining())
+                .sum();
+        assertThat(store.record().getState().getBytes()).isGreaterThan(32 << 20);
+        assertThat(bytes).isLessThan(72 << 20);
+        assertThat(store.dump("").values())
+                .as("pieces that fit into a packet of 1 MiB as text")
+                .allMatch(piece -> 2 * piece.value().remaining() < 1_000_000);
+        assertThat(wordsAfterACrash().equals(pod.state.words)).isTrue();
+    }
+
+    @Test
+    void anEntryThatWasStoredInPartIsStoredAgain() {
+        Pod pod = pods.bootstrap(1).get(0);
+        int[] rows = {0};
+        store.aroundWrite = (name, write) -> name.startsWith("state-log-") && ++rows[0] == 3
+                ? Mono.error(new IllegalStateException("reset"))
+                : write;
+
+        write(pod, MEBIBYTE);
+        write(pod, "after");
+
+        assertThat(wordsAfterACrash().equals(List.of(MEBIBYTE, "after"))).isTrue();
+    }
+
+    @Test
+    void writesAreRefusedOnceFailingSnapshotsHaveLetTheLogGrowTooLong() {
+        Pod pod = pods.bootstrap(1).get(0);
+        failWritesOf("state-[0-9].*");
+
+        assertThatThrownBy(() -> IntStream.range(0, 20).forEach(each -> write(pod, MEBIBYTE)))
+                .hasCauseInstanceOf(RaftException.Overloaded.class)
+                .hasMessageContainingAll("the log in the store is full", "disk full");
+        assertThat(pod.state.words).hasSize(16);
+
+        failWritesOf("");
+        pass(12);
+        write(pod, "again");
+
+        assertThat(wordsAfterACrash()).hasSize(17);
+    }
+
+    @Test
+    void aSkippedCommandHasNoEffectInTheReplay() {
+        Pod pod = pods.bootstrap(1).get(0);
+        pod.state.ownPoison = "odd";
+        long skipped = write(pod, "before") + 1;
+        assertThat(pods.outcome(pod.node.propose("odd"))).isCompletedExceptionally();
+        pass(2);
+        pods.await(pod.node.skip(skipped));
+        write(pod, "after");
+
+        assertThat(wordsAfterACrash()).containsExactly("before", "after");
+    }
+
+    @Test
+    void aReleaseThatFailsAtAnAcknowledgedWriteBeginsNoGroupAndChangesNothing() {
+        Pod first = pods.bootstrap(1).get(0);
+        long index = write(first, "odd");
+        first.kill();
+        SortedMap<String, GroupStore.Versioned> before = store.dump("");
+
+        Pod changed = pods.add(1);
+        changed.state.ownPoison = "odd";
+        pods.start(changed);
+        pass(60);
+
+        assertThat(changed.alarm(Alarm.Kind.STORE_UNREADABLE)).contains("index " + index, "poisoned");
+        assertThat(changed.isReady()).isFalse();
+        assertThat(store.dump("")).isEqualTo(before);
+        assertThat(wordsAfterACrash()).containsExactly("odd");
+    }
+
+    @Test
+    void aHaltOfTheLeaderAloneDiscardsNothingThatTheNextLeaderHasApplied() {
+        List<Pod> all = pods.bootstrap(3);
+        Pod halted = pods.leader();
+        halted.state.ownPoison = "odd";
+        assertThat(pods.outcome(halted.node.propose("odd"))).isCompletedExceptionally();
+        pods.until(() -> all.stream().anyMatch(pod -> pod.leads() && !pod.equals(halted)));
+        write(pods.leader(), "later");
+        pass(3);
+        all.forEach(Pod::kill);
+
+        Pod changed = pods.add(1);
+        changed.state.ownPoison = "odd";
+        pods.start(changed);
+        pass(60);
+
+        assertThat(changed.groups).isEmpty();
+        assertThat(wordsAfterACrash()).containsExactly("odd", "later");
+    }
+
+    @Test
+    void noGroupBeginsWhileAPieceOrARowIsMissing() {
+        Pod first = pods.bootstrap(1).get(0);
+        List.of("a", "b").forEach(word -> write(first, word));
+        pass(3);
+        first.kill();
+        SortedMap<String, GroupStore.Versioned> whole = store.dump("state-");
+        assertThat(whole).hasSizeGreaterThan(4);
+
+        whole.forEach((name, row) -> {
+            store.records.remove(SwitchedStore.GROUP, name).block();
+            Pod pod = pods.start();
+            pass(20);
+            assertThat(pod.alarm(Alarm.Kind.STORE_UNREADABLE)).contains(name, "missing");
+            pod.kill();
+            store.put(name, row);
+        });
+
+        assertThat(wordsAfterACrash()).containsExactly("a", "b");
+    }
+
+    @Test
+    void aLeaderStoresItsStateAgainIfItIsDeletedBeneathIt() {
+        Pod pod = pods.bootstrap(1).get(0);
+        write(pod, "before");
+        store.delete("state-");
+
+        write(pod, "after");
+
+        assertThat(pod.alarm(Alarm.Kind.STORE_TURNED_BACK)).isNotEmpty();
+        assertThat(wordsAfterACrash()).containsExactly("before", "after");
+    }
+
+    @Test
+    void aStoreThatIsNotDurableIsRefusedUnlessTheLossIsAccepted() {
+        store.whyNotDurable = "Set innodb_flush_log_at_trx_commit=1";
+
+        assertThatThrownBy(() -> pods.await(pods.start().node.closed()))
+                .hasMessageContainingAll(store.whyNotDurable, "stateMayBeLost");
+        assertThat(store.dump("")).isEmpty();
+
+        pods.durability = new InstanceSettings.Durability(true, null);
+        write(pods.bootstrap(1).get(0), "taken");
+    }
+}
