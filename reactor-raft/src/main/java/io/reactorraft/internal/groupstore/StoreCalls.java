@@ -3,6 +3,7 @@ package io.reactorraft.internal.groupstore;
 import com.google.protobuf.ByteString;
 import io.reactorraft.spi.GroupStore;
 import io.reactorraft.spi.Metric;
+import io.reactorraft.spi.internal.NonBlockingStore;
 import io.reactorraft.spi.internal.RaftSchedulers;
 import java.nio.ByteBuffer;
 import java.time.Instant;
@@ -84,10 +85,10 @@ record StoreCalls(StoreContext context, GroupStore store, String group, CallQueu
 
     private <T> Mono<T> limited(Supplier<Mono<T>> request) {
         // The caller's Reactor context is dropped. It may hold a transaction or a tenant, which the store must not use.
-        Mono<T> answer = Mono.defer(request)
-                .contextWrite(callers -> Context.empty())
-                .subscribeOn(RaftSchedulers.offTimers())
-                .cancelOn(RaftSchedulers.offTimers());
+        Mono<T> call = Mono.defer(request).contextWrite(callers -> Context.empty());
+        Mono<T> answer = store instanceof NonBlockingStore
+                ? call
+                : call.subscribeOn(RaftSchedulers.offTimers()).cancelOn(RaftSchedulers.offTimers());
         return context.within(GroupStore.PATIENCE, answer)
                 .doOnError(error -> context.record(Metric.STORE_CALL_FAILURES, 1));
     }

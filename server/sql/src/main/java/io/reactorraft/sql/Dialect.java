@@ -6,8 +6,10 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +30,9 @@ enum Dialect {
     private final String isPrimary;
 
     private final String createTable;
+
+    @SuppressWarnings("ImmutableEnumChecker") // a cache
+    private final Map<Integer, String> guardedInserts = new ConcurrentHashMap<>();
 
     Dialect(String isPrimary) {
         this.isPrimary = isPrimary;
@@ -118,6 +123,10 @@ enum Dialect {
      * parameters are the group, the name and the version of each. H2 has no shared locks.
      */
     String insertRowIf(int others) {
+        return guardedInserts.computeIfAbsent(others, this::guardedInsert);
+    }
+
+    private String guardedInsert(int others) {
         List<String> tables = IntStream.range(0, others).mapToObj(i -> "r" + i).toList();
         return insert(ROW
                 + selectRow(tables.stream()

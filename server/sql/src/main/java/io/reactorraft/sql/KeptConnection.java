@@ -5,14 +5,19 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import reactor.core.Disposable;
+import reactor.core.Disposables;
 import reactor.core.publisher.Mono;
+import reactor.core.publisher.Operators;
 import reactor.core.publisher.Sinks;
 import reactor.core.scheduler.Scheduler;
+import reactor.util.context.Context;
 
 /**
  * Keeps one database connection for a {@link Table}, and runs the table's calls on it, one at a time. If each call
@@ -21,8 +26,8 @@ import reactor.core.scheduler.Scheduler;
  * <p>The connection is replaced when it fails, hangs or is old. An attempt to connect is independent of the call that
  * caused it. So a login that takes longer than the caller waits still serves a later call.
  *
- * <p><b>Threads.</b> Any thread may subscribe. The state changes only on the serial scheduler, which also signals the
- * results.
+ * <p><b>Threads.</b> Any thread may subscribe. Changes of the state run one at a time, on the thread of a caller, of the
+ * driver or of the timers. They never block, and they signal the results.
  */
 final class KeptConnection {
 
@@ -74,6 +79,8 @@ final class KeptConnection {
     private final Mono<Link> connector;
     private final Scheduler serial;
     private final AtomicInteger calls = new AtomicInteger();
+    private final Queue<Runnable> changes = new ConcurrentLinkedQueue<>();
+    private final AtomicInteger pendingChanges = new AtomicInteger();
     private final Deque<Call<?>> waiting = new ArrayDeque<>();
 
     /** Completes when the store is closed and has given its connections back. */
@@ -269,18 +276,31 @@ final class KeptConnection {
         return new DatabaseException("The store is closed.");
     }
 
+    /** Runs the change on this thread, unless another thread is running changes. Each write of the group waits for two of them. */
     private void post(Runnable change) {
-        postAfter(0, change);
+        changes.add(change);
+        if (pendingChanges.getAndIncrement() != 0) {
+            return;
+        }
+        do {
+            try {
+                changes.remove().run();
+                advance();
+            } catch (RuntimeException ofSubscriber) { // the later changes must run all the same
+                Operators.onErrorDropped(ofSubscriber, Context.empty());
+            }
+        } while (pendingChanges.decrementAndGet() != 0);
     }
 
     private Disposable postAfter(long nanos, Runnable change) {
-        return serial.schedule(
-                () -> {
-                    change.run();
-                    advance();
-                },
-                Math.max(0, nanos),
-                TimeUnit.NANOSECONDS);
+        Disposable.Swap timer = Disposables.swap();
+        Runnable unlessCancelled = () -> {
+            if (!timer.isDisposed()) {
+                change.run();
+            }
+        };
+        timer.update(serial.schedule(() -> post(unlessCancelled), Math.max(0, nanos), TimeUnit.NANOSECONDS));
+        return timer;
     }
 
     private long now() {

@@ -17,7 +17,7 @@ import reactor.core.publisher.Mono;
  * {@link UnsupportedDatabaseException} if the database is not supported, and otherwise with a
  * {@link DatabaseException}.
  *
- * <p>The store is thread-safe. Its publishers signal on the store's own thread, which must not be blocked.
+ * <p>The store is thread-safe. Its publishers signal on the store's own threads, which must not be blocked.
  */
 public interface SqlGroupStore extends GroupStore {
 

@@ -13,7 +13,7 @@ import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
 
 /**
- * The threads of one SQL store: a serial thread for the state and the timers of {@link KeptConnection}, and a pool for
+ * The threads of one SQL store: a serial thread for the timers of {@link KeptConnection}, and a pool for
  * calls to the driver. A driver that hangs therefore blocks neither the caller nor the store's timeouts.
  *
  * <p>The threads inherit no thread-local values, so a caller's transaction or routing key cannot affect the store. They

@@ -1,5 +1,6 @@
 package io.reactorraft.sql;
 
+import io.reactorraft.spi.internal.NonBlockingStore;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -28,7 +29,7 @@ import reactor.util.retry.Retry;
  *
  * <p><b>Threads.</b> Any thread may call. {@link KeptConnection} runs the calls one at a time.
  */
-abstract class Table implements SqlGroupStore {
+abstract class Table implements SqlGroupStore, NonBlockingStore {
 
     /**
      * How often a statement is retried after the database has rolled it back in favour of a concurrent transaction,

@@ -5,7 +5,7 @@
  * between the databases. {@code KeptConnection} replaces a failed connection, and {@code Diagnosis} explains driver
  * errors.
  *
- * <p><b>Threads.</b> An SQL store serialises its calls on {@code reactor-raft-sql}, and calls the driver on
+ * <p><b>Threads.</b> An SQL store runs its timers on {@code reactor-raft-sql}, and calls the driver on
  * {@code reactor-raft-sql-driver}, which may block.
  */
 @NullMarked

@@ -101,6 +101,7 @@ public final class DatabaseCommand implements Callable<Integer> {
         run("CREATE TABLE IF NOT EXISTS counters AS SELECT generate_series(0, " + KEYS + ") id, ''::bytea content");
         run("CREATE UNIQUE INDEX IF NOT EXISTS counters_id ON counters (id)");
         rate(MANY, 2 * seconds, smallWrites(group));
+        rate(1, 2 * seconds, smallWrites(group));
         transactions(MANY, true);
         for (int callers : List.of(MANY, 1)) {
             double own = rate(callers, seconds, smallWrites(group));
