@@ -49,10 +49,3 @@ groups:
         annotations:
           summary: "The state of {{ $labels.job }} has had unsaved changes for {{ $value | humanizeDuration }}"
           action: A crash of all instances would lose these changes. The health of raft and the log of the leader name the cause.
-      - alert: RaftSavedStateIsLarge
-        expr: max by (job, namespace, group) (raft_store_state_bytes) >= 24 * 1024 * 1024
-        labels:
-          severity: ticket
-        annotations:
-          summary: "The saved state of {{ $labels.job }} has {{ $value | humanize1024 }}B"
-          action: A state of more than 32 MiB is not saved. Remove data, or change to fixed members.

@@ -71,12 +71,12 @@ public record Alarm(Kind kind, String message) {
          */
         NO_LEASE,
         /**
-         * The state cannot be saved in the discovery database, or will soon be too large to save. With any discovery, also raised if a
+         * Writes or snapshots cannot be stored in the discovery database. With any discovery, also raised if a
          * member whose state machine has failed cannot rebuild its state.
          */
         STATE_NOT_SAVED,
         /**
-         * The group's record or saved state in the discovery database is corrupt, or was written by a newer version. The data is not
+         * The group's record or saved state in the discovery database is corrupt, was written by a newer version, or cannot be replayed. The data is not
          * overwritten, and no group starts.
          */
         STORE_UNREADABLE,

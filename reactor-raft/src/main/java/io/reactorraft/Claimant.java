@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A {@link StateMachine} with <em>claims</em>: small values that must survive a crash of all instances, such as which firings of a job have
- * started. This applies to a group with {@linkplain Discovery#inStore discovery through a database}. The leader saves the whole state there
- * only periodically, but writes the claims each time it renews the group's lease. {@link SelfManagedGroup#awaitStored} waits until they are
+ * started. This applies to a group with {@linkplain Discovery#inStore discovery through a database}. The leader writes the claims
+ * each time it renews the group's lease, and the next group gets them in {@link #resume}. {@link SelfManagedGroup#awaitStored} waits until they are
  * stored.
  *
  * <p>All methods are called on the thread that applies commands.

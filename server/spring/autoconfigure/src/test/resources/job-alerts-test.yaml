@@ -45,7 +45,6 @@ tests:
       - {series: 'raft_store_lease_held{job="orders", instance="a", group="default"}', values: 1 0 1 0x7}
       - {series: 'raft_store_lease_held{job="shop", instance="a", group="default"}', values: 1x10}
       - {series: 'raft_store_unsaved_age_seconds{job="shop", instance="a", group="default"}', values: 0+60x10}
-      - {series: 'raft_store_state_bytes{job="shop", instance="a", group="default"}', values: 25165823 25165824x9}
       # An instance that is cut off.
       - {series: 'raft_store_lease_held{job="shop", instance="b", group="default"}', values: 0x10}
       - {series: 'raft_store_unsaved_age_seconds{job="shop", instance="b", group="default"}', values: 600+60x10}
@@ -66,11 +65,3 @@ tests:
             exp_annotations:
               summary: The state of shop has had unsaved changes for 7m 0s
               action: A crash of all instances would lose these changes. The health of raft and the log of the leader name the cause.
-      - {eval_time: 0m, alertname: RaftSavedStateIsLarge, exp_alerts: []}
-      - eval_time: 1m
-        alertname: RaftSavedStateIsLarge
-        exp_alerts:
-          - exp_labels: {severity: ticket, job: shop, group: default}
-            exp_annotations:
-              summary: The saved state of shop has 24MiB
-              action: A state of more than 32 MiB is not saved. Remove data, or change to fixed members.
