@@ -64,7 +64,7 @@ public interface GroupStore {
      * emits false, the record may have been created all the same. Each write of the group waits for this call, so override it if the
      * store can do it in one round trip.
      *
-     * @param expected the versions of records that exist, by their names. None of them ever returns to a version that it has left
+     * @param expected the versions of one or more records that exist, by their names. None of them ever returns to a version that it has left
      */
     default Mono<Boolean> createIf(String group, String name, Versioned value, Map<String, Long> expected) {
         return replace(group, name, ABSENT, value)

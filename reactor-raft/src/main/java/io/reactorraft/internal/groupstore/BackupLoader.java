@@ -18,6 +18,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -35,16 +37,31 @@ public final class BackupLoader {
     /** The number of names that the record remembers. */
     static final int MAX_RESTORED = 8;
 
+    private static final Logger LOG = LoggerFactory.getLogger(BackupLoader.class);
+
     private final StoreContext context;
     private final SavedStates states;
+
+    /** Stays true if the store loses the record, so that the old backup does not replace the state of a running instance. */
+    private boolean isRestored;
 
     BackupLoader(StoreContext context, SavedStates states) {
         this.context = context;
         this.states = states;
     }
 
-    public static boolean isRestored(GroupRecord record, Path file) {
-        return record.getRestoredList().contains(hashOfName(file));
+    public boolean isRestored(GroupRecord record, Path file) {
+        if (!isRestored && record.getRestoredList().contains(hashOfName(file))) {
+            LOG.info(
+                    "{} is not restored, because a file of this name was restored before. To restore it, rename it",
+                    file);
+            isRestored = true;
+        }
+        return isRestored;
+    }
+
+    public void noteRestored() {
+        isRestored = true;
     }
 
     private static long hashOfName(Path file) {

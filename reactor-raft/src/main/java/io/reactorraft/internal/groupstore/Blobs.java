@@ -73,15 +73,25 @@ final class Blobs {
                     .setTimeMillis(calls.context().millis());
             BlobName empty = name.build();
             List<String> begun = new ArrayList<>();
+            boolean[] hadFailure = {false};
+            // A failed call may have been a failover, which has lost the pieces before it.
+            Mono<Void> check = Mono.defer(() -> Flux.range(0, hadFailure[0] ? name.getPieces() : 0)
+                    .concatMap(piece -> read(kind, empty, piece), 0)
+                    .onErrorMap(
+                            UnreadableException.class, lost -> new IllegalStateException("the store has lost a piece"))
+                    .then());
             return pieces.publishOn(calls.context().control(), 1)
                     .concatMap(
                             piece -> {
                                 String record = recordOf(kind, empty, name.getPieces());
                                 name.setPieces(name.getPieces() + 1).setBytes(name.getBytes() + piece.size());
                                 begun.add(record);
-                                return calls.create(record, piece).retry(RETRIES);
+                                return calls.create(record, piece)
+                                        .doOnError(error -> hadFailure[0] = true)
+                                        .retry(RETRIES);
                             },
                             0)
+                    .then(check)
                     .doOnError(error -> abandoned.addAll(begun))
                     .then(Mono.fromSupplier(name::build));
         });

@@ -62,10 +62,14 @@ final class LogSnapshots {
         }
         if (weight > due) {
             String writer = named.getLog().getWriter();
+            SharedRecord shared = record.store().record();
+            long times = shared.timesTurnedBack();
             run(applied(last.lastIndex())
                     .then(write(member.applier().capture().forMember()))
                     .flatMap(state -> record.edit(
-                            next -> next.getLog().getWriter().equals(writer) ? cut(next, state, last) : next)));
+                            next -> next.getLog().getWriter().equals(writer) && shared.timesTurnedBack() == times
+                                    ? cut(next, state, last)
+                                    : next)));
         } else if (isTrialDue(named, last)) {
             triedRow = last.number();
             run(applied(last.lastIndex())
@@ -132,9 +136,15 @@ final class LogSnapshots {
                 .flatMap(state -> record.store()
                         .rows()
                         .begin(record.term(), record.id(), state.getPosition().getIndex(), checksum[0])
-                        .flatMap(log -> record.edit(
-                                next -> next.setState(state).setLog(log).setStateIsFinal(true))))
+                        .flatMap(log -> record.edit(next -> withLog(next, state, log))))
                 .doOnNext(after -> failure = "");
+    }
+
+    private GroupRecord.Builder withLog(GroupRecord.Builder next, BlobName state, StoredLog log) {
+        if (!next.hasLog() && !member.allKnowStoreFormat()) {
+            throw new IllegalStateException("a member that does not know format 2 has joined meanwhile");
+        }
+        return next.setState(state).setLog(log).setStateIsFinal(true);
     }
 
     private Mono<BlobName> write(Mono<ReplicatedState.Captured> capture) {

@@ -8,14 +8,17 @@ import io.reactorraft.internal.threads.SerialQueue;
 import io.reactorraft.proto.GroupOrigin;
 import io.reactorraft.proto.GroupRecord;
 import io.reactorraft.proto.StatePosition;
+import io.reactorraft.spi.internal.BuiltInMachine;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
@@ -71,6 +74,13 @@ public final class StateLoader {
         return blobs.hasAny(Blobs.STATE).map(has -> !has);
     }
 
+    /** Reads all that {@link #load} would, and changes nothing. Fails with an {@link UnreadableException} if something is missing. */
+    public Mono<Void> check(GroupRecord record) {
+        return Blobs.readAll(Blobs.STATE, record.getState(), piece -> blobs.read(Blobs.STATE, record.getState(), piece))
+                .thenMany(hasRows(record) ? rows.entries(record.getLog()) : Flux.empty())
+                .then();
+    }
+
     /**
      * Loads the state. After an error, the state machines hold no usable state.
      *
@@ -90,9 +100,25 @@ public final class StateLoader {
                         ? load(snapshot).map(ReplicatedState::view)
                         : Mono.using(
                                 node::get,
-                                made -> replay(new Source(record, snapshot, made), without, Long.MAX_VALUE),
+                                made -> unseen(replay(new Source(record, snapshot, made), without, Long.MAX_VALUE)),
                                 made -> made.loop().worker().dispose()))
                 .doOnNext(view -> failedAt = null);
+    }
+
+    /** The subscribers of a surviving instance have seen later states than the snapshot, and must not see it go back. */
+    private Mono<AppliedView> unseen(Mono<AppliedView> replay) {
+        return Mono.usingWhen(
+                tell(BuiltInMachine::replayBegins).thenReturn(true),
+                begun -> replay,
+                begun -> tell(machine -> machine.replayEnds(true)),
+                (begun, error) -> tell(machine -> machine.replayEnds(false)),
+                begun -> tell(machine -> machine.replayEnds(false)));
+    }
+
+    private Mono<Void> tell(Consumer<BuiltInMachine> news) {
+        return Mono.<Void>fromRunnable(() -> context.machines().builtIn().forEach(news))
+                .subscribeOn(applyThread)
+                .publishOn(context.control());
     }
 
     private record Source(GroupRecord record, SavedStates.Snapshot snapshot, NodeContext node) {}

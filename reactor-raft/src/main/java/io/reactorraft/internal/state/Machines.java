@@ -227,4 +227,8 @@ public final class Machines<C, R> {
         }
         return highest;
     }
+
+    public Stream<BuiltInMachine> builtIn() {
+        return all().flatMap(part -> Stream.ofNullable(Wrapper.find(part.state(), BuiltInMachine.class)));
+    }
 }

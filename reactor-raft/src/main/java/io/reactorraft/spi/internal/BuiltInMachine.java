@@ -16,6 +16,12 @@ public interface BuiltInMachine {
         return false;
     }
 
+    /** The state is about to go back to a snapshot, and forward through a stored log. Subscribers must see none of these steps. */
+    default void replayBegins() {}
+
+    /** The replay is over. If it has failed, the state is restored again before its next use. */
+    default void replayEnds(boolean hasSucceeded) {}
+
     /**
      * Returns the index of the latest entry whose effect a caller on another member is waiting for, or 0. The node calls this after
      * applying entries. Followers normally learn the new commit index with the next entries, or up to 5 ms later. If the returned index has

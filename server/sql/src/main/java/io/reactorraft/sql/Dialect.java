@@ -144,17 +144,24 @@ enum Dialect {
     }
 
     /** Returns a query for a text that says why a crash could lose commits. The text is null if none could. */
-    String lossQuery() {
+    String lossQuery(boolean requiresFsync) {
         return switch (this) {
             case POSTGRESQL ->
                 "SELECT CASE WHEN (SELECT relpersistence FROM pg_class WHERE oid = to_regclass('reactor_raft')) <> 'p'"
-                        + " THEN 'the table reactor_raft is unlogged. Run ALTER TABLE reactor_raft SET LOGGED' END";
+                        + " THEN 'the table reactor_raft is unlogged. Run ALTER TABLE reactor_raft SET LOGGED'"
+                        + (requiresFsync
+                                ? " WHEN current_setting('fsync') = 'off' THEN 'commits are not flushed. Set fsync=on'"
+                                : "")
+                        + " END";
             // MariaDB's value 3 also flushes the commit itself, so that it does not depend on the binary log.
             case MYSQL ->
                 "SELECT CASE WHEN @@global.innodb_flush_log_at_trx_commit NOT IN (1, 3)"
                         + " THEN 'commits are not flushed. Set innodb_flush_log_at_trx_commit=1'"
                         + " WHEN @@global.innodb_flush_log_at_trx_commit = 1 AND @@global.sync_binlog <> 1"
                         + " AND CONCAT(@@global.log_bin) IN ('1', 'ON') THEN 'the binary log is not flushed. Set sync_binlog=1'"
+                        // A replica would run the condition of each write again, and is read-only.
+                        + " WHEN CONCAT(@@global.log_bin) IN ('1', 'ON') AND @@session.binlog_format = 'STATEMENT'"
+                        + " THEN 'replicas would skip the writes. Set binlog_format=ROW'"
                         + " WHEN EXISTS (SELECT 1 FROM information_schema.tables WHERE table_schema = DATABASE()"
                         + " AND table_name = 'reactor_raft' AND engine IN ('MyISAM', 'MEMORY'))"
                         + " THEN 'the table reactor_raft has no transactions. Run ALTER TABLE reactor_raft ENGINE=InnoDB' END";

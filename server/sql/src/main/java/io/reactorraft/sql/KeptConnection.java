@@ -283,13 +283,17 @@ final class KeptConnection {
             return;
         }
         do {
-            try {
-                changes.remove().run();
-                advance();
-            } catch (RuntimeException ofSubscriber) { // the later changes must run all the same
-                Operators.onErrorDropped(ofSubscriber, Context.empty());
-            }
+            runAndSurvive(changes.remove());
+            runAndSurvive(this::advance);
         } while (pendingChanges.decrementAndGet() != 0);
+    }
+
+    private static void runAndSurvive(Runnable step) {
+        try {
+            step.run();
+        } catch (Throwable ofSubscriber) { // even after an Error, the later changes must run
+            Operators.onErrorDropped(ofSubscriber, Context.empty());
+        }
     }
 
     private Disposable postAfter(long nanos, Runnable change) {

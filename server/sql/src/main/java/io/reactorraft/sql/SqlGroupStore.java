@@ -28,10 +28,10 @@ public interface SqlGroupStore extends GroupStore {
     Mono<Void> check();
 
     /**
-     * Emits whether the database is PostgreSQL with {@code fsync=off}, so that a crash of its machine can lose writes. Servers for tests
-     * usually have that setting, so {@link #whyNotDurable} leaves it out. Refuse it in production.
+     * Makes {@link #whyNotDurable} also report PostgreSQL with {@code fsync=off}, where a crash of the machine can lose writes. Call it in
+     * production, before the node starts. Servers for tests usually have that setting.
      */
-    Mono<Boolean> skipsFsync();
+    void requireFsync();
 
     /** Emits whether the database is H2 and runs inside this process. */
     Mono<Boolean> isEmbedded();

@@ -54,6 +54,8 @@ abstract class Table implements SqlGroupStore, NonBlockingStore {
     /** Null before the first call. */
     private volatile @Nullable Dialect lastDialect;
 
+    private volatile boolean requiresFsync;
+
     Table(Function<StoreThreads, Mono<Link>> connector) {
         connection = new KeptConnection(connector.apply(threads), threads.serial());
     }
@@ -210,17 +212,14 @@ abstract class Table implements SqlGroupStore, NonBlockingStore {
 
     @Override
     public Mono<String> whyNotDurable() {
-        return call(link -> link.query(link.dialect().lossQuery(), List.of(String.class))
+        return call(link -> link.query(link.dialect().lossQuery(requiresFsync), List.of(String.class))
                 .flatMap(rows -> Mono.justOrEmpty(rows.get(0).get(0, String.class)))
                 .map(why -> "A crash of the database could lose acknowledged writes, because " + why));
     }
 
     @Override
-    public Mono<Boolean> skipsFsync() {
-        return call(link -> link.dialect() == Dialect.POSTGRESQL
-                ? link.query("SELECT 1 WHERE current_setting('fsync') = 'off'", List.of())
-                        .map(rows -> !rows.isEmpty())
-                : Mono.just(false));
+    public void requireFsync() {
+        requiresFsync = true;
     }
 
     @Override

@@ -60,8 +60,8 @@ class PostgresTest {
         @Test
         void anUnloggedTableIsNamed() {
             SqlGroupStore store = unpooled(database);
+            store.requireFsync();
             assertThat(store.whyNotDurable().block(SOON)).isNull();
-            expect(store.skipsFsync(), false);
             database.run("ALTER TABLE reactor_raft SET UNLOGGED");
             try {
                 assertThat(store.whyNotDurable().block(SOON)).contains("SET LOGGED");

@@ -92,6 +92,8 @@ public final class JoinOrTakeover {
     /** The version of the record whose saved state and claims this program has found usable. */
     private long preparedVersion;
 
+    private boolean hasTriedBackup;
+
     /** The answer of an instance that should take over instead of this instance, and the time of that answer. */
     private record Rival(Answer answer, long nanos) {}
 
@@ -229,6 +231,15 @@ public final class JoinOrTakeover {
             return instance.pause(watchLeft).then(Mono.defer(() -> decide(seen.after(watchLeft), answers)));
         }
         report(seen, answers, better);
+        if (isFresh(seen) && !hasTriedBackup && takeover.backupToRestore(seen) != null) {
+            // The operator is about to stop a running group, and must first learn whether the file is usable.
+            return takeover.prepare(seen)
+                    .then(Mono.<Decision>fromRunnable(() -> {
+                        hasTriedBackup = true;
+                        store.health().cannotInherit("");
+                    }))
+                    .onErrorResume(UnreadableException.class, error -> refuse(seen, error));
+        }
         if (isFresh(seen) || better != null || preparedVersion == seen.version()) {
             return Mono.empty();
         }

@@ -7,7 +7,6 @@ import io.reactorraft.internal.discovery.FirstSnapshot;
 import io.reactorraft.internal.discovery.Instance;
 import io.reactorraft.internal.discovery.StateBetweenGroups;
 import io.reactorraft.internal.discovery.TakeoverValues;
-import io.reactorraft.internal.groupstore.BackupLoader;
 import io.reactorraft.internal.groupstore.LeaseTimes;
 import io.reactorraft.internal.groupstore.RecordExpiry;
 import io.reactorraft.internal.groupstore.StatePositions;
@@ -57,7 +56,10 @@ record Takeover(
             return loadBackup(backup, seen)
                     .flatMap(loaded -> store.backups().store(loaded, backup, seen.record(), id()))
                     .flatMap(record -> replace(seen, record, Map.of(), answers))
-                    .doOnNext(taken -> LOG.warn("{} has restored the backup {}", instance.logPrefix(id()), backup))
+                    .doOnNext(taken -> {
+                        store.backups().noteRestored();
+                        LOG.warn("{} has restored the backup {}", instance.logPrefix(id()), backup);
+                    })
                     // Unless the record names it, this state must not win a later takeover.
                     .doOnSuccess(taken -> forgetUnless(taken != null))
                     .doOnError(error -> forgetUnless(false));
@@ -107,7 +109,7 @@ record Takeover(
     @Nullable
     Path backupToRestore(RecordExpiry seen) {
         Path backup = instance.settings().durability().backup();
-        return backup == null || BackupLoader.isRestored(seen.record(), backup) ? null : backup;
+        return backup == null || store.backups().isRestored(seen.record(), backup) ? null : backup;
     }
 
     private Mono<AppliedView> loadBackup(Path file, RecordExpiry seen) {
@@ -134,6 +136,10 @@ record Takeover(
                                     ? Mono.<StatePosition>empty()
                                     : store.loader().end(named))
                             .filter(end -> StatePositions.isNewer(end, held))
+                            // This instance's state may be the only good one, and the load overwrites it.
+                            .delayUntil(end -> machines.held() == null
+                                    ? Mono.empty()
+                                    : store.loader().check(named))
                             .flatMap(end -> store.loader().load(named, this::giveStateUp, replays));
                 })
                 .doOnNext(machines::loaded)

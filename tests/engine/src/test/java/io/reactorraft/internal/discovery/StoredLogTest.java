@@ -225,6 +225,49 @@ class StoredLogTest {
     }
 
     @Test
+    void aSnapshotWhoseFirstPieceAFailoverHasLostIsNotNamed() {
+        Pod pod = pods.bootstrap(1).get(0);
+        boolean[] hasFailedOver = {false};
+        store.aroundWrite = (name, write) -> {
+            if (hasFailedOver[0] || !name.matches("state-[0-9].*-3")) {
+                return write;
+            }
+            hasFailedOver[0] = true;
+            return store.records
+                    .remove(SwitchedStore.GROUP, name.replaceFirst("3$", "1"))
+                    .then(Mono.error(new IllegalStateException("reset")));
+        };
+
+        IntStream.range(0, 5).forEach(each -> write(pod, MEBIBYTE));
+        pass(2);
+
+        assertThat(hasFailedOver[0]).isTrue();
+        assertThat(wordsAfterACrash()).hasSize(5);
+    }
+
+    @Test
+    void aSurvivorKeepsItsStateIfTheNewerOneInTheStoreIsDamaged() {
+        List<Pod> all = pods.bootstrap(3);
+        Pod leader = pods.leader();
+        write(leader, "before");
+        Pod survivor =
+                all.stream().filter(pod -> !pod.equals(leader)).findFirst().orElseThrow();
+        pods.await(leader.node
+                .propose("last")
+                .doOnNext(applied ->
+                        all.stream().filter(pod -> !pod.equals(survivor)).forEach(Pod::kill)));
+        String piece = store.dump("state-").headMap("state-log").lastKey();
+        store.records.remove(SwitchedStore.GROUP, piece).block();
+
+        pass(60);
+        assertThat(survivor.alarm(Alarm.Kind.STORE_UNREADABLE)).contains(piece);
+        store.delete("state-");
+        pods.until(survivor::leads);
+
+        assertThat(survivor.state.words).containsExactly("before");
+    }
+
+    @Test
     void aLeaderStoresItsStateAgainIfItIsDeletedBeneathIt() {
         Pod pod = pods.bootstrap(1).get(0);
         write(pod, "before");

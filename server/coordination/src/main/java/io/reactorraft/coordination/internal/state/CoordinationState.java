@@ -27,6 +27,7 @@ import io.reactorraft.spi.internal.BuiltInMachine;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -60,6 +61,7 @@ public final class CoordinationState implements StateMachine<Command, Result>, C
     private final LockRequests requests = new LockRequests(sessions, this::names, listeners);
     private final Owners owners = new LiveOwners(sessions, locks, leaderships);
     private final MapTable map = new MapTable(fences, host::nextNumber, owners, listeners);
+    private final List<StateListener> muted = new ArrayList<>();
     private long lastGrantIndex;
     private volatile boolean takesBatches;
 
@@ -378,6 +380,21 @@ public final class CoordinationState implements StateMachine<Command, Result>, C
     @Override
     public boolean endsWithGroup(Object command) {
         return command instanceof Command own && !own.hasKeys() && !own.hasPut();
+    }
+
+    @Override
+    public void replayBegins() {
+        muted.addAll(listeners);
+        listeners.clear();
+    }
+
+    @Override
+    public void replayEnds(boolean hasSucceeded) {
+        listeners.addAllAbsent(muted);
+        muted.clear();
+        if (hasSucceeded) {
+            listeners.forEach(each -> each.replaced(this));
+        }
     }
 
     @Override

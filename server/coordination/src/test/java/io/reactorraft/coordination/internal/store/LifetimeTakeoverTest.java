@@ -20,6 +20,8 @@ import io.reactorraft.testkit.internal.processes.SimulatedProcess;
 import io.reactorraft.testkit.internal.processes.SimulatedWorld;
 import io.reactorraft.testkit.internal.processes.VirtualInstance;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -39,7 +41,11 @@ class LifetimeTakeoverTest {
         Set<String> keys = Set.of();
 
         Instance(Duration clockError) {
-            process = world.newProcess("10.0.0.1:7001", clockError.toMillis());
+            this("10.0.0.1:7001", clockError);
+        }
+
+        Instance(String address, Duration clockError) {
+            process = world.newProcess(address, clockError.toMillis());
             node = VirtualInstance.create(
                     process,
                     new VirtualInstance.Settings(
@@ -94,6 +100,27 @@ class LifetimeTakeoverTest {
         passUntilSecond(30);
 
         assertThat(first.node.status().parts().get(0).version()).isEqualTo(5);
+    }
+
+    @Test
+    void aSurvivorsWatchSeesNoOldStateWhileTheStoredLogIsReplayed() {
+        Instance leader = firstInstanceWithKeys();
+        Instance second = new Instance("10.0.0.2:7001", Duration.ZERO);
+        Instance survivor = new Instance("10.0.0.3:7001", Duration.ZERO);
+        passUntilSecond(80);
+        List<Boolean> hadTheKey = new ArrayList<>();
+        survivor.map.watch().subscribe(entries -> hadTheKey.add(entries.containsKey("permanent")));
+        passUntilSecond(81);
+
+        survivor.process.moveTo(1, false);
+        leader.map.put("last", "e").subscribe();
+        passUntilSecond(82);
+        leader.process.kill();
+        second.process.kill();
+        passUntilSecond(280);
+
+        assertThat(survivor.keys).contains("last");
+        assertThat(hadTheKey).containsOnly(true);
     }
 
     /** The next instance writes no key, so it has to agree on the rules for lifetimes by itself. */

@@ -3,7 +3,9 @@ package io.reactorraft.spring.boot;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.Applied;
+import io.reactorraft.Codec;
 import io.reactorraft.Discovery;
+import io.reactorraft.RaftException;
 import io.reactorraft.RaftNode;
 import io.reactorraft.coordination.Coordination;
 import io.reactorraft.spi.Transport;
@@ -15,6 +17,7 @@ import io.reactorraft.testkit.internal.memory.InMemoryNetwork;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Set;
+import net.javacrumbs.shedlock.spring.annotation.EnableSchedulerLock;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,6 +28,7 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.core.io.ClassPathResource;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
+import reactor.test.StepVerifier;
 
 /** Which form the properties choose, and what they may not mix. */
 class FormPropertiesTest {
@@ -103,6 +107,40 @@ class FormPropertiesTest {
                 accept,
                 "the part 'visitors'",
                 accept + "=true");
+    }
+
+    @EnableSchedulerLock(defaultLockAtMostFor = "1m")
+    static class WithShedLock {}
+
+    @Test
+    void shedLockNeedsItsLossAccepted() {
+        String accept = "reactor-raft.discovery.state-may-be-lost";
+        ApplicationContextRunner locked = byBean.withUserConfiguration(WithShedLock.class)
+                .withConfiguration(AutoConfigurations.of(RaftShedLockAutoConfiguration.class));
+
+        assertRefused(locked, accept, "ShedLock", "reactor-raft.discovery.database=true");
+        locked.withPropertyValues(accept + "=true")
+                .run(context -> assertThat(context).hasNotFailed());
+    }
+
+    @Test
+    void theMapNeedsItsLossAccepted() {
+        byBean.run(context -> StepVerifier.create(context.getBean(Coordination.class)
+                        .map("flags", Codec.utf8())
+                        .put("dark", "on"))
+                .expectErrorSatisfies(refused -> assertThat(refused)
+                        .isInstanceOf(RaftException.Rejected.class)
+                        .hasMessageContainingAll("database", "fixed members", "state-may-be-lost=true"))
+                .verify(Soon.LIMIT));
+    }
+
+    @Test
+    void aListOfInstancesCannotRememberARestore() {
+        assertRefused(
+                byBean.withPropertyValues("reactor-raft.backup.restore=orders.zip"),
+                "reactor-raft.backup.restore",
+                "restore",
+                "Remove");
     }
 
     @Test

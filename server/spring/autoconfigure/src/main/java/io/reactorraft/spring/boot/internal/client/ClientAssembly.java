@@ -5,6 +5,7 @@ import io.reactorraft.client.RaftClientBuilder;
 import io.reactorraft.spring.boot.InvalidRaftPropertyException;
 import io.reactorraft.spring.boot.internal.form.Exclusions;
 import io.reactorraft.spring.boot.internal.form.Form;
+import io.reactorraft.spring.boot.internal.properties.BackupProperties;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -70,7 +71,11 @@ public final class ClientAssembly {
     private void refuseNodeProperties() {
         List<String> wrong = Stream.concat(
                         Exclusions.OF_FIXED_MEMBERS.stream(),
-                        Stream.of(Form.DISCOVERY_PROPERTY, Form.DATABASE_PROPERTY, "reactor-raft.data-dir"))
+                        Stream.of(
+                                Form.DISCOVERY_PROPERTY,
+                                Form.DATABASE_PROPERTY,
+                                "reactor-raft.data-dir",
+                                BackupProperties.RESTORE))
                 .filter(property -> Exclusions.isSet(environment, property))
                 .filter(property -> !property.equals(Form.DATABASE_PROPERTY) || Form.hasDatabase(environment))
                 .toList();

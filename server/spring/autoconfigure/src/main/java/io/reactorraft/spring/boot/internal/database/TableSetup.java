@@ -52,6 +52,9 @@ final class TableSetup {
         this.isTest = isTest;
         this.acceptsLoss = acceptsLoss;
         this.schemaAdvice = schemaAdvice;
+        if (!isTest) {
+            store.requireFsync();
+        }
         this.first = Mono.defer(this::attempt)
                 .onErrorResume(TableSetup::isTransient, failed -> Mono.fromRunnable(() -> retryInBackground(failed)))
                 .cache();
@@ -86,7 +89,7 @@ final class TableSetup {
                                     missing -> creates && missing instanceof SchemaException,
                                     missing -> store.createTable().then(store.check()))
                             .onErrorMap(SchemaException.class, missing -> refusal(missing, creates))
-                            .then(isTest || acceptsLoss ? Mono.<Void>empty() : requireDurable())
+                            .then(isTest ? Mono.<Void>empty() : requireDurable())
                             .doOnSuccess(checked -> warnIf(isEmbedded && !isTest));
                 })
                 .onErrorMap(UnsupportedOperationException.class, TableSetup::unsupported)
@@ -97,9 +100,12 @@ final class TableSetup {
 
     private Mono<Void> requireDurable() {
         return store.whyNotDurable()
-                .switchIfEmpty(store.skipsFsync()
-                        .filter(skips -> skips)
-                        .map(skips -> "A crash of the database's machine could lose acknowledged writes. Set fsync=on"))
+                .doOnNext(why -> {
+                    if (acceptsLoss) {
+                        LOG.warn("{}. The start goes on, because {} is true", why, Form.ACCEPT_LOSS_PROPERTY);
+                    }
+                })
+                .filter(why -> !acceptsLoss)
                 .flatMap(why -> Mono.error(InvalidRaftPropertyException.of(
                         Form.DATABASE_PROPERTY,
                         why,

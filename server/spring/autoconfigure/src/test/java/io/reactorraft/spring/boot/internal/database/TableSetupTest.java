@@ -4,6 +4,7 @@ import static io.reactorraft.spring.boot.internal.database.TestDatabase.assertRe
 import static io.reactorraft.spring.boot.internal.database.TestDatabase.awaitGroup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.verify;
 import static org.mockito.Mockito.when;
 
 import io.reactorraft.coordination.Coordination;
@@ -83,6 +84,21 @@ class TableSetupTest {
                 .then(real.close())
                 .block(Soon.LIMIT);
         assertThat(database.groups()).isEmpty();
+    }
+
+    @Test
+    void aDatabaseThatIsNotDurableFailsTheStartUnlessTheLossIsAccepted() {
+        SqlGroupStore real = new JdbcGroupStore(database.plain);
+        SqlGroupStore server = mock(SqlGroupStore.class, AdditionalAnswers.delegatesTo(real));
+        when(server.whyNotDurable()).thenReturn(Mono.just("Set fsync=on"));
+        ApplicationContextRunner application = TestDatabase.APPLICATION.withBean(SqlGroupStore.class, () -> server);
+
+        assertRefused(application, "Set fsync=on", "state-may-be-lost=true");
+        verify(server).requireFsync();
+        application
+                .withPropertyValues("reactor-raft.discovery.state-may-be-lost=true")
+                .run(TestDatabase::awaitGroup);
+        real.close().block(Soon.LIMIT);
     }
 
     @Test

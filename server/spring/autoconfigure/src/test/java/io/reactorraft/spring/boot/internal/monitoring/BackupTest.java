@@ -1,0 +1,160 @@
+package io.reactorraft.spring.boot.internal.monitoring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.reactorraft.Codec;
+import io.reactorraft.RaftNode;
+import io.reactorraft.coordination.Coordination;
+import io.reactorraft.coordination.SharedMap;
+import io.reactorraft.spring.boot.Boot;
+import io.reactorraft.spring.boot.RaftAutoConfiguration;
+import io.reactorraft.spring.boot.RaftCoordinationAutoConfiguration;
+import io.reactorraft.spring.boot.RaftEndpointAutoConfiguration;
+import io.reactorraft.spring.boot.Soon;
+import io.reactorraft.spring.boot.Total;
+import io.reactorraft.testkit.internal.fixtures.FreePorts;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.UUID;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.ApplicationContext;
+import reactor.core.publisher.Mono;
+
+/** An application backs up over the actuator, and restores by a property. */
+@Tag("slow")
+class BackupTest {
+    private final List<Integer> ports = FreePorts.find(3);
+    private final List<Long> tokens = new ArrayList<>();
+    private final List<Path> files = new ArrayList<>();
+
+    @TempDir
+    Path directory;
+
+    private ApplicationContextRunner application() {
+        return new ApplicationContextRunner()
+                .withConfiguration(AutoConfigurations.of(
+                        RaftAutoConfiguration.class,
+                        RaftCoordinationAutoConfiguration.class,
+                        RaftEndpointAutoConfiguration.class))
+                .withBean(Total.class)
+                .withPropertyValues(
+                        "management.endpoints.web.exposure.include=raft",
+                        "reactor-raft.backup.directory=" + directory.resolve("backups"));
+    }
+
+    private ApplicationContextRunner inANewDatabase() {
+        return application()
+                .withConfiguration(Boot.configurations("DataSource"))
+                .withPropertyValues(
+                        "reactor-raft.discovery.database=true",
+                        "reactor-raft.listen=127.0.0.1:0",
+                        "spring.datasource.url=jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1");
+    }
+
+    private ApplicationContextRunner member(String id) {
+        return application()
+                .withPropertyValues(
+                        "reactor-raft.id=" + id,
+                        "reactor-raft.members=n1=127.0.0.1:%d,n2=127.0.0.1:%d,n3=127.0.0.1:%d"
+                                .formatted(ports.toArray()),
+                        "reactor-raft.data-dir=" + directory.resolve(id));
+    }
+
+    private ApplicationContextRunner restoring(ApplicationContextRunner application) {
+        return application.withPropertyValues("reactor-raft.backup.restore=" + files.get(files.size() - 1));
+    }
+
+    /** Adds to the total, and requires that the map has the total from before. */
+    private void add(ApplicationContext context, long amount, long expectedTotal) {
+        @SuppressWarnings("unchecked")
+        RaftNode<Long, Long> node = context.getBean(RaftNode.class);
+        node.ready().block(Soon.LIMIT);
+        Coordination raft = context.getBean(Coordination.class);
+        SharedMap<Long> totals = raft.map("totals", Codec.int64());
+
+        assertThat(totals.get("last")
+                        .map(last -> last.value())
+                        .defaultIfEmpty(0L)
+                        .block(Soon.LIMIT))
+                .isEqualTo(expectedTotal - amount);
+        assertThat(node.propose(amount).map(applied -> applied.result()).block(Soon.LIMIT))
+                .isEqualTo(expectedTotal);
+        totals.put("last", expectedTotal).block(Soon.LIMIT);
+        tokens.add(raft.lock("token").hold(grant -> Mono.just(grant.fence())).block(Soon.LIMIT));
+    }
+
+    private void backUp(ApplicationContext context) {
+        WebEndpointResponse<Map<String, Object>> answer =
+                context.getBean(RaftEndpoint.class).act("backup", null);
+        assertThat(answer.getStatus()).as("%s", answer.getBody()).isEqualTo(200);
+        files.add(
+                Path.of(String.valueOf(Objects.requireNonNull(answer.getBody()).get("file"))));
+    }
+
+    @Test
+    void aDatabaseGoesBackToABackupOnce() throws IOException {
+        ApplicationContextRunner application = inANewDatabase();
+        application.run(context -> {
+            add(context, 5, 5);
+            backUp(context);
+            add(context, 100, 105);
+        });
+
+        restoring(application).run(context -> add(context, 1, 6));
+        restoring(application).run(context -> add(context, 1, 7));
+        Files.delete(files.get(0));
+        restoring(application).run(context -> add(context, 1, 8));
+
+        assertThat(tokens).isSorted().doesNotHaveDuplicates();
+    }
+
+    @Test
+    void anApplicationMovesToFixedMembersAndBack() {
+        inANewDatabase().run(context -> {
+            add(context, 5, 5);
+            backUp(context);
+            add(context, 100, 105);
+        });
+
+        restoring(member("n1"))
+                .run(one -> restoring(member("n2"))
+                        .run(two -> restoring(member("n3")).run(three -> add(two, 1, 6))));
+        restoring(member("n1"))
+                .run(one -> restoring(member("n2")).run(two -> {
+                    add(one, 1, 7);
+                    backUp(two);
+                }));
+        restoring(inANewDatabase()).run(context -> add(context, 1, 8));
+
+        assertThat(tokens).hasSize(5).isSorted().doesNotHaveDuplicates();
+    }
+
+    @Test
+    void aMissingFileFailsTheStartOfAFixedMember() {
+        files.add(directory.resolve("typo.zip"));
+
+        restoring(member("n1"))
+                .run(context -> assertThat(context).getFailure().hasStackTraceContaining("typo.zip does not exist"));
+    }
+
+    @Test
+    void aBackupNeedsItsDirectory() {
+        inANewDatabase()
+                .withPropertyValues("reactor-raft.backup.directory=")
+                .run(context -> assertThat(context.getBean(RaftEndpoint.class)
+                                .act("backup", null)
+                                .getBody())
+                        .asString()
+                        .contains("reactor-raft.backup.directory"));
+    }
+}
