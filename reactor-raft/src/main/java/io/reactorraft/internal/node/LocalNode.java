@@ -252,7 +252,7 @@ public final class LocalNode<C, R> extends PartBackedNode<C, R> {
     }
 
     public StoreFeed storeFeed() {
-        return parts.storeFeed();
+        return parts.proposals().storeFeed();
     }
 
     /** Whether all members have said that they know the latest format of the group's store. */

@@ -65,7 +65,7 @@ final class LoopStart {
                         parts.snapshots().catchUps(),
                         survey,
                         parts.proposals(),
-                        parts.storeFeed(),
+                        parts.proposals().storeFeed(),
                         parts.reads(),
                         parts.status(),
                         new Eviction(node),

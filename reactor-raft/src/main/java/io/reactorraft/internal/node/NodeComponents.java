@@ -11,7 +11,6 @@ import io.reactorraft.internal.leadership.LeadershipBroadcaster;
 import io.reactorraft.internal.leadership.LeadershipHandover;
 import io.reactorraft.internal.leadership.StallDetector;
 import io.reactorraft.internal.leadership.TransferRequests;
-import io.reactorraft.internal.log.StoreFeed;
 import io.reactorraft.internal.members.GroupMembers;
 import io.reactorraft.internal.peers.PeerWatch;
 import io.reactorraft.internal.proposal.ProposalPipeline;
@@ -45,7 +44,6 @@ record NodeComponents<C, R>(
         NodeStatus status,
         PeerWatch peers,
         GroupMembers members,
-        StoreFeed storeFeed,
         BeforeStopHooks lastWork) {
 
     static <C, R> NodeComponents<C, R> of(NodeContext node, Machines<C, R> machines) {
@@ -86,7 +84,6 @@ record NodeComponents<C, R>(
                 status,
                 peers,
                 new GroupMembers(node, directory, leadership, peers, proposals, handover),
-                new StoreFeed(node, directory),
                 new BeforeStopHooks(node));
     }
 }

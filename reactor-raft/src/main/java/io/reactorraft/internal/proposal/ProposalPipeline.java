@@ -12,6 +12,7 @@ import io.reactorraft.internal.context.GroupClock;
 import io.reactorraft.internal.context.HostShare;
 import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.directory.MemberDirectory;
+import io.reactorraft.internal.log.StoreFeed;
 import io.reactorraft.internal.loop.RunLoop;
 import io.reactorraft.internal.request.Objection;
 import io.reactorraft.internal.request.PendingProposal;
@@ -65,6 +66,7 @@ public final class ProposalPipeline<R> implements RunLoop.Turn {
     private final ArrayDeque<PendingProposal<R>> parked = new ArrayDeque<>();
     private final OutgoingProposals<R> outgoing;
     private final AppendedProposals<R> appended;
+    private final StoreFeed storeFeed;
     private int due; // so many of the parked proposals are to be tried again
     private boolean wasPending;
     private String followedId = "";
@@ -76,6 +78,7 @@ public final class ProposalPipeline<R> implements RunLoop.Turn {
             NodeContext node, MemberDirectory members, Applier<?, R> applier, GroupClock clock, LongSupplier logBound) {
         this.node = node;
         this.members = members;
+        this.storeFeed = new StoreFeed(node, members);
         this.applier = applier;
         this.clock = clock;
         HostShare share = node.share();
@@ -408,5 +411,10 @@ public final class ProposalPipeline<R> implements RunLoop.Turn {
         if (proposal.refuse(why)) {
             node.record(Metric.PROPOSALS_REFUSED, 1);
         }
+    }
+
+    /** With a database, an appended write is committed only after it has passed through this feed. */
+    public StoreFeed storeFeed() {
+        return storeFeed;
     }
 }

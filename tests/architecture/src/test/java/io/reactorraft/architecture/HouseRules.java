@@ -179,7 +179,7 @@ final class HouseRules {
             .resideInAnyPackage(with(
                     JDK,
                     "io.reactorraft.sql",
-                    "io.reactorraft.spi",
+                    "io.reactorraft.spi..",
                     "io.r2dbc.spi",
                     "reactor.core..",
                     "reactor.util..",

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.harness.Campaigns;
 import io.reactorraft.harness.DatabaseServer;
+import io.reactorraft.harness.Java;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -81,13 +82,12 @@ class DatabaseCrashTest {
                 .toList();
         for (Path log : logs) {
             running.add(new ProcessBuilder(
-                            Path.of(System.getProperty("java.home"), "bin", "java")
-                                    .toString(),
+                            Java.program(),
                             "-XX:TieredStopAtLevel=1",
                             "-XX:+UseSerialGC",
                             "-Xmx256m",
                             "-cp",
-                            System.getProperty("java.class.path"),
+                            Java.classPath(),
                             ChainReplica.class.getName(),
                             url,
                             "chain",

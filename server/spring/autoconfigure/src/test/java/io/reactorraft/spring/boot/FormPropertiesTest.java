@@ -17,7 +17,6 @@ import io.reactorraft.testkit.internal.memory.InMemoryNetwork;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Set;
-import net.javacrumbs.shedlock.spring.annotation.EnableSchedulerLock;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -109,13 +108,12 @@ class FormPropertiesTest {
                 accept + "=true");
     }
 
-    @EnableSchedulerLock(defaultLockAtMostFor = "1m")
-    static class WithShedLock {}
-
+    /** The bean is named like a configuration that {@code @EnableSchedulerLock} imports. */
     @Test
     void shedLockNeedsItsLossAccepted() {
         String accept = "reactor-raft.discovery.state-may-be-lost";
-        ApplicationContextRunner locked = byBean.withUserConfiguration(WithShedLock.class)
+        ApplicationContextRunner locked = byBean.withBean(
+                        "net.javacrumbs.shedlock.spring.aop.MethodProxyLockConfiguration", Object.class)
                 .withConfiguration(AutoConfigurations.of(RaftShedLockAutoConfiguration.class));
 
         assertRefused(locked, accept, "ShedLock", "reactor-raft.discovery.database=true");
