@@ -210,10 +210,6 @@ final class LeaseRenewals {
     }
 
     private Mono<RecordExpiry> write(RecordExpiry before) {
-        // The lease counts from before the write. Other instances may start to count as soon as the write lands, and
-        // the store's answer may reach this leader much later.
-        long sent = context.nanoTime();
-        long sentMillis = context.millis();
         Mono<ClaimInventory> taken = member.inspect(
                 () -> ClaimInventory.of(context.machines(), member.applier().view()));
         return context.within(INVENTORY_TIMEOUT, taken)
@@ -224,10 +220,24 @@ final class LeaseRenewals {
                     return inventory
                             .map(now -> claims.into(now.boundsInto(next), now))
                             .orElseGet(() -> Mono.just(next))
-                            // The lease must not wait for rows and snapshots.
-                            .flatMap(whole -> store.calls().first(record.replace(before, whole.build())))
-                            .doOnNext(after -> confirmed(after, inventory.orElse(null), sent, sentMillis));
+                            .flatMap(whole -> send(before, whole.build()))
+                            .doOnNext(sent -> confirmed(sent.after, inventory.orElse(null), sent.nanos, sent.millis))
+                            .map(Sent::after);
                 });
+    }
+
+    private record Sent(RecordExpiry after, long nanos, long millis) {}
+
+    /**
+     * Goes ahead of the queued rows and snapshots. The lease counts from just before the write: other instances may start to count as soon
+     * as the write lands, and the store's answer may reach this leader much later.
+     */
+    private Mono<Sent> send(RecordExpiry before, GroupRecord next) {
+        return store.calls().first(Mono.defer(() -> {
+            long nanos = context.nanoTime();
+            long millis = context.millis();
+            return record.replace(before, next).map(after -> new Sent(after, nanos, millis));
+        }));
     }
 
     /**

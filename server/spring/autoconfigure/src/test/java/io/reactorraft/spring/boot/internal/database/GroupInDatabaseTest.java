@@ -155,7 +155,6 @@ class GroupInDatabaseTest {
     void theStartWarnsOfWhatDoesHarmInProduction(CapturedOutput log) {
         database.over("jdbc").withBean(RaftLockProvider.class).run(context -> {
             awaitGroup(context);
-            assertThat(log).as("before the first take").doesNotContain("ShedLock");
             context.getBean(RaftLockProvider.class)
                     .lock(new LockConfiguration(Instant.now(), "report", Duration.ofMinutes(1), Duration.ZERO))
                     .orElseThrow()
@@ -163,11 +162,8 @@ class GroupInDatabaseTest {
         });
 
         assertThat(log)
-                .contains(
-                        "meets in an embedded database",
-                        "all unnamed applications",
-                        "Keep ShedLock's own table",
-                        "LockAssert");
+                .contains("meets in an embedded database", "all unnamed applications")
+                .doesNotContain("ShedLock");
     }
 
     @Test
