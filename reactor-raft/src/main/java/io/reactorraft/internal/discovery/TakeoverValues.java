@@ -44,7 +44,7 @@ public record TakeoverValues(GroupRecord record, Map<String, Map<String, byte[]>
         StatePosition saved = record.getState().getPosition();
         StatePosition position = StatePositions.of(state);
         boolean isSaved = state != null
-                && (record.hasLog() && record.getStateIsFinal()
+                && ((record.hasLog() && record.getStateIsFinal())
                         ? position.getFirstTerm() == saved.getFirstTerm()
                         : position.equals(saved));
         origin.setFirstTerm(Math.max(origin.getFirstTerm(), record.getTermCeiling() + 1))

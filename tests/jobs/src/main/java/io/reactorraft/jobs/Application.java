@@ -42,6 +42,7 @@ class Application {
         return List.of(
                 "--instances=" + String.join(",", addresses),
                 "--reactor-raft.address=" + addresses.get(place),
+                "--reactor-raft.discovery.state-may-be-lost=true",
                 "--reactor-raft.discovery.settle=3s");
     }
 

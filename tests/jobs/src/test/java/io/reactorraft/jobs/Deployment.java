@@ -114,6 +114,7 @@ final class Deployment implements AutoCloseable {
                         "--reactor-raft.discovery.name=" + DNS_NAME,
                         "--reactor-raft.discovery.port=" + dnsPort,
                         "--reactor-raft.address=" + host(place) + ":" + dnsPort,
+                        "--reactor-raft.discovery.state-may-be-lost=true",
                         "--reactor-raft.discovery.settle=3s");
             case CLIENT -> List.of("--reactor-raft.servers=" + servers.addresses());
         };

@@ -122,7 +122,7 @@ final class SeatServers implements AutoCloseable {
         }
         List<String> properties = new ArrayList<>(database.properties());
         properties.add("--reactor-raft.discovery.database=true");
-        properties.add("--reactor-raft.discovery.state-may-be-lost=true");
+        properties.add("--reactor-raft.discovery.state-may-be-lost=true"); // for release 0.7
         properties.add("--reactor-raft.listen=127.0.0.1:0");
         return properties;
     }
