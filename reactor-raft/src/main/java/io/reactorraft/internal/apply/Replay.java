@@ -25,6 +25,7 @@ public final class Replay {
     private final Set<Long> undone = new TreeSet<>();
     private @Nullable Failure failure;
 
+    /** An entry that could not be applied. */
     public record Failure(long index, Throwable cause) {}
 
     /**

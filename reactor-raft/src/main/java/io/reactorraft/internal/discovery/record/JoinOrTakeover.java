@@ -231,6 +231,11 @@ public final class JoinOrTakeover {
             return instance.pause(watchLeft).then(Mono.defer(() -> decide(seen.after(watchLeft), answers)));
         }
         report(seen, answers, better);
+        return prepare(seen, better);
+    }
+
+    /** Finds out in advance whether this program can use what a takeover would load. Never emits. */
+    private Mono<Decision> prepare(RecordExpiry seen, @Nullable Answer better) {
         if (isFresh(seen) && !hasTriedBackup && takeover.backupToRestore(seen) != null) {
             // The operator is about to stop a running group, and must first learn whether the file is usable.
             return takeover.prepare(seen)

@@ -1,5 +1,6 @@
 package io.reactorraft.simulation.deployment;
 
+import io.reactorraft.proto.GroupOrigin;
 import io.reactorraft.proto.StoredLog;
 import io.reactorraft.spi.GroupStore;
 import java.util.List;
@@ -50,8 +51,8 @@ final class LogRaces {
     }
 
     /**
-     * The leader stands still while its row is on its way. The row lands just before the next instance first writes, or after that
-     * instance has taken over and removed the old log.
+     * The leader stands still while its row is on its way. The row lands just before the next instance first writes, right after
+     * its takeover, or after it has removed the old log.
      */
     static boolean rowRacesTheTakeover(StoreScene scene) {
         Instance leader = scene.leader();
@@ -59,13 +60,17 @@ final class LogRaces {
         leader.pause(Stage.nanos(TAKEOVER_MILLIS));
         scene.isolate(leader);
         Instance next = scene.controller.start();
-        if (scene.world.percent(60)) {
+        if (scene.world.percent(50)) {
             boolean[] writes = {false};
             scene.store.hold(write -> {
                 writes[0] |= write.by().equals(next.process());
                 return true;
             });
             scene.stage.awaitMoment(TAKEOVER_MILLIS, () -> writes[0]);
+        } else if (scene.world.percent(70)) {
+            GroupOrigin group = scene.records.latest().getOrigin();
+            scene.stage.awaitMoment(
+                    TAKEOVER_MILLIS, () -> !scene.records.latest().getOrigin().equals(group));
         } else {
             scene.expectTakeover(TAKEOVER_MILLIS);
             scene.stage.passUpTo(2_000);
