@@ -86,7 +86,8 @@ public final class FailoverRun {
             scene.store.slowDown(scene.world.between(1_000, 1_300));
             scene.stage.pass(scene.world.between(0, 12_000));
             scene.lose(scene.allBut(leader));
-            // The window is over by then. Finding the end of the log takes further calls, which would outlast the lease.
+            // The window is over by then. Finding the end of the log takes further calls, which would outlast the
+            // lease.
             scene.stage.pass(5_000);
             scene.store.slowDown(300);
             scene.stage.expect(
