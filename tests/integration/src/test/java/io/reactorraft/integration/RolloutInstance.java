@@ -48,6 +48,7 @@ final class RolloutInstance {
         RaftNode<?, ?> node = RaftNode.builder(list)
                 .part("coordination", Coordination.state())
                 .clusterId("rollout")
+                .stateMayBeLost()
                 .listen(address)
                 .settle(Duration.ofSeconds(2))
                 .dataDir(folder.resolve("data"))
