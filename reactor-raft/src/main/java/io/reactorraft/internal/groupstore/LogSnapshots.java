@@ -25,6 +25,12 @@ final class LogSnapshots {
     /** While snapshots fail, writes are refused once the log is so many times as heavy as a snapshot is due at. */
     static final int MAX_OVERDUE = 4;
 
+    /**
+     * The least pause between two snapshots. Each changes the group record, and beside a long transaction every write has to pass over
+     * all versions of that record.
+     */
+    static final Duration REST = Duration.ofSeconds(3);
+
     /** The pause after a failure, and the least pause before a trial. */
     static final Duration PAUSE = Duration.ofSeconds(10);
 
@@ -60,7 +66,7 @@ final class LogSnapshots {
         if (isRunning || member.applier().halt() != null) {
             return;
         }
-        if (weight > due) {
+        if (weight > due && context.since(endedNanos).compareTo(REST) >= 0) {
             String writer = named.getLog().getWriter();
             SharedRecord shared = record.store().record();
             long times = shared.timesTurnedBack();

@@ -1,5 +1,6 @@
 package io.reactorraft.internal.groupstore;
 
+import java.util.Set;
 import com.google.protobuf.ByteString;
 import io.reactorraft.RaftException;
 import io.reactorraft.internal.apply.ApplierHalt;
@@ -365,7 +366,7 @@ public final class MemberLease implements GroupLease {
     private void handOverIfCutOff(LeaseRenewals own, String successor) {
         boolean isDue =
                 handedOverNanos == null || context.since(handedOverNanos).compareTo(HANDOVER_AFTER) >= 0;
-        if (isDue && own.unrenewedFor().compareTo(HANDOVER_AFTER) >= 0) {
+        if (isDue && own.unrenewedFor().compareTo(HANDOVER_AFTER) >= 0 && isFirstChoice(successor)) {
             handedOverNanos = context.nanoTime();
             LOG.warn(
                     "{}/{} hands leadership to {}, which reaches the store: {}",
@@ -376,6 +377,12 @@ public final class MemberLease implements GroupLease {
             // A failure can be ignored: the successor keeps asking, which leads to another attempt.
             member().handOverUrgently(successor).onErrorComplete().subscribe();
         }
+    }
+
+    /** Voters come first. A learner needs a promotion, which cannot be committed behind a write that waits for the store. */
+    private boolean isFirstChoice(String successor) {
+        Set<String> voters = member().applier().view().roster().voters();
+        return voters.contains(successor) || voters.stream().noneMatch(this::isStoreReachedBy);
     }
 
     private Mono<LeaseReport> askLeader(LeaseQuestion.Builder question) {

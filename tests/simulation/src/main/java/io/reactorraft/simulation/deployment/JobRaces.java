@@ -16,7 +16,7 @@ final class JobRaces {
 
     /**
      * The run ends after the lease, and all sessions end before the store is back. The job's next firing is due by then. The run's
-     * instance comes back a moment after the others.
+     * instance comes back a moment after the others. If a write waits for the store, the session may end before the run does.
      */
     static boolean outcomeOutlastsAnOutage(StoreScene scene) {
         RunOutcome ending = anyEnding(scene);
@@ -30,9 +30,11 @@ final class JobRaces {
             scene.stage.pass(scene.world.between(20_000, 55_000));
             scene.store.heal();
             run.instance().pause(Stage.nanos(800));
-            expectOutcomeAndRetry(scene, run, ending);
+            if (!run.isBrokenOff()) {
+                expectOutcomeAndRetry(scene, run, ending);
+            }
         });
-        return true;
+        return !run.isBrokenOff();
     }
 
     /** The run's instance is cut off three times. The outcome counts the first time, and then meets a later run, open or broken off. */

@@ -119,9 +119,8 @@ final class LogRaces {
         Map<String, GroupStore.Versioned> records = scene.store.records();
         for (int tries = 0; tries < 10; tries++) {
             StoredLog log = scene.records.latest().getLog();
-            String next = StoredRecords.nameOf(log, log.getLastRow() + 1);
             Line written = scene.write();
-            if (scene.records.latest().getLog().equals(log) && records.remove(next) != null) {
+            if (scene.records.latest().getLog().equals(log) && removeUnnamedRows(records, log)) {
                 scene.stage.sourceHasLied(true);
                 if (scene.world.percent(50)) {
                     written = scene.write();
@@ -135,5 +134,13 @@ final class LogRaces {
             scene.stage.pass(1_000);
         }
         return false;
+    }
+
+    private static boolean removeUnnamedRows(Map<String, GroupStore.Versioned> records, StoredLog log) {
+        long row = log.getLastRow() + 1;
+        while (records.remove(StoredRecords.nameOf(log, row)) != null) {
+            row++;
+        }
+        return row > log.getLastRow() + 1;
     }
 }

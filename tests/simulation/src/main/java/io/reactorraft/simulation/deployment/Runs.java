@@ -57,6 +57,10 @@ final class Runs {
             return firing != null;
         }
 
+        boolean isBrokenOff() {
+            return outcome == RunOutcome.RUN_BROKEN_OFF;
+        }
+
         Instance instance() {
             return Objects.requireNonNull(instance);
         }
