@@ -261,7 +261,7 @@ public final class InitialBootstrap {
         List<InitialMembersCheck> all =
                 Stream.concat(ofOthers.stream(), ofSeeds.stream()).toList();
         for (InitialMembersCheck answer : all) {
-            String objection = own.hasState() ? answer.objectionToRestored(settings, start.self()) : "";
+            String objection = own.hasState() ? answer.objectionToRestored(settings, start.self(), own) : "";
             if (!objection.isEmpty()) {
                 return Mono.error(new StartRefusedException(StartRefusedException.Kind.WIPED, objection));
             }

@@ -71,9 +71,17 @@ record InitialMembersCheck(
      * Returns why the other node's group rejects a directory that was restored from a backup, or an empty string. The restored state may
      * differ from the group's state, so the group must already know the directory.
      */
-    String objectionToRestored(NodeSettings settings, Member restored) {
+    String objectionToRestored(NodeSettings settings, Member restored, Beginning own) {
         if (refusal != null) {
             return refusal.isUnfounded() ? "" : refusal.reason();
+        }
+        String empty = "start it with an empty one"
+                + (settings.backup() == null ? "" : " and without the setting that restores the backup");
+        // A member that is being replaced may have any disk. Its leader would send it only the entries that follow the
+        // backup.
+        if (!waits() && beginning().hasState() && !beginning().getState().equals(own.getState())) {
+            return "the group of " + name + " began with another backup than the directory of '" + settings.id()
+                    + "'. Nothing was changed. Keep " + settings.dataDir() + ", and " + empty;
         }
         List<Member> members = beginning().getFoundersList();
         boolean isKnown = members.isEmpty()
@@ -85,8 +93,7 @@ record InitialMembersCheck(
                 : "the group of " + name
                         + " was bootstrapped without this directory, which was restored from a"
                         + " backup. Nothing was changed. Keep " + settings.dataDir() + ", add '" + settings.id()
-                        + "' to the group (" + Advice.add(restored) + "), and start it with an empty one"
-                        + (settings.backup() == null ? "" : " and without the setting that restores the backup");
+                        + "' to the group (" + Advice.add(restored) + "), and " + empty;
     }
 
     /** Returns how the other node's members or state differ, or an empty string. Nodes that differ might bootstrap two groups. */

@@ -198,11 +198,12 @@ public final class NodeRecovery {
                 .getMembersList()
                 .forEach(member -> own.addFounders(member.toBuilder()
                         .setAddresses(0, listed.getOrDefault(member.getId(), member.getAddresses(0)))));
+        return own.setState(restoredState()).build();
+    }
+
+    private SnapshotMetadata.Builder restoredState() {
         SnapshotMetadata mark = services.log().snapshotMark(settings.groupId());
-        return own.setState(SnapshotMetadata.newBuilder()
-                        .setSizeBytes(mark.getSizeBytes())
-                        .setCrc32C(mark.getCrc32C()))
-                .build();
+        return SnapshotMetadata.newBuilder().setSizeBytes(mark.getSizeBytes()).setCrc32C(mark.getCrc32C());
     }
 
     /** Writes the group's first entry. */
@@ -275,6 +276,9 @@ public final class NodeRecovery {
         }
         Beginning.Builder here =
                 Beginning.newBuilder().addAllFounders(members.roster().all());
+        if (firstIndex() > Genesis.INDEX) {
+            here.setState(restoredState());
+        }
         return last == firstIndex()
                 ? services.log()
                         .read(settings.groupId(), last, last + 1, 1)

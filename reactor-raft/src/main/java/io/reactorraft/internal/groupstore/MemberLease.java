@@ -1,6 +1,5 @@
 package io.reactorraft.internal.groupstore;
 
-import java.util.Set;
 import com.google.protobuf.ByteString;
 import io.reactorraft.RaftException;
 import io.reactorraft.internal.apply.ApplierHalt;
@@ -18,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;

@@ -102,6 +102,24 @@ class BootstrapFromBackupTest {
     }
 
     @Test
+    void aReplacedMemberMustNotBeginWithAnotherBackup() {
+        VirtualCluster cluster = restored(ALL).started();
+        cluster.kill("n3");
+        cluster.pass(SECOND.multipliedBy(5));
+        Told.of(cluster.node(cluster.leader()).membership().replace("n3"));
+        cluster.pass(SECOND.multipliedBy(5));
+        cluster.log("n3").wipe();
+        found(cluster, "n3", "another state").value(cluster);
+
+        cluster.start("n3");
+        cluster.pass(SECOND.multipliedBy(5));
+
+        assertThat(cluster.machine("n3").failure())
+                .isInstanceOf(StartRefusedException.class)
+                .hasMessageContaining("began with another backup");
+    }
+
+    @Test
     void aFounderThatWasNotRestoredIsWaitedForOrGivenUpAndAddedLater() {
         VirtualCluster cluster = restored(List.of("n1", "n2"));
         ALL.forEach(cluster::start);

@@ -11,7 +11,9 @@ import io.reactorraft.internal.discovery.Deployment.Pod;
 import io.reactorraft.spi.GroupStore;
 import io.reactorraft.testkit.internal.memory.InMemoryGroupStore;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
@@ -122,6 +124,20 @@ class StoredLogTest {
     }
 
     @Test
+    void snapshotsChangeTheRecordRarelyUnderAnyLoad() {
+        Pod pod = pods.bootstrap(1).get(0);
+        Set<String> snapshots = new HashSet<>();
+
+        for (int each = 0; each < 100; each++) {
+            write(pod, MEBIBYTE);
+            pod.state.words.clear();
+            snapshots.add(store.record().getState().getWriter());
+        }
+
+        assertThat(snapshots).hasSizeBetween(2, 3);
+    }
+
+    @Test
     void anEntryThatWasStoredInPartIsStoredAgain() {
         Pod pod = pods.bootstrap(1).get(0);
         int[] rows = {0};
@@ -139,6 +155,7 @@ class StoredLogTest {
     void writesAreRefusedOnceFailingSnapshotsHaveLetTheLogGrowTooLong() {
         Pod pod = pods.bootstrap(1).get(0);
         failWritesOf("state-[0-9].*");
+        pass(3);
 
         assertThatThrownBy(() -> IntStream.range(0, 20).forEach(each -> write(pod, MEBIBYTE)))
                 .hasCauseInstanceOf(RaftException.Overloaded.class)

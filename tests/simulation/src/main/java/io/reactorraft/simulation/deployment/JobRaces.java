@@ -16,9 +16,20 @@ final class JobRaces {
 
     /**
      * The run ends after the lease, and all sessions end before the store is back. The job's next firing is due by then. The run's
-     * instance comes back a moment after the others. If a write waits for the store, the session may end before the run does.
+     * instance comes back a moment after the others. If a write waits for the store, the session may end before the run does, and
+     * the race is tried again.
      */
     static boolean outcomeOutlastsAnOutage(StoreScene scene) {
+        for (int tries = 0; tries < 5 && !scene.world.hasEnded(); tries++) {
+            if (runEndsInAnOutage(scene)) {
+                return true;
+            }
+            scene.recover();
+        }
+        return false;
+    }
+
+    private static boolean runEndsInAnOutage(StoreScene scene) {
         RunOutcome ending = anyEnding(scene);
         Runs runs = scene.firings.runs();
         Runs.Run run = runs.plan(Firings.SELDOM, 9_000, ending);

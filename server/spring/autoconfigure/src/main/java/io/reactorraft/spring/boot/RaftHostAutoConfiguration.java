@@ -4,6 +4,7 @@ import io.reactorraft.RaftConfig;
 import io.reactorraft.RaftHost;
 import io.reactorraft.RaftNode;
 import io.reactorraft.spi.RaftMetrics;
+import io.reactorraft.spring.boot.internal.form.Exclusions;
 import io.reactorraft.spring.boot.internal.form.KeepAlive;
 import io.reactorraft.spring.boot.internal.form.OnForm;
 import io.reactorraft.spring.boot.internal.form.OnHostBean;
@@ -20,10 +21,12 @@ import io.reactorraft.spring.boot.internal.lifecycle.Shutdown;
 import io.reactorraft.spring.boot.internal.node.DifferingInstance;
 import io.reactorraft.spring.boot.internal.node.NodeReadiness;
 import io.reactorraft.spring.boot.internal.node.NodeRunner;
+import io.reactorraft.spring.boot.internal.properties.BackupProperties;
 import io.reactorraft.spring.boot.internal.properties.RaftProperties;
 import java.time.Duration;
 import java.util.Map;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.context.ApplicationContext;
@@ -102,5 +105,20 @@ public class RaftHostAutoConfiguration {
     @Conditional(OnForm.Host.class)
     static NoLeaderOnly raftNoLeaderOnly() {
         return new NoLeaderOnly();
+    }
+
+    /** If the property were ignored, an operator who has emptied the directories would silently begin empty groups. */
+    @Bean
+    @Conditional(OnForm.Host.class)
+    static BeanFactoryPostProcessor raftNoRestore(Environment environment) {
+        return beans -> {
+            if (Exclusions.isSet(environment, BackupProperties.RESTORE)) {
+                throw InvalidRaftPropertyException.of(
+                        BackupProperties.RESTORE,
+                        "is for the node of the whole application, and this application has only a RaftHost",
+                        "Remove " + BackupProperties.RESTORE
+                                + ", and call restore(file) on the builder of each group.");
+            }
+        };
     }
 }

@@ -17,6 +17,7 @@ import io.reactorraft.testkit.internal.memory.InMemoryNetwork;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -130,6 +131,25 @@ class FormPropertiesTest {
                         .isInstanceOf(RaftException.Rejected.class)
                         .hasMessageContainingAll("database", "fixed members", "state-may-be-lost=true"))
                 .verify(Soon.LIMIT));
+    }
+
+    @Test
+    @Tag("slow")
+    void pausingAJobNeedsItsLossAccepted() {
+        String address = "127.0.0.1:" + FreePorts.one();
+        application
+                .withBean(Discovery.class, () -> () -> Mono.just(Set.of(address)))
+                .withPropertyValues("reactor-raft.address=" + address, "reactor-raft.discovery.settle=1s")
+                .run(context -> {
+                    RaftNode<?, ?> node = context.getBean(RaftNode.class);
+                    StepVerifier.create(node.ready()
+                                    .then(context.getBean(Coordination.class)
+                                            .admin()
+                                            .pause("report")))
+                            .expectErrorSatisfies(
+                                    refused -> assertThat(refused).hasMessageContaining("state-may-be-lost=true"))
+                            .verify(Soon.LIMIT);
+                });
     }
 
     @Test

@@ -50,6 +50,7 @@ class StarterTest {
                         "--reactor-raft.id=n1",
                         "--reactor-raft.members=n1=127.0.0.1:" + FreePorts.one(),
                         "--reactor-raft.data-dir=" + directory.resolve("n1"),
+                        "--reactor-raft.backup.directory=" + directory.resolve("backups"),
                         "--server.address=127.0.0.1",
                         "--server.port=0",
                         "--server.shutdown=graceful",
@@ -99,6 +100,8 @@ class StarterTest {
                 .contains("\"role\":\"LEADER\"")
                 .contains("\"version\":\"" + RaftVersion.number() + "\",\"commit\":\"" + RaftVersion.commit() + '"');
         assertThat(post("/actuator/raft/snapshot")).startsWith("200 ").contains("\"index\"");
+        assertThat(post("/actuator/raft/backup")).startsWith("200 ").contains(".zip");
+        assertThat(directory.resolve("backups")).isDirectoryContaining("glob:**/raft-*.zip");
         assertThat(post("/actuator/raft/leader/n9")).startsWith("422 ").contains("\"reason\"");
         assertThat(post("/actuator/raft/add/n9/host9:port")).startsWith("422 ").contains("host:port");
         assertThat(get("/actuator/metrics/raft.proposals.applied")).startsWith("200 ");

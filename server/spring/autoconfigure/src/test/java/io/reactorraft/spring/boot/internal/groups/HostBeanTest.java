@@ -6,6 +6,7 @@ import static org.assertj.core.api.InstanceOfAssertFactories.LIST;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.reactorraft.Applied;
 import io.reactorraft.Codec;
 import io.reactorraft.Committed;
 import io.reactorraft.DiskStateMachine;
@@ -89,6 +90,32 @@ class HostBeanTest {
         assertThatIllegalStateException()
                 .isThrownBy(() -> host.group("late").build())
                 .withMessageContaining("was stopped");
+    }
+
+    @Test
+    void aGroupIsRestoredByItsBuilderAndNotByTheProperty() {
+        Path file = directory.resolve("orders.zip");
+        RaftNode<Long, Long> orders = host.group("orders", new Total()).build();
+        orders.start()
+                .then(orders.ready())
+                .then(orders.propose(5L))
+                .then(orders.backup(file))
+                .block(Soon.LIMIT);
+
+        Hosts.application(host)
+                .withPropertyValues("reactor-raft.backup.restore=" + file)
+                .run(context -> assertThat(context)
+                        .getFailure()
+                        .hasMessageContainingAll("reactor-raft.backup.restore", "only a RaftHost"));
+
+        RaftNode<Long, Long> copy =
+                host.group("copy", new Total()).restore(file).build();
+        assertThat(copy.start()
+                        .then(copy.ready())
+                        .then(copy.propose(1L))
+                        .map(Applied::result)
+                        .block(Soon.LIMIT))
+                .isEqualTo(6);
     }
 
     @Test

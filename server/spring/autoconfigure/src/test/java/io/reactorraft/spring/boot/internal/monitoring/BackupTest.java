@@ -28,6 +28,7 @@ import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
+import org.springframework.util.FileSystemUtils;
 import reactor.core.publisher.Mono;
 
 /** An application backs up over the actuator, and restores by a property. */
@@ -137,6 +138,24 @@ class BackupTest {
         restoring(inANewDatabase()).run(context -> add(context, 1, 8));
 
         assertThat(tokens).hasSize(5).isSorted().doesNotHaveDuplicates();
+    }
+
+    @Test
+    void aLostDirectoryIsReplacedWithThePropertyStillSet() {
+        inANewDatabase().run(context -> {
+            add(context, 5, 5);
+            backUp(context);
+        });
+
+        restoring(member("n1"))
+                .run(one -> restoring(member("n2")).run(two -> {
+                    restoring(member("n3")).run(three -> add(three, 1, 6));
+                    FileSystemUtils.deleteRecursively(directory.resolve("n3"));
+                    add(one, 1, 7);
+                    one.getBean(RaftNode.class).membership().replace("n3").block(Soon.LIMIT);
+
+                    restoring(member("n3")).run(three -> add(three, 1, 8));
+                }));
     }
 
     @Test
