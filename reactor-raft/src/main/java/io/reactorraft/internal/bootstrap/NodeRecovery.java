@@ -26,6 +26,7 @@ import io.reactorraft.replicated.Roster;
 import io.reactorraft.spi.LogStore;
 import io.reactorraft.spi.StartRefusedException;
 import io.reactorraft.spi.Transport;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -45,6 +46,7 @@ public final class NodeRecovery {
     private final MemberDirectory members;
     private final int stateMachine;
     private final ByteString bootId;
+    private final InstantSource clock;
     private final boolean isHosted;
     private volatile boolean isToJoin;
     private volatile boolean isRestored;
@@ -59,6 +61,7 @@ public final class NodeRecovery {
         this.members = members;
         this.stateMachine = stateMachine;
         this.bootId = node.bootId();
+        this.clock = node.threads().wallClock();
         this.isHosted = node.share() != null;
         this.self = MemberProtos.toProto(settings.self());
     }
@@ -211,7 +214,14 @@ public final class NodeRecovery {
         String group = settings.groupId();
         isToJoin = false;
         members.bootstraps(Roster.EMPTY.after(first));
-        return services.log().append(group, Genesis.after(services.log().hardState(group), first), List.of(first));
+        HardState state = Genesis.after(services.log().hardState(group), first);
+        if (isRestored && settings.backup() != null) {
+            // Terms are fencing tokens too. Those of a group with discovery also begin with the time.
+            state = state.toBuilder()
+                    .setTerm(Math.max(state.getTerm(), clock.millis()))
+                    .build();
+        }
+        return services.log().append(group, state, List.of(first));
     }
 
     private Mono<String> listen(LogStore.Owner directory, long generation) {

@@ -1,19 +1,25 @@
 package io.reactorraft.internal.groupstore;
 
 import io.reactorraft.internal.node.LocalNode;
+import io.reactorraft.internal.state.AppliedView;
 import io.reactorraft.internal.state.ReplicatedState;
 import io.reactorraft.proto.BlobName;
 import io.reactorraft.proto.GroupRecord;
 import io.reactorraft.proto.StoredLog;
 import io.reactorraft.spi.GroupStore;
 import java.time.Duration;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import reactor.core.Disposable;
 import reactor.core.Disposables;
 import reactor.core.publisher.Mono;
 
 /**
  * Stores the snapshots that the stored log follows, for the leader of one term. A snapshot is due once the log outweighs the last one.
- * So snapshots never cost the database more than the log does, and a takeover replays no more than it loads.
+ * So snapshots cost the database no more than the log does, and a takeover replays no more than it loads.
+ *
+ * <p>A snapshot is also due once in each term, and after a change of the rules. Otherwise the store would keep what only an earlier
+ * release can read, long after the members have dropped it.
  *
  * <p><b>Threads.</b> Runs on the control queue.
  */
@@ -31,7 +37,7 @@ final class LogSnapshots {
      */
     static final Duration REST = Duration.ofSeconds(3);
 
-    /** The pause after a failure, and the least pause before a trial. */
+    /** The pause after a failure, and the least pause before a trial or a snapshot that the log's weight does not call for. */
     static final Duration PAUSE = Duration.ofSeconds(10);
 
     /** The pause before a trial grows by a second for each this many bytes of the state. */
@@ -48,6 +54,11 @@ final class LogSnapshots {
     private boolean isOverdue;
     private long triedRow;
     private long endedNanos;
+
+    /** The rules under which this leader last began a snapshot that the record has named, or null. */
+    private @Nullable Rules storedRules;
+
+    private record Rules(int version, Map<String, Integer> ofParts) {}
 
     LogSnapshots(LeaderRecord record, LocalNode<?, ?> member) {
         this.record = record;
@@ -66,16 +77,10 @@ final class LogSnapshots {
         if (isRunning || member.applier().halt() != null) {
             return;
         }
-        if (weight > due && context.since(endedNanos).compareTo(REST) >= 0) {
-            String writer = named.getLog().getWriter();
-            SharedRecord shared = record.store().record();
-            long times = shared.timesTurnedBack();
-            run(applied(last.lastIndex())
-                    .then(write(member.applier().capture().forMember()))
-                    .flatMap(state -> record.edit(
-                            next -> next.getLog().getWriter().equals(writer) && shared.timesTurnedBack() == times
-                                    ? cut(next, state, last)
-                                    : next)));
+        Duration rested = context.since(endedNanos);
+        if ((weight > due && rested.compareTo(REST) >= 0)
+                || (rested.compareTo(PAUSE) >= 0 && !rules().equals(storedRules))) {
+            run(shorten(named, last));
         } else if (isTrialDue(named, last)) {
             triedRow = last.number();
             run(applied(last.lastIndex())
@@ -83,6 +88,27 @@ final class LogSnapshots {
                             .states()
                             .requireSavable(member.applier().capture().forMember())));
         }
+    }
+
+    private Rules rules() {
+        AppliedView view = member.applier().view();
+        return new Rules(view.rulesVersion(), view.parts());
+    }
+
+    /** The row becomes the first one of the log. A failover may have lost it, and the log would then have no beginning. */
+    private Mono<RecordExpiry> shorten(GroupRecord named, LogRows.Row last) {
+        StoredLog log = named.getLog();
+        SharedRecord shared = record.store().record();
+        long times = shared.timesTurnedBack();
+        Rules rules = rules();
+        return applied(Math.max(last.lastIndex(), named.getState().getPosition().getIndex()))
+                .then(write(member.applier().capture().forMember()))
+                .filterWhen(state -> record.store().rows().exists(log, last.number()))
+                .flatMap(state -> record.edit(
+                        next -> next.getLog().getWriter().equals(log.getWriter()) && shared.timesTurnedBack() == times
+                                ? cut(next, state, last)
+                                : next))
+                .doOnNext(after -> storedRules = rules);
     }
 
     /**
@@ -126,6 +152,7 @@ final class LogSnapshots {
         boolean isOwnState =
                 before.getState().getPosition().getFirstTerm() == record.group().getFirstTerm();
         long savedIndex = isOwnState ? before.getState().getPosition().getIndex() : 0;
+        Rules rules = rules();
         int[] checksum = {0};
         // The entry is read at once, because it may be compacted by the time that the snapshot is stored.
         Mono<ReplicatedState.Captured> capture = member.applier()
@@ -143,12 +170,18 @@ final class LogSnapshots {
                         .rows()
                         .begin(record.term(), record.id(), state.getPosition().getIndex(), checksum[0])
                         .flatMap(log -> record.edit(next -> withLog(next, state, log))))
-                .doOnNext(after -> failure = "");
+                .doOnNext(after -> {
+                    failure = "";
+                    storedRules = rules;
+                });
     }
 
     private GroupRecord.Builder withLog(GroupRecord.Builder next, BlobName state, StoredLog log) {
         if (!next.hasLog() && !member.allKnowStoreFormat()) {
             throw new IllegalStateException("a member that does not know format 2 has joined meanwhile");
+        }
+        if (StatePositions.isNewer(next.getState().getPosition(), state.getPosition())) {
+            throw new IllegalStateException("a later snapshot was stored meanwhile, so this one may have been removed");
         }
         return next.setState(state).setLog(log).setStateIsFinal(true);
     }

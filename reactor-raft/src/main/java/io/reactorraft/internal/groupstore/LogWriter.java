@@ -63,8 +63,11 @@ final class LogWriter {
     /** What {@link #open} was before the latest attempt to find the log. */
     private @Nullable Open lastOpen;
 
-    /** The row of the log that was last seen to exist after a renewal had named it. */
-    private long checkedRow = -1;
+    /** The last row of the open log when the latest renewal was drafted. */
+    private long draftedRow;
+
+    /** The last row that was seen to exist after a later renewal. A failover that loses it also loses that renewal. */
+    private long checkedRow;
 
     /** The value of {@link SharedRecord#timesTurnedBack} when this leader last had a log that it could trust. */
     private long trustedTimes;
@@ -115,6 +118,7 @@ final class LogWriter {
     }
 
     private void close() {
+        check.update(null);
         lastOpen = open == null ? lastOpen : open;
         open = null;
     }
@@ -225,6 +229,7 @@ final class LogWriter {
     private void opened(StoredLog log, End end) {
         open = new Open(log, end);
         checkedRow = log.getLastRow();
+        draftedRow = checkedRow;
         allowWrites();
     }
 
@@ -248,6 +253,7 @@ final class LogWriter {
                 .publishOn(context.control())
                 .flatMap(entries -> {
                     if (entries.isEmpty()) {
+                        check.update(null);
                         open = null;
                         return beginLog(store.record().latest().record());
                     }
@@ -295,7 +301,8 @@ final class LogWriter {
         }
         Open now = open;
         if (now != null && now.log.getWriter().equals(log.getWriter()) && !isTurnedBack()) {
-            log.setLastRow(Math.max(log.getLastRow(), now.end.whole().number()));
+            log.setLastRow(Math.max(log.getLastRow(), checkedRow));
+            draftedRow = now.end.whole().number();
         }
         return renewal;
     }
@@ -309,25 +316,22 @@ final class LogWriter {
             failures = context.since(failedNanos).compareTo(LeaseTimes.RENEWAL) > 0 ? 0 : failures;
             snapshots.consider(named, now.end.whole());
             allowWrites();
-            checkRow(named.getLog());
+            checkRow(now.log, draftedRow);
         }
     }
 
-    /** A failover may have lost rows but no renewal. Without further writes, nothing else would show that the record names a lost row. */
-    private void checkRow(StoredLog log) {
-        if (log.getLastRow() == checkedRow) {
+    /** A failover may have lost rows but no renewal. Without further writes, nothing else would show that. */
+    private void checkRow(StoredLog log, long row) {
+        if (row == checkedRow) {
             return;
         }
-        check.update(store.rows()
-                .exists(log, log.getLastRow())
-                .onErrorComplete()
-                .subscribe(exists -> {
-                    if (exists) {
-                        checkedRow = log.getLastRow();
-                    } else if (open != null) {
-                        restart();
-                    }
-                }));
+        check.update(store.rows().exists(log, row).onErrorComplete().subscribe(exists -> {
+            if (exists) {
+                checkedRow = row;
+            } else if (open != null) {
+                restart();
+            }
+        }));
     }
 
     @Nullable

@@ -168,7 +168,7 @@ public final class SharedRecord {
      * Returns false for a while after a write has failed. A full or read-only store still answers reads. Without this
      * check, every follower would keep offering to lead, and the leadership would go round in circles.
      */
-    boolean mayTakeWrites() {
+    public boolean mayTakeWrites() {
         return writeFailedNanos == null || context.since(writeFailedNanos).compareTo(WRITE_FAILURE_VALIDITY) > 0;
     }
 

@@ -52,6 +52,9 @@ public final class StaleGroupWatch {
      */
     private static final int READS_BEFORE_OFFER = 3;
 
+    /** So many reads take longer than the lease. A leader that reaches the store, or a voter that does, has renewed by then. */
+    private static final int READS_BEFORE_LEAVING = 20;
+
     private final Instance instance;
     private final InstanceState instanceState;
     private final StoreAccess store;
@@ -146,9 +149,17 @@ public final class StaleGroupWatch {
         if (hasLeader()) {
             leaderSeenNanos = instance.nanoTime();
             instanceState.reports().members(member.id(), member.membership().members());
-            return null;
+            return isStranded(seen) ? "gives its group up, because it reaches the store and no voter does" : null;
         }
         return reasonToGiveUp(seen);
+    }
+
+    /** A leader cannot hand over to a learner while a write waits for the store, since the promotion would have to follow that write. */
+    private boolean isStranded(RecordExpiry seen) {
+        return readsInARow >= READS_BEFORE_LEAVING
+                && seen.hasExpired()
+                && store.record().mayTakeWrites()
+                && !member.applier().view().roster().voters().contains(member.id());
     }
 
     /**

@@ -90,6 +90,72 @@ class StoredLogTest {
                         && pod.node.status().alarms().isEmpty());
     }
 
+    /** The first instance leads, and loses the store while a write waits. The others have their own connection. */
+    private List<Pod> groupWhoseLeaderLacksTheStore(int count) {
+        Pod leader = pods.bootstrap(1).get(0);
+        pods.store = store.records;
+        IntStream.range(1, count).forEach(each -> pods.start());
+        pods.awaitGroup(pods.pods);
+        write(leader, "kept");
+        store.isAway = true;
+        leader.node.propose("waits").onErrorComplete().subscribe();
+        return pods.pods.subList(1, count);
+    }
+
+    @Test
+    void aLeaderWithoutTheStoreHandsOverToAVoterAlthoughLearnersAskToo() {
+        pods.maxVoters = 3;
+        List<Pod> others = groupWhoseLeaderLacksTheStore(9);
+
+        pass(7);
+
+        assertThat(others).anyMatch(Pod::leads).allMatch(pod -> pod.groups.size() == 1);
+    }
+
+    @Test
+    void aLearnerBeginsTheNextGroupIfItAloneReachesTheStore() {
+        pods.maxVoters = 1;
+        Pod learner = groupWhoseLeaderLacksTheStore(2).get(0);
+
+        pass(30);
+
+        assertThat(learner.leads()).isTrue();
+        assertThat(learner.state.words).containsExactly("kept");
+    }
+
+    @Test
+    void aNewLeaderStoresASnapshotSoThatNoOldCommandIsReplayed() {
+        List<Pod> all = pods.bootstrap(2);
+        write(all.get(0), "old");
+        pods.await(pods.leader().node.stop());
+        pass(15);
+        all.forEach(Pod::kill);
+
+        Pod changed = pods.add(1);
+        changed.state.ownPoison = "old";
+        pods.start(changed);
+        pods.until(changed::leads);
+
+        assertThat(changed.state.words).containsExactly("old");
+    }
+
+    @Test
+    void aRenewalNamesNoRowThatAFailoverHasLost() {
+        Pod pod = pods.bootstrap(1).get(0);
+        write(pod, "before");
+        pass(4);
+        Set<String> earlier = store.dump("state-log-").keySet();
+        write(pod, "last");
+        store.dump("state-log-").keySet().stream()
+                .filter(name -> !earlier.contains(name))
+                .forEach(name -> store.records.remove(SwitchedStore.GROUP, name).block());
+        store.aroundWrite = (name, write) -> name.equals("group") ? write.doOnNext(renewed -> pod.kill()) : write;
+        pass(2);
+        failWritesOf("");
+
+        assertThat(wordsAfterACrash()).containsExactly("before");
+    }
+
     @Test
     void aSmallWriteCostsTheStoreLittleHoweverLargeTheStateIs() {
         Pod pod = pods.bootstrap(1).get(0);
@@ -224,7 +290,7 @@ class StoredLogTest {
     void noGroupBeginsWhileAPieceOrARowIsMissing() {
         Pod first = pods.bootstrap(1).get(0);
         List.of("a", "b").forEach(word -> write(first, word));
-        pass(3);
+        pass(4);
         first.kill();
         SortedMap<String, GroupStore.Versioned> whole = store.dump("state-");
         assertThat(whole).hasSizeGreaterThan(4);

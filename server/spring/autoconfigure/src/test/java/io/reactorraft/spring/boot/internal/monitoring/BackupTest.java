@@ -36,6 +36,7 @@ import reactor.core.publisher.Mono;
 class BackupTest {
     private final List<Integer> ports = FreePorts.find(3);
     private final List<Long> tokens = new ArrayList<>();
+    private final List<Long> terms = new ArrayList<>();
     private final List<Path> files = new ArrayList<>();
 
     @TempDir
@@ -92,6 +93,7 @@ class BackupTest {
                 .isEqualTo(expectedTotal);
         totals.put("last", expectedTotal).block(Soon.LIMIT);
         tokens.add(raft.lock("token").hold(grant -> Mono.just(grant.fence())).block(Soon.LIMIT));
+        terms.add(node.status().leadership().term());
     }
 
     private void backUp(ApplicationContext context) {
@@ -138,6 +140,7 @@ class BackupTest {
         restoring(inANewDatabase()).run(context -> add(context, 1, 8));
 
         assertThat(tokens).hasSize(5).isSorted().doesNotHaveDuplicates();
+        assertThat(terms).isSorted();
     }
 
     @Test
