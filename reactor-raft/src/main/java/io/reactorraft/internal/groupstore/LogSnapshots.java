@@ -103,7 +103,8 @@ final class LogSnapshots {
         Rules rules = rules();
         return applied(Math.max(last.lastIndex(), named.getState().getPosition().getIndex()))
                 .then(write(member.applier().capture().forMember()))
-                .filterWhen(state -> record.store().rows().exists(log, last.number()))
+                .flatMap(state ->
+                        record.store().rows().exists(log, last.number()).mapNotNull(exists -> exists ? state : null))
                 .flatMap(state -> record.edit(
                         next -> next.getLog().getWriter().equals(log.getWriter()) && shared.timesTurnedBack() == times
                                 ? cut(next, state, last)

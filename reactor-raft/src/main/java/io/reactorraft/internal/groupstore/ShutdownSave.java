@@ -201,9 +201,9 @@ public final class ShutdownSave {
                         && !isQuarantined
                         && !seen.namesWinnerOver(state.roster(), ledTerm, id))
                 .flatMap(seen -> shared.replace(seen, seen.record()).single())
-                .filterWhen(fenced -> store.loader()
+                .flatMap(fenced -> store.loader()
                         .end(fenced.record())
-                        .map(end -> !StatePositions.isNewer(end, snapshot.getPosition())))
+                        .mapNotNull(end -> StatePositions.isNewer(end, snapshot.getPosition()) ? null : fenced))
                 .flatMap(fenced -> shared.replace(
                                 fenced,
                                 fenced.record().toBuilder()
