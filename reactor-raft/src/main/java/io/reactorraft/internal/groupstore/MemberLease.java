@@ -164,9 +164,15 @@ public final class MemberLease implements GroupLease {
         return electedTerm != 0;
     }
 
-    /** Returns whether this member leads as the only voter, and the latest known record names another leader. */
+    /** Returns whether this member leads alone, and the latest known record names another leader. */
     public boolean isRefused() {
-        return store.record().latest().namesWinnerOver(member().applier().view().roster(), electedTerm, id);
+        return store.record().latest().namesWinnerOver(member().applier().view().roster(), electedTerm, hasWon(), id);
+    }
+
+    /** Returns whether this member commits without the other of two voters, or did when it stopped. */
+    boolean hasWon() {
+        WholeVoters whole = vouched;
+        return whole != null && whole.getIdsList().equals(List.of(id));
     }
 
     /** Returns whether this member leads, and the store has entries of another history. */

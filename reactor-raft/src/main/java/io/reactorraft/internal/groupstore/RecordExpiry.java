@@ -152,14 +152,15 @@ public record RecordExpiry(
     }
 
     /**
-     * Returns whether another member leads this group, although this member leads it as the only voter. No election can
-     * depose the only voter, so both members have continued alone, and their histories differ.
+     * Returns whether another member leads this group, although this member leads it alone. No election can
+     * depose such a leader, so both members have continued alone, and their histories differ.
      *
      * @param term the term that this member leads, or 0 if it does not lead
+     * @param hasWon whether it has won a tie-break. It may not be the only voter yet, since the demotion can wait behind a write
      */
-    boolean namesWinnerOver(Roster roster, long term, String id) {
+    boolean namesWinnerOver(Roster roster, long term, boolean hasWon, String id) {
         return term != 0
-                && roster.voters().equals(Set.of(id))
+                && (hasWon || roster.voters().equals(Set.of(id)))
                 && record.getOrigin().equals(Origins.of(roster))
                 && (record.getTerm() > term || namesRivalOf(term, id));
     }

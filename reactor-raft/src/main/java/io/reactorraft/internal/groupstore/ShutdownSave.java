@@ -153,7 +153,7 @@ public final class ShutdownSave {
         GroupOrigin group = Origins.of(state.roster());
         boolean isLast = ledTerm != 0 && !isHalted && !canOthersGoOn(state.roster());
         Function<Optional<BlobName>, Mono<Void>> write = blob -> change(seen -> {
-            if (isQuarantined || seen.namesWinnerOver(state.roster(), ledTerm, id)) {
+            if (isQuarantined || seen.namesWinnerOver(state.roster(), ledTerm, lease.hasWon(), id)) {
                 // The index of this state may be higher, and would then replace the history that the group continues.
                 notSaved("its group continues with another history, because the store has lost a write");
                 return Mono.empty();
@@ -199,7 +199,7 @@ public final class ShutdownSave {
         Mono<RecordExpiry> replaced = shared.read()
                 .filter(seen -> seen.record().getOrigin().equals(Origins.of(state.roster()))
                         && !isQuarantined
-                        && !seen.namesWinnerOver(state.roster(), ledTerm, id))
+                        && !seen.namesWinnerOver(state.roster(), ledTerm, lease.hasWon(), id))
                 .flatMap(seen -> shared.replace(seen, seen.record()).single())
                 .flatMap(fenced -> store.loader()
                         .end(fenced.record())
