@@ -77,8 +77,7 @@ record InitialMembersCheck(
         }
         String empty = "start it with an empty one"
                 + (settings.backup() == null ? "" : " and without the setting that restores the backup");
-        // A member that is being replaced may have any disk. Its leader would send it only the entries that follow the
-        // backup.
+        // The group accepts any disk for a replaced member, and would send only the entries after the backup.
         if (!waits() && beginning().hasState() && !beginning().getState().equals(own.getState())) {
             return "the group of " + name + " began with another backup than the directory of '" + settings.id()
                     + "'. Nothing was changed. Keep " + settings.dataDir() + ", and " + empty;

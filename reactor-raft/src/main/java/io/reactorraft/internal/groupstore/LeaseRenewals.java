@@ -137,6 +137,14 @@ final class LeaseRenewals {
         return untilNanos == null && unrenewedFor().compareTo(LeaseTimes.OVERDUE) < 0;
     }
 
+    /**
+     * Returns whether this leader is on the way to its first renewal. A write that waits must be stored before it, which takes several
+     * calls. If the store is slow, another leader would need as long.
+     */
+    boolean isBeginning() {
+        return untilNanos == null && log.isAdvancing();
+    }
+
     LeaseReport report() {
         GroupRecord named = store.record().latest().record();
         return (named.hasLog() ? LeaseReport.newBuilder().setSaveFailure(log.failure()) : saver.report())

@@ -77,6 +77,9 @@ final class LogWriter {
     private String failure = "";
     private long failedNanos;
 
+    /** When the store last answered a step towards a stored write, or null if it has not. */
+    private @Nullable Long stepNanos;
+
     private record Open(StoredLog log, End end) {}
 
     LogWriter(LeaderRecord record, LocalNode<?, ?> member) {
@@ -132,6 +135,7 @@ final class LogWriter {
     private Mono<Void> findLog() {
         Mono<RecordExpiry> own = record.isOwn() ? record.read() : record.edit(same -> same);
         return own.map(RecordExpiry::record).flatMap(named -> {
+            stepNanos = context.nanoTime();
             if (!named.hasLog()) {
                 return switchFormat();
             }
@@ -228,6 +232,7 @@ final class LogWriter {
 
     private void opened(StoredLog log, End end) {
         open = new Open(log, end);
+        stepNanos = context.nanoTime();
         checkedRow = log.getLastRow();
         draftedRow = checkedRow;
         allowWrites();
@@ -283,6 +288,7 @@ final class LogWriter {
 
     private void appended(StoredLog log, Row last) {
         open = new Open(log, End.at(last));
+        stepNanos = context.nanoTime();
         failures = 0;
         snapshots.consider(store.record().latest().record(), last);
         allowWrites();
@@ -342,6 +348,13 @@ final class LogWriter {
     /** Why writes or snapshots keep failing, or an empty text. */
     String failure() {
         return failures >= FAILURES_UNTIL_ALARM ? failure : snapshots.failure();
+    }
+
+    /** Whether the work gets on, however slowly. */
+    boolean isAdvancing() {
+        return stepNanos != null
+                && context.since(stepNanos).compareTo(LeaseTimes.LEASE) < 0
+                && failures < FAILURES_UNTIL_ALARM;
     }
 
     boolean lacksStoredEntries() {

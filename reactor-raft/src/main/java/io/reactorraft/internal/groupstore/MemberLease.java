@@ -164,6 +164,12 @@ public final class MemberLease implements GroupLease {
         return electedTerm != 0;
     }
 
+    /** Returns whether this member has won an election, and gets on towards its first renewal. A halted member never gets there. */
+    public boolean isBeginning() {
+        LeaseRenewals own = renewals;
+        return own != null && own.isBeginning() && member().applier().halt() == null;
+    }
+
     /** Returns whether this member leads alone, and the latest known record names another leader. */
     public boolean isRefused() {
         return store.record().latest().namesWinnerOver(member().applier().view().roster(), electedTerm, hasWon(), id);
@@ -372,7 +378,7 @@ public final class MemberLease implements GroupLease {
     private void handOverIfCutOff(LeaseRenewals own, String successor) {
         boolean isDue =
                 handedOverNanos == null || context.since(handedOverNanos).compareTo(HANDOVER_AFTER) >= 0;
-        if (isDue && own.unrenewedFor().compareTo(HANDOVER_AFTER) >= 0 && isFirstChoice(successor)) {
+        if (isDue && own.unrenewedFor().compareTo(HANDOVER_AFTER) >= 0 && !isBeginning() && isFirstChoice(successor)) {
             handedOverNanos = context.nanoTime();
             LOG.warn(
                     "{}/{} hands leadership to {}, which reaches the store: {}",

@@ -103,7 +103,7 @@ public final class StaleGroupWatch {
     private boolean hasLeader() {
         return lease.isElected()
                 ? !lease.isRefused()
-                : member.status().leadership().leaderId() != null;
+                : lease.isBeginning() || member.status().leadership().leaderId() != null;
     }
 
     /** Returns whether this member follows a leader that renews on time, or leads and sees the record by renewing. */

@@ -124,6 +124,25 @@ class StoredLogTest {
     }
 
     @Test
+    void aNewLeaderGetsTheTimeToStoreAWaitingWriteInASlowStore() {
+        List<Pod> all = pods.bootstrap(3);
+        Pod first = pods.leader();
+        List<Pod> others = all.stream().filter(pod -> !pod.equals(first)).toList();
+        store.aroundWrite = (name, write) -> Mono.never();
+        first.node.propose("waits").onErrorComplete().subscribe();
+        pods.pass(Duration.ofMillis(100));
+        first.kill();
+        store.aroundWrite = (name, write) -> write.delaySubscription(Duration.ofMillis(2_800), pods.time);
+
+        pass(15);
+
+        assertThat(others).anyMatch(Pod::leads);
+        assertThat(pods.leader().node.status().leadership().term())
+                .isEqualTo(first.groups.get(0).firstTerm() + 2);
+        assertThat(pods.leader().state.words).containsExactly("waits");
+    }
+
+    @Test
     void aNewLeaderStoresASnapshotSoThatNoOldCommandIsReplayed() {
         List<Pod> all = pods.bootstrap(2);
         write(all.get(0), "old");
