@@ -3,11 +3,13 @@ package io.reactorraft.internal.discovery;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.InvalidProtocolBufferException;
 import io.reactorraft.Alarm;
 import io.reactorraft.Consistency;
 import io.reactorraft.GroupBegan;
 import io.reactorraft.RaftException;
 import io.reactorraft.internal.discovery.Deployment.Pod;
+import io.reactorraft.proto.LogRow;
 import io.reactorraft.spi.GroupStore;
 import io.reactorraft.testkit.internal.memory.InMemoryGroupStore;
 import java.time.Duration;
@@ -140,6 +142,26 @@ class StoredLogTest {
         assertThat(pods.leader().node.status().leadership().term())
                 .isEqualTo(first.groups.get(0).firstTerm() + 2);
         assertThat(pods.leader().state.words).containsExactly("waits");
+    }
+
+    @Test
+    void aLeaderDoesNotContinueALogThatEndsWithAnotherEntry() throws InvalidProtocolBufferException {
+        Pod pod = pods.bootstrap(1).get(0);
+        write(pod, "kept");
+        pass(4);
+        String last = store.dump("state-log-").lastKey();
+        LogRow row = LogRow.parseFrom(store.dump(last).get(last).value().position(8));
+        LogRow other =
+                row.toBuilder().setLastChecksum(row.getLastChecksum() + 2).build();
+        store.put(last, new GroupStore.Versioned(1, SwitchedStore.seal(last, 1, other.toByteArray())));
+        failWritesOf("state-log-.*"); // after a failure, the leader reads the end of the log again
+        pod.node.propose("refused").onErrorComplete().subscribe();
+        pass(1);
+        failWritesOf("");
+
+        pods.until(() -> pod.groups.size() == 2);
+
+        assertThat(pod.state.words).containsExactly("kept");
     }
 
     @Test

@@ -93,18 +93,22 @@ final class SwitchedStore implements GroupStore {
     /** Writes the next version of the group's record, as another program would. */
     void edit(UnaryOperator<GroupRecord.Builder> change) {
         GroupRecord next = change.apply(record().toBuilder()).build();
-        byte format = (byte) (next.hasLog() ? 2 : 1);
-        byte[] body = next.toByteArray();
+        put(
+                "group",
+                new GroupStore.Versioned(
+                        groupRow().version() + 1, seal("group", next.hasLog() ? 2 : 1, next.toByteArray())));
+    }
+
+    static ByteBuffer seal(String name, int format, byte[] body) {
         CRC32C sum = new CRC32C();
-        sum.update(new byte[] {0, 0, 0, format});
-        sum.update("group".getBytes(StandardCharsets.UTF_8));
+        sum.update(new byte[] {0, 0, 0, (byte) format});
+        sum.update(name.getBytes(StandardCharsets.UTF_8));
         sum.update(body);
-        ByteBuffer sealed = ByteBuffer.allocate(8 + body.length)
+        return ByteBuffer.allocate(8 + body.length)
                 .putInt(format)
                 .putInt((int) sum.getValue())
                 .put(body)
                 .flip();
-        put("group", new GroupStore.Versioned(groupRow().version() + 1, sealed));
     }
 
     @Override

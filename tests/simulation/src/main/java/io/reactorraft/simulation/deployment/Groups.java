@@ -68,6 +68,9 @@ final class Groups {
                     case SAVED -> Reached.GROUP_FROM_THE_STORE;
                     case SAVED_EARLIER -> Reached.GROUP_FROM_AN_EARLIER_SAVE;
                 });
+        if (group.origin() == GroupBegan.Origin.SAVED_EARLIER) {
+            world.violation("the group of " + group.id() + " reports that the stored log may lack writes");
+        }
         if (whyNoNewGroup != null) {
             world.violation("the group of " + group.id() + " begins, although " + whyNoNewGroup);
         }
