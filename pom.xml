@@ -65,7 +65,7 @@
   <properties>
     <!-- The version of all modules. -->
     <revision>0.8.0-SNAPSHOT</revision>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
 
@@ -76,10 +76,10 @@
     <owner.signing.key/>
 
     <!-- What raft-server ships with. The libraries ask for older versions: see reactor-raft/libraries/pom.xml. -->
-    <reactor-bom.version>2025.0.9</reactor-bom.version>
+    <reactor-bom.version>2026.0.1</reactor-bom.version>
     <netty.version>4.2.22.Final</netty.version>
     <rsocket.version>1.1.5</rsocket.version>
-    <protobuf-4.version>4.36.2</protobuf-4.version>
+    <protobuf-4.version>4.37.1</protobuf-4.version>
     <protobuf.version>${protobuf-4.version}</protobuf.version>
     <!-- Code that 3.25 generates runs on protobuf-java 3.25 and 4. -->
     <protoc.version>3.25.0</protoc.version>
@@ -87,46 +87,46 @@
     <!-- As Chronicle has it. -->
     <jnr-ffi.version>2.2.15</jnr-ffi.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <logback.version>1.5.38</logback.version>
+    <logback.version>1.6.10</logback.version>
     <picocli.version>4.7.7</picocli.version>
-    <jackson.version>2.21.10</jackson.version>
+    <jackson.version>2.23.1</jackson.version>
     <snakeyaml.version>2.7</snakeyaml.version>
-    <micrometer.version>1.17.2</micrometer.version>
+    <micrometer.version>1.18.1</micrometer.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
-    <!-- Spring Boot 3.3 manages this version, which has the same annotations as 1.0. -->
-    <jspecify.version>0.3.0</jspecify.version>
+    <!-- Spring Boot 4.0 manages this version. -->
+    <jspecify.version>1.0.0</jspecify.version>
 
     <!-- What we test with. -->
-    <junit.version>6.0.3</junit.version>
+    <junit.version>6.1.3</junit.version>
     <assertj.version>3.27.7</assertj.version>
-    <archunit.version>1.4.1</archunit.version>
-    <java-diff-utils.version>4.16</java-diff-utils.version>
+    <archunit.version>1.5.1</archunit.version>
+    <java-diff-utils.version>4.18</java-diff-utils.version>
     <jmh.version>1.37</jmh.version>
-    <blockhound.version>1.0.17.RELEASE</blockhound.version>
+    <blockhound.version>1.0.19.RELEASE</blockhound.version>
     <!-- The line for Jackson 2. -->
     <json-schema-validator.version>2.0.8</json-schema-validator.version>
     <swagger-parser.version>2.1.49</swagger-parser.version>
-    <sqlite-jdbc.version>3.53.4.0</sqlite-jdbc.version>
+    <sqlite-jdbc.version>3.55.0.0</sqlite-jdbc.version>
 
-    <!-- Databases, as in Spring Boot 3.2.0. Users bring their own drivers and pools. The JDBC drivers of MariaDB (LGPL) and
-         MySQL (GPL with the FOSS exception) are for tests alone. Liquibase is Apache-2.0 only before version 5. -->
+    <!-- Databases. Users bring their own drivers and pools. The JDBC drivers of MariaDB (LGPL) and MySQL (GPL with the FOSS exception)
+         are for tests alone. Flyway and Liquibase are those of the oldest Spring Boot. Liquibase is Apache-2.0 only before version 5. -->
     <r2dbc-spi.version>1.0.0.RELEASE</r2dbc-spi.version>
-    <r2dbc-pool.version>1.0.1.RELEASE</r2dbc-pool.version>
-    <r2dbc-h2.version>1.0.0.RELEASE</r2dbc-h2.version>
-    <r2dbc-postgresql.version>1.0.2.RELEASE</r2dbc-postgresql.version>
-    <r2dbc-mariadb.version>1.1.4</r2dbc-mariadb.version>
-    <r2dbc-mysql.version>1.0.5</r2dbc-mysql.version>
-    <hikaricp.version>5.0.1</hikaricp.version>
-    <h2.version>2.2.224</h2.version>
-    <postgresql.version>42.6.0</postgresql.version>
-    <mariadb.version>3.2.0</mariadb.version>
-    <mysql.version>8.1.0</mysql.version>
-    <flyway.version>9.22.3</flyway.version>
-    <liquibase.version>4.24.0</liquibase.version>
+    <r2dbc-pool.version>1.0.3.RELEASE</r2dbc-pool.version>
+    <r2dbc-h2.version>1.1.0.RELEASE</r2dbc-h2.version>
+    <r2dbc-postgresql.version>1.1.4.RELEASE</r2dbc-postgresql.version>
+    <r2dbc-mariadb.version>1.4.2</r2dbc-mariadb.version>
+    <r2dbc-mysql.version>1.4.3</r2dbc-mysql.version>
+    <hikaricp.version>7.1.0</hikaricp.version>
+    <h2.version>2.6.260</h2.version>
+    <postgresql.version>42.7.15</postgresql.version>
+    <mariadb.version>4.0.0</mariadb.version>
+    <mysql.version>26.10.0</mysql.version>
+    <flyway.version>11.7.2</flyway.version>
+    <liquibase.version>4.31.1</liquibase.version>
 
     <!-- What we build with. -->
-    <errorprone.version>2.42.0</errorprone.version>
-    <nullaway.version>0.14.3</nullaway.version>
+    <errorprone.version>2.54.0</errorprone.version>
+    <nullaway.version>0.14.4</nullaway.version>
     <palantir-java-format.version>2.103.0</palantir-java-format.version>
 
     <!-- Chronicle maps memory through JDK internals; see wal/src/main/java/io/reactorraft/wal/internal/jvm/JvmFlags.java. -->
@@ -361,7 +361,7 @@
       <dependency>
         <groupId>net.openhft</groupId>
         <artifactId>chronicle-core</artifactId>
-        <version>2026.5</version>
+        <version>2026.7</version>
         <exclusions>
           <exclusion>
             <groupId>net.openhft</groupId>
@@ -571,12 +571,12 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-resources-plugin</artifactId>
-          <version>3.3.1</version>
+          <version>3.5.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-compiler-plugin</artifactId>
-          <version>3.14.1</version>
+          <version>3.16.0</version>
           <configuration>
             <showWarnings>true</showWarnings>
             <parameters>true</parameters>
@@ -590,7 +590,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-surefire-plugin</artifactId>
-          <version>3.5.3</version>
+          <version>3.7.0</version>
           <configuration>
             <argLine>${surefire.jit.flags} ${surefire.jdk.flags} ${surefire.jvm.flags}</argLine>
             <groups>${test.groups}</groups>
@@ -614,7 +614,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-jar-plugin</artifactId>
-          <version>3.4.2</version>
+          <version>3.5.1</version>
           <configuration>
             <archive>
               <manifestEntries>
@@ -627,27 +627,27 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-install-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-deploy-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-site-plugin</artifactId>
-          <version>3.21.0</version>
+          <version>3.22.0</version>
         </plugin>
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>build-helper-maven-plugin</artifactId>
-          <version>3.6.0</version>
+          <version>3.9.1</version>
         </plugin>
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>flatten-maven-plugin</artifactId>
-          <version>1.7.3</version>
+          <version>1.10.2</version>
           <configuration>
             <flattenMode>ossrh</flattenMode>
             <outputDirectory>${project.build.directory}</outputDirectory>
@@ -656,7 +656,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-source-plugin</artifactId>
-          <version>3.4.0</version>
+          <version>3.5.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -686,7 +686,7 @@
                or a second build without a clean shades the shaded jar again, stale classes and all. -->
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-shade-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.6.2</version>
           <configuration>
             <createDependencyReducedPom>false</createDependencyReducedPom>
             <filters>
@@ -756,9 +756,9 @@
         <plugin>
           <groupId>io.github.ascopes</groupId>
           <artifactId>protobuf-maven-plugin</artifactId>
-          <version>3.10.3</version>
+          <version>5.1.14</version>
           <configuration>
-            <protocVersion>${protoc.version}</protocVersion>
+            <protoc>${protoc.version}</protoc>
           </configuration>
           <executions>
             <execution>
@@ -771,7 +771,7 @@
         <plugin>
           <groupId>com.diffplug.spotless</groupId>
           <artifactId>spotless-maven-plugin</artifactId>
-          <version>3.11.0</version>
+          <version>3.12.0</version>
           <configuration>
             <java>
               <includes>
@@ -797,7 +797,7 @@
             <dependency>
               <groupId>com.puppycrawl.tools</groupId>
               <artifactId>checkstyle</artifactId>
-              <version>10.26.1</version>
+              <version>14.6.0</version>
             </dependency>
           </dependencies>
           <configuration>
@@ -886,7 +886,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-enforcer-plugin</artifactId>
-        <version>3.6.1</version>
+        <version>3.8.0</version>
         <executions>
           <execution>
             <id>house</id>
@@ -896,10 +896,10 @@
             <configuration>
               <rules>
                 <requireJavaVersion>
-                  <version>[17,)</version>
+                  <version>[25,)</version>
                 </requireJavaVersion>
                 <requireMavenVersion>
-                  <version>[3.8.7,)</version>
+                  <version>[3.10,)</version>
                 </requireMavenVersion>
                 <dependencyConvergence/>
                 <bannedDependencies>
@@ -921,8 +921,8 @@
 
   <profiles>
     <profile>
-      <!-- What our CI asks of the code: formatter, Checkstyle, Error Prone and NullAway, and no warning. They are tied to
-           the compiler of JDK 17. Without this profile the build only compiles, whatever the compiler warns of. -->
+      <!-- What our CI asks of the code: formatter, Checkstyle, Error Prone and NullAway, and no warning.
+           Without this profile the build only compiles, whatever the compiler warns of. -->
       <id>checks</id>
       <build>
         <plugins>

@@ -131,6 +131,8 @@
                     <include>com.google.protobuf:protobuf-java</include>
                     <include>org.slf4j:slf4j-api</include>
                     <include>org.jspecify:jspecify</include>
+                    <!-- Optional, so users do not get it. -->
+                    <include>io.projectreactor.tools:blockhound</include>
                   </includes>
                 </bannedDependencies>
               </rules>
@@ -150,7 +152,7 @@
           <plugin>
             <groupId>org.pitest</groupId>
             <artifactId>pitest-maven</artifactId>
-            <version>1.20.0</version>
+            <version>1.30.2</version>
             <configuration>
               <targetClasses>
                 <param>io.reactorraft.core.*</param>

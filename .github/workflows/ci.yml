@@ -50,10 +50,10 @@ jobs:
       - uses: actions/setup-java@v4
         with:
           distribution: temurin
-          # The last version is the default, and the static checks need JDK 17.
-          java-version: |
-            25
-            17
+          java-version: 25
+      - uses: stCarolas/setup-maven@v5
+        with:
+          maven-version: 3.10.3
       # Each step needs other libraries, and only the first job with a key saves them.
       - uses: actions/cache@v4
         with:
@@ -70,8 +70,7 @@ jobs:
         env:
           STEP: ${{ matrix.step }}
         run: |
-          sudo --preserve-env env "PATH=$PATH" "MAVEN_OPTS=-Duser.home=$HOME" "JDK25=$JAVA_HOME_25_X64" \
-            "JDKS=$JAVA_HOME $JAVA_HOME_25_X64" .ci/run ${TIER:+"$TIER"} "$STEP"
+          sudo --preserve-env env "PATH=$PATH" "MAVEN_OPTS=-Duser.home=$HOME" .ci/run ${TIER:+"$TIER"} "$STEP"
       - name: Make root's files readable for the cache and the logs
         if: always()
         run: |

@@ -20,7 +20,7 @@
   <profiles>
     <profile>
       <!-- Gradle takes the highest version that anybody asks for. So a library asks for the oldest that it supports, which are those
-           of Spring Boot 3.2.0. With -Dnewest the libraries are tested with the versions of raft-server. -->
+           of Spring Boot 3.5.5, the first for Java 25. With -Dnewest the libraries are tested with the versions of raft-server. -->
       <id>oldest</id>
       <activation>
         <property>
@@ -28,13 +28,12 @@
         </property>
       </activation>
       <properties>
-        <reactor-bom.version>2023.0.0</reactor-bom.version>
-        <netty.version>4.1.101.Final</netty.version>
-        <rsocket.version>1.1.3</rsocket.version>
-        <slf4j.version>2.0.9</slf4j.version>
-        <logback.version>1.4.11</logback.version>
-        <jackson.version>2.15.3</jackson.version>
-        <micrometer.version>1.12.0</micrometer.version>
+        <reactor-bom.version>2024.0.9</reactor-bom.version>
+        <netty.version>4.1.124.Final</netty.version>
+        <slf4j.version>2.0.17</slf4j.version>
+        <logback.version>1.5.18</logback.version>
+        <jackson.version>2.19.2</jackson.version>
+        <micrometer.version>1.15.3</micrometer.version>
       </properties>
     </profile>
   </profiles>

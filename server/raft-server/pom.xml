@@ -189,7 +189,7 @@
         <!-- Lists the libraries that the jar bundles, and collects their licence texts. -->
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
-        <version>3.6.4</version>
+        <version>3.8.1</version>
         <executions>
           <execution>
             <id>licenses</id>

@@ -14,13 +14,12 @@
 
   <properties>
     <!-- The modules with code are built with the oldest. The starters and the examples are tested with the newest. -->
-    <spring-boot.oldest>3.2.0</spring-boot.oldest>
-    <spring-boot.version>4.2.0</spring-boot.version>
+    <spring-boot.oldest>3.5.5</spring-boot.oldest>
+    <spring-boot.version>4.2.1</spring-boot.version>
     <!-- The root POM names it itself, and would win over Spring Boot. So it is set to what Spring Boot has. -->
-    <logback.version>1.6.6</logback.version>
-    <!-- Mockito adds to the boot class path. Java would warn of that in each JVM. The Byte Buddy of the oldest Spring Boot
-         reads the classes of a newer JDK only with this property. -->
-    <mockito.jvm.flags>-XX:-PrintWarnings -Dnet.bytebuddy.experimental=true</mockito.jvm.flags>
+    <logback.version>1.6.8</logback.version>
+    <!-- Mockito adds to the boot class path. Java would warn of that in each JVM. -->
+    <mockito.jvm.flags>-XX:-PrintWarnings</mockito.jvm.flags>
     <surefire.jvm.flags>${mockito.jvm.flags}</surefire.jvm.flags>
   </properties>
 

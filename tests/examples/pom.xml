@@ -23,7 +23,7 @@
          tests/consumers/run fails if these modules pack other libraries than the examples' own POMs do. -->
     <hikaricp.version>7.1.0</hikaricp.version>
     <jspecify.version>1.0.1</jspecify.version>
-    <postgresql.version>42.7.14</postgresql.version>
+    <postgresql.version>42.7.15</postgresql.version>
   </properties>
 
   <dependencyManagement>

@@ -18,7 +18,7 @@
     <main.class>io.reactorraft.torture.TortureMain</main.class>
     <maven.jar.forceCreation>true</maven.jar.forceCreation>
     <reactive-streams-tck.version>1.0.4</reactive-streams-tck.version>
-    <testng.version>7.3.0</testng.version>
+    <testng.version>7.13.0</testng.version>
   </properties>
 
   <dependencies>

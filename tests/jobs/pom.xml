@@ -14,7 +14,7 @@
   <properties>
     <!-- The campaigns mostly wait for firings. -->
     <forkCount>2</forkCount>
-    <shedlock.version>7.10.1</shedlock.version>
+    <shedlock.version>7.12.0</shedlock.version>
   </properties>
 
   <dependencies>

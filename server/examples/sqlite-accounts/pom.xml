@@ -4,7 +4,7 @@
   <parent>
     <groupId>org.springframework.boot</groupId>
     <artifactId>spring-boot-starter-parent</artifactId>
-    <version>4.2.0</version>
+    <version>4.2.1</version>
     <relativePath/>
   </parent>
   <groupId>com.example</groupId>
@@ -14,7 +14,7 @@
   <description>A Spring Boot application whose replicated state lies in SQLite</description>
 
   <properties>
-    <java.version>17</java.version>
+    <java.version>25</java.version>
     <reactor-raft.version>0.8.0-SNAPSHOT</reactor-raft.version>
   </properties>
 

@@ -15,9 +15,8 @@
     <maven.deploy.skip>false</maven.deploy.skip>
     <module.name>io.reactorraft.spring.boot.autoconfigure</module.name>
     <spring-boot.version>${spring-boot.oldest}</spring-boot.version>
-    <logback.version>1.4.11</logback.version>
+    <logback.version>1.5.18</logback.version>
     <protobuf.version>${protoc.version}</protobuf.version>
-    <rsocket.version>1.1.3</rsocket.version>
     <spring-boot-4.version>4.0.0</spring-boot-4.version>
     <jackson-3.version>3.0.2</jackson-3.version>
     <!-- Spring remembers class loaders softly; LifecycleTest looks for those that are held for good. -->
@@ -305,8 +304,7 @@
             <path>
               <groupId>org.springframework.boot</groupId>
               <artifactId>spring-boot-configuration-processor</artifactId>
-              <!-- Earlier versions do not read the descriptions of records. -->
-              <version>3.5.16</version>
+              <version>${spring-boot.version}</version>
             </path>
             <!-- Writes the conditions into one file, so that a start skips configurations without reading their classes. -->
             <path>

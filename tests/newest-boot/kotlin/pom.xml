@@ -54,7 +54,7 @@
               <sourceDirs>
                 <sourceDir>src/test/kotlin</sourceDir>
               </sourceDirs>
-              <jvmTarget>17</jvmTarget>
+              <jvmTarget>25</jvmTarget>
               <javaParameters>true</javaParameters>
               <args>
                 <arg>-Werror</arg>

@@ -93,7 +93,7 @@ class AllocationTest {
                 .filter(thread -> thread != null
                         && (thread.getThreadName().startsWith("raft-wal")
                                 || thread.getThreadId()
-                                        == Thread.currentThread().getId()))
+                                        == Thread.currentThread().threadId()))
                 .mapToLong(ThreadInfo::getThreadId)
                 .toArray();
     }

@@ -12,7 +12,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import reactor.core.Disposable;
 import reactor.core.Exceptions;
@@ -46,7 +45,9 @@ public final class NodeCrew {
 
     static final long SPARE_IDLE_SECONDS = 5;
 
-    private static final boolean IS_KNOWN_TO_REACTOR = tellReactor();
+    static {
+        Schedulers.registerNonBlockingThreadPredicate(NodeCrew::mustNotBlock);
+    }
 
     private final Queue<Task> tasks = new ConcurrentLinkedQueue<>();
     private final AtomicInteger duties = new AtomicInteger();
@@ -74,24 +75,6 @@ public final class NodeCrew {
         threads.add(new CrewThread(name + "-1", false));
         threads.add(new CrewThread(name + "-2", false));
         made = 2;
-    }
-
-    /** Early releases of Reactor 3.6 lack the method, and judge a thread by its class alone. */
-    private static boolean tellReactor() {
-        try {
-            Predicate<Thread> predicate = NodeCrew::mustNotBlock;
-            Schedulers.class
-                    .getMethod("registerNonBlockingThreadPredicate", Predicate.class)
-                    .invoke(null, predicate);
-            return true;
-        } catch (ReflectiveOperationException olderReactor) {
-            return false;
-        }
-    }
-
-    /** Whether Reactor can tell the duties of one thread apart. If not, each duty needs a thread of its own. */
-    static boolean isSupported() {
-        return IS_KNOWN_TO_REACTOR;
     }
 
     /** Whether this thread does what must not block. */

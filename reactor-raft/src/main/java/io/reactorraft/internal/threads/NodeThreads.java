@@ -61,7 +61,7 @@ public record NodeThreads(
         Scheduler apply;
         Scheduler commands;
         Scheduler tell;
-        if (signals == null && !needsOneThread && NodeCrew.isSupported()) {
+        if (signals == null && !needsOneThread) {
             NodeCrew crew = new NodeCrew("raft-work-" + id, RaftSchedulers.timers());
             apply = crew.duty(true);
             commands = crew.duty(true);

@@ -23,8 +23,8 @@ public final class RaftServer {
     }
 
     /**
-     * At its exit, the JVM waits 300 ms for threads in native code, such as the selector of an HTTP client. Java 17 cannot close
-     * that client, but its selector ends on an interrupt.
+     * At its exit, the JVM waits 300 ms for threads in native code, such as the selector of an HTTP client. An
+     * interrupt ends the selectors of all clients at once.
      */
     private static void endHttpClients() {
         Thread[] threads = new Thread[Thread.activeCount()];

@@ -36,13 +36,12 @@ public final class Java {
 
     /** Adds the flags that open the JDK to the log. */
     public Java openedToLog() {
-        Java opened = with(
+        return with(
                 "--add-opens=java.base/java.lang.reflect=ALL-UNNAMED",
                 "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED",
-                "--add-exports=java.base/jdk.internal.ref=ALL-UNNAMED");
-        return Runtime.version().feature() < 24
-                ? opened
-                : opened.with("--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow");
+                "--add-exports=java.base/jdk.internal.ref=ALL-UNNAMED",
+                "--enable-native-access=ALL-UNNAMED",
+                "--sun-misc-unsafe-memory-access=allow");
     }
 
     /** The command that runs a class of our own class path. */

@@ -3,6 +3,7 @@ package io.reactorraft.integration;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.reactorraft.harness.Java;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.http.HttpRequest;
@@ -74,11 +75,11 @@ class LockCommandTest {
     }
 
     @Test
-    void java25TellsAScriptThatMayNotBeRunAndWarnsOfNothing() throws IOException {
+    void aScriptThatMayNotBeRunIsNamedWithoutAWarning() throws IOException {
         Files.writeString(directory.resolve("plain.sh"), "true");
         List<String> command = lock("newer", "./plain.sh");
         command.subList(0, command.indexOf("-jar")).clear();
-        command.add(0, NewerJava.home().resolve("bin/java").toString());
+        command.add(0, Java.program());
         try (ServerProcess ran = run(command)) {
             assertThat(ran.awaitExit(SOON)).as(ran.everything()).isEqualTo(126);
             assertThat(ran.errLines()).singleElement().asString().contains("may not be run");

@@ -91,8 +91,8 @@ final class QuickStart {
         List<String> lines = new ArrayList<>(wholeLines(ofServer));
         lines.addAll(wholeLines(ofCommand));
         return lines.stream()
-                // Java 17 fails on lambdas for picocli. Later versions number the classes anew in each list.
-                .filter(line -> !line.matches("@lambda-proxy.*picocli.*|@cp .*|.* source: .*"))
+                // Java numbers the classes anew in each list.
+                .filter(line -> !line.matches("@cp .*|.* source: .*"))
                 .map(line -> line.replaceFirst(" id: \\d+$", ""))
                 .distinct()
                 .toList();

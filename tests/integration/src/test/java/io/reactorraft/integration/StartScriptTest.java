@@ -103,9 +103,8 @@ class StartScriptTest {
     }
 
     @Test
-    void java25MakesAnArchiveThatFitsCompactHeaders() throws IOException {
+    void theArchiveFitsCompactHeaders() throws IOException {
         install("programs");
-        javaHome = NewerJava.home();
         String options = "JAVA_OPTS=-XX:+UseCompactObjectHeaders -XX:TieredStopAtLevel=1 -Xlog:class+load";
         try (ServerProcess first = serve(options)) {
             awaitArchive();
@@ -120,7 +119,6 @@ class StartScriptTest {
     @Test
     void anArchiveOfTheUserLeavesOursOut() throws IOException {
         install("programs");
-        javaHome = NewerJava.home();
         try (ServerProcess ran = run(List.of("JDK_JAVA_OPTIONS=-XX:AOTCache=none.aot"), "serve", "--help")) {
             assertThat(ran.awaitExit(SOON)).as(ran.everything()).isZero();
             assertThat(cache()).doesNotExist();

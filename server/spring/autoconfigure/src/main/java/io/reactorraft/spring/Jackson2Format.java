@@ -19,11 +19,9 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.reactorraft.spring.internal.json.JsonMapping;
 import io.reactorraft.spring.internal.json.ReadLimits;
 import io.reactorraft.spring.internal.json.StoredJson;
-import java.lang.reflect.Method;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.springframework.util.ReflectionUtils;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
@@ -76,12 +74,8 @@ final class Jackson2Format {
         StreamReadConstraints.Builder limits = StreamReadConstraints.builder()
                 .maxStringLength(Integer.MAX_VALUE)
                 .maxNumberLength(Integer.MAX_VALUE)
+                .maxNameLength(Integer.MAX_VALUE)
                 .maxNestingDepth(ReadLimits.MAX_DEPTH);
-        // Jackson 2.15 has no limit for names, and lacks the method.
-        Method maxNameLength = ReflectionUtils.findMethod(limits.getClass(), "maxNameLength", int.class);
-        if (maxNameLength != null) {
-            ReflectionUtils.invokeMethod(maxNameLength, limits, Integer.MAX_VALUE);
-        }
         return JsonMapper.builder(JsonFactory.builder()
                 .streamReadConstraints(limits.build())
                 .disable(JsonFactory.Feature.FAIL_ON_SYMBOL_HASH_OVERFLOW)

@@ -19,8 +19,6 @@ public final class JavaCommand {
             "-Dchronicle.announcer.disable=true",
             "-Dchronicle.disk.monitor.disable=true");
 
-    private static final int JDK_THAT_ASKS_FOR_NATIVE_ACCESS = 24;
-
     private JavaCommand() {}
 
     /** The program, and the flags that every member gets. The caller may add to the list. */
@@ -28,10 +26,8 @@ public final class JavaCommand {
         List<String> command = Java.plain().command();
         command.addAll(COMMON_FLAGS);
         command.addAll(MAPPING_FLAGS);
-        if (Runtime.version().feature() >= JDK_THAT_ASKS_FOR_NATIVE_ACCESS) {
-            command.add("--enable-native-access=ALL-UNNAMED");
-            command.add("--sun-misc-unsafe-memory-access=allow");
-        }
+        command.add("--enable-native-access=ALL-UNNAMED");
+        command.add("--sun-misc-unsafe-memory-access=allow");
         return command;
     }
 

@@ -25,7 +25,7 @@ final class Preallocation {
 
     private Preallocation() {}
 
-    /** Returns the option for direct I/O. Uses reflection, because compilers after JDK 17 give an unsuppressible warning for its class. */
+    /** Returns the option for direct I/O. Uses reflection, because the compiler gives an unsuppressible warning for its class. */
     private static OpenOption direct() {
         try {
             return (OpenOption) Class.forName("com.sun.nio.file.ExtendedOpenOption")

@@ -54,7 +54,6 @@ class DirectoryLockTest {
         }
         for (int time = 0; time < 5; time++) {
             System.gc(); // what the refused one left open would be closed now, and the lock with it
-            System.runFinalization();
         }
 
         assertThat(openElsewhere()).startsWith("LOCKED " + directory);

@@ -1,7 +1,6 @@
 package io.reactorraft.wal.internal.jvm;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.reactorraft.wal.OpenElsewhere;
 import io.reactorraft.wal.OpenInOwnLoader;
@@ -67,7 +66,6 @@ class JvmFlagsTest {
 
     @Test
     void whereTheOperatorForbidsMemoryAccessTheRefusalNamesTheFlag() throws Exception {
-        assumeTrue(Runtime.version().feature() >= 24, "the flag came with Java 24");
 
         assertThat(new OtherJvm("--sun-misc-unsafe-memory-access=deny")
                         .run(OpenElsewhere.class, directory)
@@ -79,7 +77,6 @@ class JvmFlagsTest {
 
     @Test
     void aForbiddenNativeLibraryIsNotNeeded() throws Exception {
-        assumeTrue(Runtime.version().feature() >= 24, "the flag came with Java 24");
 
         assertThat(new OtherJvm("--illegal-native-access=deny")
                         .run(OpenElsewhere.class, directory)

@@ -44,7 +44,7 @@ public final class StoredJson {
     public static Locale locale(String text) {
         String[] halves = text.split("_?#", 2);
         String[] parts = halves[0].split("[-_]", 3);
-        Locale plain = new Locale(parts[0], parts.length > 1 ? parts[1] : "", parts.length > 2 ? parts[2] : "");
+        Locale plain = Locale.of(parts[0], parts.length > 1 ? parts[1] : "", parts.length > 2 ? parts[2] : "");
         if (halves.length == 1) {
             return plain;
         }

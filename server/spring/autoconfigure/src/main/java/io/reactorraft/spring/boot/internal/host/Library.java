@@ -6,14 +6,14 @@ import java.util.regex.Pattern;
 
 /** The libraries whose versions the application chooses, each with the oldest version that is supported. */
 public enum Library {
-    SPRING_BOOT("spring-boot", "org/springframework/boot/SpringApplication", "3.2.0"),
-    REACTOR("reactor-core", "reactor/core/CorePublisher", "3.6.0"),
-    REACTOR_NETTY("reactor-netty-core", "reactor/netty/Connection", "1.1.13"),
-    NETTY("netty-transport", "io/netty/channel/Channel", "4.1.101"),
-    RSOCKET("rsocket-core", "io/rsocket/RSocket", "1.1.3"),
+    SPRING_BOOT("spring-boot", "org/springframework/boot/SpringApplication", "3.5.5"),
+    REACTOR("reactor-core", "reactor/core/CorePublisher", "3.7.9"),
+    REACTOR_NETTY("reactor-netty-core", "reactor/netty/Connection", "1.2.9"),
+    NETTY("netty-transport", "io/netty/channel/Channel", "4.1.124"),
+    RSOCKET("rsocket-core", "io/rsocket/RSocket", "1.1.5"),
     PROTOBUF("protobuf-java", "com/google/protobuf/MessageLite", "3.25.0"),
-    JACKSON("jackson-databind", "com/fasterxml/jackson/databind/ObjectMapper", "2.15.3"),
-    MICROMETER("micrometer-core", "io/micrometer/core/instrument/Meter", "1.12.0"),
+    JACKSON("jackson-databind", "com/fasterxml/jackson/databind/ObjectMapper", "2.19.2"),
+    MICROMETER("micrometer-core", "io/micrometer/core/instrument/Meter", "1.15.3"),
     SHEDLOCK("shedlock-core", "net/javacrumbs/shedlock/core/LockProvider", "5.0.0");
 
     /** The releases of Protobuf 4 before this one lack the base classes of code that 3.25 has generated. */

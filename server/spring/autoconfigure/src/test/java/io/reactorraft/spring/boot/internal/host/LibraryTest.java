@@ -18,8 +18,8 @@ class LibraryTest {
 
     @ParameterizedTest
     @CsvSource({
-        "SPRING_BOOT, spring-boot-3.1.12, spring-boot 3.2.0",
-        "NETTY, netty-transport-4.1.99.Final, netty-transport 4.1.101",
+        "SPRING_BOOT, spring-boot-3.4.13, spring-boot 3.5.5",
+        "NETTY, netty-transport-4.1.99.Final, netty-transport 4.1.124",
         "PROTOBUF, protobuf-java-3.9.2, protobuf-java 3.25.0",
         "PROTOBUF, protobuf-java-4.26.1, protobuf-java 4.27.4"
     })
