@@ -100,6 +100,7 @@ final class LocalHost implements RaftHost {
                 .hostedBy(this::create);
     }
 
+    @SuppressWarnings("ReferenceEquality") // the same object is meant
     private <C, R> RaftNode<C, R> create(
             NodeSettings node,
             NodeServices services,

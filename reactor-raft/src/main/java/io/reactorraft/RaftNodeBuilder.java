@@ -232,6 +232,7 @@ public final class RaftNodeBuilder<C, R> {
      * @param name must be the same on all members, and must never change
      * @throws IllegalArgumentException if the name is already in use, or if there are too many parts
      */
+    @SuppressWarnings("ReferenceEquality") // the same object is meant
     public RaftNodeBuilder<C, R> part(String name, StateMachine<?, ?> part) {
         requireName("the name of a part", name);
         if (plan.parts.size() == MAX_PARTS) {

@@ -61,6 +61,7 @@ final class OtherHistories {
         found.put(peer, new OtherHistory(peer, index, leader));
     }
 
+    @SuppressWarnings("MixedMutabilityReturnType") // callers only read the result
     List<OtherHistory> take() {
         if (found.isEmpty()) {
             return List.of();

@@ -264,6 +264,7 @@ final class RaftLog {
      * the first of them is not in memory.
      */
     @Nullable
+    @SuppressWarnings("MixedMutabilityReturnType") // callers only read the result
     List<Entry> slice(long from, long to, long maxBytes) {
         List<Entry> onDisk = List.of();
         if (from < to && from <= tail.base()) {

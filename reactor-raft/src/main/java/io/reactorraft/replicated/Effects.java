@@ -142,6 +142,7 @@ public final class Effects {
     }
 
     /** The commands of this part from the one at {@code first} up to the index {@code last}. Empty if the first one is not known. */
+    @SuppressWarnings("MixedMutabilityReturnType") // callers only read the result
     public synchronized List<Effect> from(String part, long first, long last) {
         PartEffects known = parts.get(part);
         if (first <= knownAfter || known == null || known.isForgotten(first)) {

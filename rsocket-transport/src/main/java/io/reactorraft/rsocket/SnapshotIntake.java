@@ -112,6 +112,7 @@ final class SnapshotIntake {
         return latest == part;
     }
 
+    @SuppressWarnings("MixedMutabilityReturnType") // callers only read the result
     private List<ByteBuffer> take(Payload payload) {
         Chunk chunk = Chunk.decode(payload.getData());
         if (chunk.number() != next) {

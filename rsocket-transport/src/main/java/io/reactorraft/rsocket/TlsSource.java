@@ -96,7 +96,7 @@ interface TlsSource extends Reloaded.Source<TlsSource.Contexts> {
             both.accept(client.sslProvider(SslProvider.JDK));
             Contexts contexts = new Contexts(server.build(), client.build());
             // Creating an engine fails early if Java does not support a protocol or cipher.
-            var unused = contexts.server.newEngine(ByteBufAllocator.DEFAULT);
+            var _ = contexts.server.newEngine(ByteBufAllocator.DEFAULT);
             return contexts;
         } catch (SSLException | IllegalArgumentException unusable) {
             throw new IOException("cannot use " + this + ": " + unusable.getMessage(), unusable);

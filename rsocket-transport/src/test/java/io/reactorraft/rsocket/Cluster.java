@@ -77,7 +77,7 @@ public final class Cluster implements AutoCloseable {
 
     /** Breaks every connection that others have to the node. */
     static void cutOff(TransportNode node) {
-        var unused = inside(node).listener().closeConnections(SOON);
+        var _ = inside(node).listener().closeConnections(SOON);
     }
 
     @Override

@@ -312,7 +312,7 @@ class RequestsTest {
         @Test
         void anotherGroupDoesNotWaitForTheWholeBurst() {
             AtomicInteger madeBefore = new AtomicInteger(REQUESTS);
-            var unused = sender.transport()
+            var _ = sender.transport()
                     .requestInTurn("other", reader.address(), () -> {
                         madeBefore.set(made.get());
                         return null;

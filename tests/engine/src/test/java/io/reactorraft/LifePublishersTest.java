@@ -24,7 +24,7 @@ class LifePublishersTest {
     private static final Duration SECOND = Duration.ofSeconds(1);
     private static final Duration LONG = Duration.ofSeconds(10);
 
-    private interface Asks extends Function<RaftNode<String, Long>, Publisher<?>> {}
+    interface Asks extends Function<RaftNode<String, Long>, Publisher<?>> {}
 
     private static final Asks START = RaftNode::start;
 

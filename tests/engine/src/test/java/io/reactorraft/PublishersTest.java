@@ -18,7 +18,7 @@ class PublishersTest {
 
     private static final Duration SECOND = Duration.ofSeconds(1);
 
-    private interface Asks extends Function<RaftNode<String, Long>, Publisher<?>> {}
+    interface Asks extends Function<RaftNode<String, Long>, Publisher<?>> {}
 
     static Stream<Named<Asks>> publishers() {
         return Stream.of(

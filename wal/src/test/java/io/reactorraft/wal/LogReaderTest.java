@@ -22,6 +22,7 @@ class LogReaderTest {
 
     /** Nobody would apply entries any more if this were not told. */
     @Test
+    @SuppressWarnings("ReferenceEquality") // the same object is meant
     void aLackOfMemoryIsToldAndTheNextReadGoesOn() {
         OutOfMemoryError lack = new OutOfMemoryError("on purpose");
         StepVerifier.create(reader.read(() -> {

@@ -34,7 +34,7 @@ class RefusalTest {
         }
     }
 
-    private interface Spoiling {
+    interface Spoiling {
         /** Spoils the files. */
         void spoil(Case log) throws IOException;
     }

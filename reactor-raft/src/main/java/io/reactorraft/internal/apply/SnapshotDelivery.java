@@ -111,6 +111,7 @@ public final class SnapshotDelivery implements Scheduler {
     }
 
     /** One poll is not enough to decide, because a state machine may also wait briefly for a lock or for its disk. */
+    @SuppressWarnings("ReferenceEquality") // the same object is meant
     private synchronized boolean blocks(Runnable next) {
         Thread.State state = inside == null ? Thread.State.RUNNABLE : inside.getState();
         boolean waits = state == Thread.State.WAITING || state == Thread.State.TIMED_WAITING;

@@ -17,11 +17,13 @@ public final class HostMetrics implements RaftMetrics {
     }
 
     /** Whether these metrics, of a host or not, drop all values at present. */
+    @SuppressWarnings("ReferenceEquality") // the same object is meant
     static boolean measureNothing(RaftMetrics metrics) {
         return (metrics instanceof HostMetrics host ? host.target : metrics) == NONE;
     }
 
     /** The first target stays. */
+    @SuppressWarnings("ReferenceEquality") // the same object is meant
     public synchronized void offer(RaftMetrics metrics) {
         if (target == NONE) {
             target = SafeMetrics.of(metrics);

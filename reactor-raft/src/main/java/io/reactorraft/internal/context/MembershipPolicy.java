@@ -33,7 +33,7 @@ public interface MembershipPolicy {
             return false;
         }
 
-        /** A learner needs the voters alone. Else 50 members would hold 2,450 connections. */
+        // A learner needs the voters alone. Else 50 members would hold 2,450 connections.
         @Override
         public Collection<Member> toDial(Roster roster, boolean isLearner) {
             return isLearner
@@ -43,7 +43,7 @@ public interface MembershipPolicy {
                     : roster.all();
         }
 
-        /** The leader gives a learner a vote first. */
+        // The leader gives a learner a vote first.
         @Override
         public boolean staysVoter(Roster roster, Member member) {
             return member.getStage() == Member.Stage.STAYS;

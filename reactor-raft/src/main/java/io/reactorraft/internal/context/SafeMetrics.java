@@ -17,6 +17,7 @@ public record SafeMetrics(RaftMetrics metrics, AtomicBoolean said) implements Ra
     private static final Logger LOG = LoggerFactory.getLogger(SafeMetrics.class);
 
     /** The same metrics, whose exceptions reach nobody. */
+    @SuppressWarnings("ReferenceEquality") // the same object is meant
     public static RaftMetrics of(RaftMetrics metrics) {
         return metrics == NONE || metrics instanceof SafeMetrics || metrics instanceof HostMetrics
                 ? metrics

@@ -26,6 +26,7 @@ final class SafeTracing implements Tracing {
         this.tracing = tracing;
     }
 
+    @SuppressWarnings("ReferenceEquality") // the same object is meant
     static Tracing of(Tracing tracing) {
         return tracing == NONE || tracing instanceof SafeTracing ? tracing : new SafeTracing(tracing);
     }

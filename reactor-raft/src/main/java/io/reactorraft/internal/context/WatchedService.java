@@ -34,6 +34,7 @@ final class WatchedService implements InvocationHandler {
     }
 
     @Override
+    @SuppressWarnings("ReferenceEquality") // the same object is meant
     public @Nullable Object invoke(Object proxy, Method method, Object @Nullable [] arguments) {
         Class<?> answer = method.getReturnType();
         if (answer == Mono.class) {

@@ -264,7 +264,7 @@ public final class LeadershipHandover {
                                 voter -> successors.obstacle(core, voter.getKey(), voter.getValue()),
                                 Comparator.nullsLast(Comparator.reverseOrder()))
                         .thenComparing(voter -> isActive(voter) || successors.hasAnswered(core, voter.getKey()))
-                        .thenComparing(voter -> -triedSuccessors.indexOf(voter.getKey()))
+                        .thenComparingInt(voter -> -triedSuccessors.indexOf(voter.getKey()))
                         .thenComparing(successors.byMerit(core)))
                 .map(Map.Entry::getKey)
                 .ifPresent(next -> {

@@ -93,7 +93,7 @@ final class CommandQueue {
     @SuppressWarnings("ModifyCollectionInEnhancedForLoop") // the queue is concurrent
     private void refuseLate() {
         long now = node.nanoTime();
-        boolean unused = watchdog.isBlocked(now); // logs where the code hangs
+        var _ = watchdog.isBlocked(now);
         isWatched.set(false);
         for (Task task : tasks) {
             if (now - task.deadlineNanos() < 0) {

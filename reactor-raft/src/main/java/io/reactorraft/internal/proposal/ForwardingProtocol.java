@@ -152,22 +152,28 @@ public final class ForwardingProtocol<R> {
     /** The answer to a member that handed over a proposal which failed. */
     public static ForwardReply failedReply(RaftException failure) {
         ForwardReply.Builder reply = ForwardReply.newBuilder().setReason(String.valueOf(failure.getMessage()));
-        if (failure instanceof RaftException.NotLeader notLeader) {
-            Member leader = notLeader.leader();
-            reply.setOutcome(ForwardReply.Outcome.NOT_LEADER).setLeaderId(leader == null ? "" : leader.id());
-        } else if (failure instanceof RaftException.Overloaded overloaded) {
-            reply.setOutcome(overloaded.isDiskFull() ? ForwardReply.Outcome.DISK_FULL : ForwardReply.Outcome.OVERLOADED)
-                    .setRetryAfterMillis(overloaded.retryAfter().toMillis());
-        } else if (failure instanceof RaftException.Rejected rejected) {
-            MembershipRefusal refusal = rejected.membership();
-            reply.setOutcome(rejected.sessionExpired() ? ForwardReply.Outcome.EXPIRED : ForwardReply.Outcome.REJECTED)
-                    .setRefusal(refusal != null ? refusal.name() : rejected.isNotAppended() ? NOT_APPENDED : "");
-        } else if (failure instanceof RaftException.Stopped) {
-            reply.setOutcome(ForwardReply.Outcome.STOPPED);
-        } else if (failure instanceof RaftException.OutcomeUnknown unknown) {
-            reply.setOutcome(ForwardReply.Outcome.UNKNOWN).setRefusal(unknown.isOvertaken() ? OVERTAKEN : "");
-        } else {
-            throw new AssertionError(failure);
+        switch (failure) {
+            case RaftException.NotLeader notLeader -> {
+                Member leader = notLeader.leader();
+                reply.setOutcome(ForwardReply.Outcome.NOT_LEADER).setLeaderId(leader == null ? "" : leader.id());
+            }
+            case RaftException.Overloaded overloaded ->
+                reply.setOutcome(
+                                overloaded.isDiskFull()
+                                        ? ForwardReply.Outcome.DISK_FULL
+                                        : ForwardReply.Outcome.OVERLOADED)
+                        .setRetryAfterMillis(overloaded.retryAfter().toMillis());
+            case RaftException.Rejected rejected -> {
+                MembershipRefusal refusal = rejected.membership();
+                reply.setOutcome(
+                                rejected.sessionExpired()
+                                        ? ForwardReply.Outcome.EXPIRED
+                                        : ForwardReply.Outcome.REJECTED)
+                        .setRefusal(refusal != null ? refusal.name() : rejected.isNotAppended() ? NOT_APPENDED : "");
+            }
+            case RaftException.Stopped _ -> reply.setOutcome(ForwardReply.Outcome.STOPPED);
+            case RaftException.OutcomeUnknown unknown ->
+                reply.setOutcome(ForwardReply.Outcome.UNKNOWN).setRefusal(unknown.isOvertaken() ? OVERTAKEN : "");
         }
         return reply.build();
     }

@@ -38,6 +38,7 @@ public final class StateMachineUse {
         }
 
         @Override
+        @SuppressWarnings("ReferenceEquality") // the same object is meant
         public boolean equals(@Nullable Object other) {
             Object own = get();
             return this == other

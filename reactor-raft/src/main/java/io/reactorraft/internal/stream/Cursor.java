@@ -116,6 +116,7 @@ final class Cursor<C> implements Subscription {
     }
 
     /** A skip before the index is known only once this node has applied as much. */
+    @SuppressWarnings("ReferenceEquality") // the same object is meant
     private boolean isToBeJudged(AppliedView view) {
         return (judgedBy != view.effects().edition() && view.index() >= index)
                 || !source.positions().isOfLog(history, view);

@@ -236,7 +236,7 @@ public final class NodeCrew {
         return added > 0;
     }
 
-    private final class Duty implements Scheduler {
+    final class Duty implements Scheduler {
         private final boolean mayBlock;
         private final AtomicBoolean disposed = new AtomicBoolean();
 

@@ -113,6 +113,7 @@ class NodeCrewTest {
 
     /** A node has a crew only if the version of Reactor can tell the duties apart. */
     @Test
+    @SuppressWarnings("ReferenceEquality") // the same object is meant
     void reactorRefusesToBlockForSubscribersOnly() {
         NodeThreads node = NodeThreads.real("n1", null, new NoTransport(), false);
         Mono<Boolean> refuses = Mono.fromCallable(Schedulers::isInNonBlockingThread);

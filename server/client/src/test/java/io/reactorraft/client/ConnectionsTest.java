@@ -235,7 +235,7 @@ class ConnectionsTest {
         log.addAppender(logged);
         RaftClient forgotten = connectedTo("s1:1");
 
-        var unused = forgotten.close();
+        var _ = forgotten.close();
         connectedTo("s1:1").close().subscribe();
         cluster.pass(WiredClient.UNSUBSCRIBED);
 

@@ -108,18 +108,14 @@ public final class ObservationTracing implements Tracing {
     }
 
     private static String outcome(Throwable failure) {
-        if (failure instanceof RaftException.OutcomeUnknown) {
-            return "unknown";
-        } else if (failure instanceof RaftException.Rejected) {
-            return "rejected";
-        } else if (failure instanceof RaftException.Overloaded) {
-            return "overloaded";
-        } else if (failure instanceof RaftException.NotLeader) {
-            return "not-leader";
-        } else if (failure instanceof RaftException.Stopped) {
-            return "stopped";
-        }
-        return "failed";
+        return switch (failure) {
+            case RaftException.OutcomeUnknown _ -> "unknown";
+            case RaftException.Rejected _ -> "rejected";
+            case RaftException.Overloaded _ -> "overloaded";
+            case RaftException.NotLeader _ -> "not-leader";
+            case RaftException.Stopped _ -> "stopped";
+            default -> "failed";
+        };
     }
 
     private record Unobserved(Map<String, String> carrier) implements Span {

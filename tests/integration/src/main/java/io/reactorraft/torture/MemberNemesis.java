@@ -409,32 +409,22 @@ final class MemberNemesis {
                 .toList();
         boolean mayLose = voters.size() > (random.nextInt(4) == 0 ? FEW - 1 : FEW);
         String any = any(List.copyOf(wanted.keySet()));
-        switch (random.nextInt(9)) {
-            case 0, 1 -> {
-                return spares.isEmpty() ? null : add(any(spares));
-            }
-            case 2, 3 -> {
-                return mayLose || isLearner(any) ? remove(any, shown) : null;
-            }
-            case 4 -> {
-                return learners.isEmpty() ? null : Change.promote(wanted, any(learners));
-            }
+        return switch (random.nextInt(9)) {
+            case 0, 1 -> spares.isEmpty() ? null : add(any(spares));
+            case 2, 3 -> mayLose || isLearner(any) ? remove(any, shown) : null;
+            case 4 -> learners.isEmpty() ? null : Change.promote(wanted, any(learners));
             case 5 -> {
                 String voter = any(voters);
-                return mayLose ? Change.add(wanted, voter, starts.address(voter), true) : null;
+                yield mayLose ? Change.add(wanted, voter, starts.address(voter), true) : null;
             }
             case 6 -> {
                 // of three, the two that are left have to stand everything else alone
                 boolean enough = voters.size() > FEW || (voters.size() == FEW && random.nextInt(3) == 0);
-                return shown == null || !enough ? null : loseDisk(any, shown);
+                yield shown == null || !enough ? null : loseDisk(any, shown);
             }
-            case 7 -> {
-                return Change.transfer(wanted, any);
-            }
-            default -> {
-                return reconcile(spares);
-            }
-        }
+            case 7 -> Change.transfer(wanted, any);
+            default -> reconcile(spares);
+        };
     }
 
     private boolean isLearner(String id) {

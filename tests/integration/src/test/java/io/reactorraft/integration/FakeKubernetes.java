@@ -95,25 +95,21 @@ final class FakeKubernetes implements AutoCloseable {
                 .filter(word -> word.matches("(pod/)?raft-\\d"))
                 .map(word -> word.charAt(word.length() - 1) - '0')
                 .toList();
-        switch (words.get(0)) {
+        return switch (words.get(0)) {
             case "apply" -> {
                 latest++;
                 roll();
-                return true;
+                yield true;
             }
-            case "wait" -> {
-                return !named.isEmpty() && named.stream().allMatch(pods::awaitReady);
-            }
+            case "wait" -> !named.isEmpty() && named.stream().allMatch(pods::awaitReady);
             case "delete" -> {
                 named.forEach(this::replace);
                 roll();
-                return !named.isEmpty();
+                yield !named.isEmpty();
             }
-            case "get" -> {
-                return templates.keySet().containsAll(named);
-            }
+            case "get" -> templates.keySet().containsAll(named);
             default -> throw new AssertionError("not known here: " + words);
-        }
+        };
     }
 
     private void replace(int number) {

@@ -172,7 +172,7 @@ class OperationsPageTest {
     }
 
     private String real(String port) {
-        return "127.0.0.1:" + ports.computeIfAbsent(port, unused -> String.valueOf(free.remove(0)));
+        return "127.0.0.1:" + ports.computeIfAbsent(port, _ -> String.valueOf(free.removeFirst()));
     }
 
     private String withRealPorts(String command) {

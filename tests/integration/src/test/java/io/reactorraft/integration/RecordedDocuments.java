@@ -11,6 +11,7 @@ final class RecordedDocuments {
     private RecordedDocuments() {}
 
     /** Where a released document has something that the present one has not; values count only where asked for. */
+    @SuppressWarnings("MixedMutabilityReturnType") // callers only read the result
     static List<String> lost(JsonNode released, JsonNode now, boolean withValues) {
         if (released.isArray()) {
             return IntStream.range(0, withValues ? released.size() : Math.min(1, released.size()))

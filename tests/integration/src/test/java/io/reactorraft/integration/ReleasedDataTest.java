@@ -234,6 +234,7 @@ class ReleasedDataTest {
 
     /** A repeat gets the first answer. It is refused if its number was settled, or if its writer was closed. */
     @Test
+    @SuppressWarnings("JUnitMethodInvoked") // the test is run once more, in another situation
     void aNumberedWriteIsNotAppliedAgain() throws IOException {
         if (!released.hasClient()) {
             assertThat(released.file("numbered.jsonl")).doesNotExist();

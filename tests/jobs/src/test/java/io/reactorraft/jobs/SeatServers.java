@@ -110,6 +110,7 @@ final class SeatServers implements AutoCloseable {
         return server;
     }
 
+    @SuppressWarnings("MixedMutabilityReturnType") // callers only read the result
     private List<String> membership(int place) {
         if (database == null) {
             String members = IntStream.range(0, size())

@@ -42,6 +42,7 @@ class SeededBugPatchesTest {
     static final class AllPatches {
         private AllPatches() {}
 
+        @SuppressWarnings("JUnitMethodInvoked") // the test is run once more, in another situation
         public static void main(String[] arguments) throws Exception {
             new SeededBugPatchesTest().everyPatchFitsTheSourcesAndChangesThem();
         }

@@ -242,7 +242,7 @@ public final class RecordingReceiver implements Receiver {
             }
             lock.lock();
             try {
-                long unused = changed.awaitNanos(ASK_AGAIN_NANOS);
+                var _ = changed.awaitNanos(ASK_AGAIN_NANOS);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 return false;

@@ -252,7 +252,7 @@ public final class SimulatedCluster<C, R> {
     }
 
     private SimulatedGroup<C, R> tried(long seed) {
-        Function<? super RandomGenerator, ? extends C> unused = plan.requireCommands();
+        var _ = plan.requireCommands();
         SimulatedGroup<C, R> group = new SimulatedGroup<>(plan, seed);
         try {
             new Trial<>(group, plan, CLIENTS).run(plan.modeOf(seed), FAULTS_NANOS, LEAST_EVENTS);

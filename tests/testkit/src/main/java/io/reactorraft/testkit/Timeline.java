@@ -29,7 +29,7 @@ final class Timeline {
             events.add(event);
         }
         // At the same instant calls come first: operations that touch may have overlapped.
-        events.sort(Comparator.<Integer>comparingLong(this::timeOf).thenComparing(event -> event % 2));
+        events.sort(Comparator.<Integer>comparingLong(this::timeOf).thenComparingInt(event -> event % 2));
         int last = head;
         for (int event : events) {
             next[last] = event;

@@ -40,7 +40,7 @@ class DiskStateMachineContractTest {
         }
     }
 
-    private abstract static class OfFile extends OfTexts<FlawedTexts> {
+    abstract static class OfFile extends OfTexts<FlawedTexts> {
         private final Flaw flaw;
 
         OfFile(Flaw flaw) {
@@ -63,7 +63,7 @@ class DiskStateMachineContractTest {
         }
     }
 
-    private abstract static class OfMvStore extends OfTexts<MvStoreTexts> {
+    abstract static class OfMvStore extends OfTexts<MvStoreTexts> {
         private final UnaryOperator<MVStore.Builder> settings;
 
         OfMvStore(UnaryOperator<MVStore.Builder> settings) {
@@ -104,6 +104,7 @@ class DiskStateMachineContractTest {
     }
 
     @Test
+    @SuppressWarnings("JUnitMethodInvoked") // the test is run once more, in another situation
     void mvStoreCommitsOnATimerByDefault() throws Exception {
         var contract = new OfMvStore(builder -> builder) {
             @Override

@@ -98,7 +98,7 @@ public final class DnsQueries {
         return Mono.create(sink -> {
             Future<AddressedEnvelope<DnsResponse, InetSocketAddress>> answer =
                     resolver.query(server, new DefaultDnsQuestion(name + ".", type));
-            var unused = answer.addListener(done -> {
+            var _ = answer.addListener(done -> {
                 if (done.isSuccess()) {
                     take(answer.getNow(), type, asked, sink);
                 } else {

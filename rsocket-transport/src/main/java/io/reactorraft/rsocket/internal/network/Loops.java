@@ -124,7 +124,7 @@ public final class Loops {
     /** Runs the task on the control loop after a delay. The task is dropped if the loops are closed by then. */
     public void schedule(Runnable task, long delayMillis) {
         try {
-            var unused = control.schedule(task, delayMillis, TimeUnit.MILLISECONDS);
+            var _ = control.schedule(task, delayMillis, TimeUnit.MILLISECONDS);
         } catch (RejectedExecutionException closed) {
             // The transport is closed, so the task is obsolete.
         }

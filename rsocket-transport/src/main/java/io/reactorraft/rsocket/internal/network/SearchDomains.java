@@ -55,6 +55,7 @@ public record SearchDomains(List<String> domains, int dots) {
     }
 
     /** Returns the full names to query, in order. A Kubernetes service gets only one, so that it never resolves in another domain. */
+    @SuppressWarnings("MixedMutabilityReturnType") // callers only read the result
     public List<String> candidates(String name) {
         String ofService = ofService(name);
         if (name.endsWith(".") || ofService != null) {
@@ -70,6 +71,7 @@ public record SearchDomains(List<String> domains, int dots) {
      * Returns all forms of a Kubernetes service name, from the fully qualified one down to the given one. Other search domains are omitted,
      * because they may differ between the machines of one application.
      */
+    @SuppressWarnings("MixedMutabilityReturnType") // callers only read the result
     public List<String> spellings(String name) {
         String given = withoutRoot(name);
         String full = ofService(name);

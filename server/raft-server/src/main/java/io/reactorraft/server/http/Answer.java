@@ -60,6 +60,7 @@ record Answer(int status, @Nullable String contentType, ByteString body, Map<Cha
         return new Answer(NOT_MODIFIED, null, ByteString.EMPTY, Map.of());
     }
 
+    @SuppressWarnings("UndefinedEquals") // the names are constants
     Answer with(CharSequence name, String value) {
         Map<CharSequence, String> more = new LinkedHashMap<>(headers);
         more.put(name, value);

@@ -159,7 +159,7 @@ class JsonCodecsTest {
     }
 
     /** An application of the first release, whose web API names properties in this way, and its next release. */
-    private record Upgrade(JsonCodecs before, JsonCodecs after) {}
+    record Upgrade(JsonCodecs before, JsonCodecs after) {}
 
     static List<Upgrade> upgrades() {
         ObjectMapper two = new ObjectMapper()

@@ -146,7 +146,7 @@ class RoundTripTest {
 
     @ParameterizedTest
     @MethodSource(BOTH)
-    @SuppressWarnings("deprecation") // Java 17 has no other way to give a URL a handler
+    @SuppressWarnings("deprecation") // the shortest way to give a URL a handler
     void theHostOfAUrlIsNotResolved(JsonCodecs json) throws MalformedURLException {
         Linked command = new Linked();
         command.link = new URL(null, "http://localhost/a", new URLStreamHandler() {

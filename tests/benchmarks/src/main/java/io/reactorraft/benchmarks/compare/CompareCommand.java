@@ -413,7 +413,7 @@ public final class CompareCommand implements Callable<Integer> {
                 .map(Entrant::name)
                 .collect(Collectors.toSet());
         List<String> order = entrants.stream().map(Entrant::name).toList();
-        results.sort(Comparator.comparing(line -> order.indexOf(line.text("peer"))));
+        results.sort(Comparator.comparingInt(line -> order.indexOf(line.text("peer"))));
         Report.print(results, judged, out);
         Report.printTimes(times, judged, out);
         if (svg != null && !results.isEmpty()) {

@@ -150,7 +150,8 @@ class StoredLogTest {
         write(pod, "kept");
         pass(4);
         String last = store.dump("state-log-").lastKey();
-        LogRow row = LogRow.parseFrom(store.dump(last).get(last).value().position(8));
+        LogRow row = LogRow.parseFrom(
+                store.dump("state-log-").lastEntry().getValue().value().position(8));
         LogRow other =
                 row.toBuilder().setLastChecksum(row.getLastChecksum() + 2).build();
         store.put(last, new GroupStore.Versioned(1, SwitchedStore.seal(last, 1, other.toByteArray())));

@@ -2,7 +2,6 @@ package io.reactorraft.internal.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.reactorraft.Applied;
 import io.reactorraft.Told;
 import io.reactorraft.VirtualCluster;
 import java.time.Duration;
@@ -35,7 +34,7 @@ class EvictionTest {
 
     private void write(int count) {
         for (int i = 0; i < count; i++) {
-            Told<Applied<Long>> unused = Told.of(cluster.node(leader).propose("command"));
+            var _ = Told.of(cluster.node(leader).propose("command"));
             cluster.pass(Duration.ofMillis(1));
         }
         cluster.pass(Duration.ofMillis(50));

@@ -46,7 +46,7 @@ class JoinRefusalsTest {
      * @param kind null: it is none of these, but time that is over
      * @param within how soon it is told
      */
-    private record Refusal(
+    record Refusal(
             Consumer<VirtualCluster> before,
             String id,
             List<String> seeds,

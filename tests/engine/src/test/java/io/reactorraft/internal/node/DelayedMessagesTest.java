@@ -3,7 +3,6 @@ package io.reactorraft.internal.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.Applied;
-import io.reactorraft.Member;
 import io.reactorraft.RaftNode;
 import io.reactorraft.Told;
 import io.reactorraft.VirtualCluster;
@@ -70,7 +69,7 @@ class DelayedMessagesTest {
         record(cluster, Set.of());
         String gone = cluster.follower();
         RaftNode<String, Long> leader = cluster.node(cluster.leader());
-        Told<List<Member>> unused = Told.of(leader.membership().remove(gone));
+        var _ = Told.of(leader.membership().remove(gone));
         while (leader.membership().members().size() == 3) {
             cluster.pass(Duration.ofMillis(1));
         }
@@ -111,7 +110,7 @@ class DelayedMessagesTest {
         String leader = cluster.leader();
         cluster.machine(leader).awaitedIndex = cluster.node(leader).status().commitIndex() + 1;
 
-        Told<Applied<Long>> unused = Told.of(cluster.node(leader).propose("a"));
+        var _ = Told.of(cluster.node(leader).propose("a"));
         cluster.pass(Duration.ofMillis(4));
 
         assertThat(cluster.applied(cluster.follower())).containsExactly("a");

@@ -220,7 +220,7 @@ class MemberCodecsTest {
         for (int i = 0; i < 3_000; i++) {
             String command = (i % 100 == 7 ? "refund" : "buy") + " seat=" + i;
             Told<Applied<Long>> told = Told.of(group.node("n3").propose(command));
-            boolean unused = i % 100 == 7 ? refused.add(told) : readable.add(command);
+            var _ = i % 100 == 7 ? refused.add(told) : readable.add(command);
             if (i > 2_900) {
                 group.pass(Duration.ofMillis(1));
             }

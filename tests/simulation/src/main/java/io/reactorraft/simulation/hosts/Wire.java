@@ -44,6 +44,7 @@ final class Wire implements Transport {
     }
 
     @Override
+    @SuppressWarnings("ReferenceEquality") // the same object is meant
     public Disposable join(String groupId, Receiver receiver) {
         Group group = scene.group(groupId);
         InvocationHandler watched = (proxy, method, arguments) -> {

@@ -34,12 +34,11 @@ final class SnapshotMarks implements Consumer<SnapshotStep> {
 
     @Override
     public void accept(SnapshotStep step) {
-        if (step == SnapshotStep.BEFORE_SAVE) {
-            unfinishedSaves++;
-        } else if (step == SnapshotStep.AFTER_SAVE) {
-            unfinishedSaves--;
-        } else if (step == SnapshotStep.AFTER_MARK) {
-            marked(replica.host().snapshotMark());
+        switch (step) {
+            case BEFORE_SAVE -> unfinishedSaves++;
+            case AFTER_SAVE -> unfinishedSaves--;
+            case AFTER_MARK -> marked(replica.host().snapshotMark());
+            default -> {}
         }
         if (replica.store() != null) {
             group.traps().pass(replica, CrashPoint.valueOf(step.name()));

@@ -56,6 +56,7 @@ final class NativeLibrary {
     }
 
     /** Removes the proxy, so that the next call loads the library. */
+    @SuppressWarnings("ReferenceEquality") // the same object is meant
     private static void withdraw(@Nullable PosixAPI substitute) {
         if (substitute != null && PosixAPIHolder.POSIX_API == substitute) {
             PosixAPIHolder.POSIX_API = null;

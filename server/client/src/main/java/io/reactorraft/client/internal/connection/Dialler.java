@@ -106,7 +106,7 @@ public final class Dialler implements Network {
 
     /** The first use of Reactor Netty unpacks native libraries, which must not happen on the loop. */
     private void loadNetty() {
-        var unused = THREADS.onChannelClass(SocketChannel.class, eventLoop);
+        var _ = THREADS.onChannelClass(SocketChannel.class, eventLoop);
     }
 
     @Override

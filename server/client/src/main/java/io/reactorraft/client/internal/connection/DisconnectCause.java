@@ -37,7 +37,7 @@ final class DisconnectCause extends ChannelInboundHandlerAdapter {
         if (first == null) {
             first = error;
         }
-        var unused = context.close();
+        var _ = context.close();
     }
 
     @Override

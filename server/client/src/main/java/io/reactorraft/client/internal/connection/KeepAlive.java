@@ -49,7 +49,7 @@ final class KeepAlive extends ChannelDuplexHandler {
                     .scheduleWithFixedDelay(() -> tick(context), interval, interval, TimeUnit.MILLISECONDS);
             context.channel().closeFuture().addListener(closed -> ticks.cancel(false));
         }
-        var unused = context.write(message, promise);
+        var _ = context.write(message, promise);
     }
 
     @Override
@@ -64,7 +64,7 @@ final class KeepAlive extends ChannelDuplexHandler {
             context.fireExceptionCaught(Failure.lost("the server was silent for " + silenceMillis + " ms"));
         } else {
             ByteBuf frame = KeepAliveFrameCodec.encode(context.alloc(), true, 0, Unpooled.EMPTY_BUFFER);
-            var unused = context.writeAndFlush(FrameLengthCodec.encode(context.alloc(), frame.readableBytes(), frame));
+            var _ = context.writeAndFlush(FrameLengthCodec.encode(context.alloc(), frame.readableBytes(), frame));
         }
     }
 }

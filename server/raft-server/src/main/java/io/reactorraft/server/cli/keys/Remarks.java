@@ -41,7 +41,7 @@ final class Remarks {
     private final List<String> onTheFile = new ArrayList<>();
 
     void add(Kind kind, String key) {
-        keys.computeIfAbsent(kind, unused -> new ArrayList<>()).add(key);
+        keys.computeIfAbsent(kind, _ -> new ArrayList<>()).add(key);
     }
 
     void addOnTheFile(String line) {

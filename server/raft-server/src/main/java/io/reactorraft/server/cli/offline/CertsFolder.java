@@ -108,6 +108,7 @@ final class CertsFolder {
     }
 
     /** All that the member's certificate is for; empty where it has none here. */
+    @SuppressWarnings("MixedMutabilityReturnType") // callers only read the result
     Set<String> names(String member) throws IOException {
         Path certificate = folder.resolve(member).resolve(CERTIFICATE);
         if (!Files.exists(certificate)) {

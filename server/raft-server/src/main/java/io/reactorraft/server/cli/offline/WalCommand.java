@@ -23,7 +23,7 @@ import picocli.CommandLine.Spec;
 @Command(name = "wal", description = "Looks into the log of a node that is stopped; changes nothing.")
 public final class WalCommand extends Subcommand implements Runnable {
 
-    private static final class LogOptions {
+    static final class LogOptions {
         @Option(names = "--data-dir", paramLabel = "DIR", required = true, description = "The node's data directory.")
         private Path dataDir = Path.of("");
 

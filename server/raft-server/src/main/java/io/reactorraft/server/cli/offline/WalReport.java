@@ -138,6 +138,7 @@ final class WalReport {
         return HexFormat.of().formatHex(owner.dataId().toByteArray());
     }
 
+    @SuppressWarnings("AnnotateFormatMethod") // the annotation would be a dependency
     private static String format(String format, Object... values) {
         return String.format(Locale.ROOT, format, values);
     }

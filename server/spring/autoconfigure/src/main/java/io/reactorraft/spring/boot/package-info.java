@@ -1,5 +1,5 @@
 /**
- * Auto-configuration of a Raft node, or of a client of servers, for Spring Boot 3.2 to 4. This package has the types
+ * Auto-configuration of a Raft node, or of a client of servers, for Spring Boot 3.5 and 4. This package has the types
  * that applications name, and the definitions of all beans. The work is done below {@code internal}.
  *
  * <p>Begin with {@code RaftAutoConfiguration} for a node, {@code RaftClientAutoConfiguration} for a client, and

@@ -180,7 +180,7 @@ class JobsEndpointTest {
             Coordination raft = context.getBean(Coordination.class);
             CompletableFuture<Object> holder =
                     raft.lock(LOCK).hold(Mono.never()).toFuture();
-            var unused = raft.lock(LOCK).hold(Mono.empty()).toFuture();
+            var _ = raft.lock(LOCK).hold(Mono.empty()).toFuture();
             awaitList(
                     web,
                     list -> list.jsonPath("$.locks.items[0].name")

@@ -115,6 +115,7 @@ class NamedJobsTest {
     }
 
     @Test
+    @SuppressWarnings("ReferenceEquality") // the same object is meant
     void aJobMovesOnOnceItHasEndedWhereItsInstanceStops() throws Exception {
         List<Integer> ports = FreePorts.find(3);
         List<ConfigurableApplicationContext> all = new ArrayList<>();

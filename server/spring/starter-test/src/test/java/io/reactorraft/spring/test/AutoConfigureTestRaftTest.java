@@ -95,6 +95,7 @@ class AutoConfigureTestRaftTest {
 
     @Test
     @Order(3)
+    @SuppressWarnings("JUnitMethodInvoked") // the test is run once more, in another situation
     void timeAdvancesForSessionsAndLocksStillWork() {
         Session<Long, Long> session = node.session().block(SOON);
         locksWorkOnTheTestNode();

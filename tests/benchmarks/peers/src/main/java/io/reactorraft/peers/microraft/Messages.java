@@ -26,72 +26,84 @@ final class Messages {
     static void write(DataOutputStream out, RaftMessage message) throws IOException {
         Codec.endpoint(out, message.getSender());
         out.writeInt(message.getTerm());
-        if (message instanceof AppendEntriesRequest m) {
-            out.writeByte(1);
-            out.writeInt(m.getPreviousLogTerm());
-            out.writeLong(m.getPreviousLogIndex());
-            out.writeLong(m.getCommitIndex());
-            out.writeInt(m.getLogEntries().size());
-            for (LogEntry e : m.getLogEntries()) {
-                Codec.entry(out, e);
+        switch (message) {
+            case AppendEntriesRequest m -> {
+                out.writeByte(1);
+                out.writeInt(m.getPreviousLogTerm());
+                out.writeLong(m.getPreviousLogIndex());
+                out.writeLong(m.getCommitIndex());
+                out.writeInt(m.getLogEntries().size());
+                for (LogEntry e : m.getLogEntries()) {
+                    Codec.entry(out, e);
+                }
+                out.writeLong(m.getQuerySequenceNumber());
+                out.writeLong(m.getFlowControlSequenceNumber());
             }
-            out.writeLong(m.getQuerySequenceNumber());
-            out.writeLong(m.getFlowControlSequenceNumber());
-        } else if (message instanceof AppendEntriesSuccessResponse m) {
-            out.writeByte(2);
-            out.writeLong(m.getLastLogIndex());
-            out.writeLong(m.getQuerySequenceNumber());
-            out.writeLong(m.getFlowControlSequenceNumber());
-        } else if (message instanceof AppendEntriesFailureResponse m) {
-            out.writeByte(3);
-            out.writeLong(m.getExpectedNextIndex());
-            out.writeLong(m.getQuerySequenceNumber());
-            out.writeLong(m.getFlowControlSequenceNumber());
-        } else if (message instanceof InstallSnapshotRequest m) {
-            out.writeByte(4);
-            out.writeBoolean(m.isSenderLeader());
-            out.writeInt(m.getSnapshotTerm());
-            out.writeLong(m.getSnapshotIndex());
-            out.writeInt(m.getTotalSnapshotChunkCount());
-            out.writeBoolean(m.getSnapshotChunk() != null);
-            if (m.getSnapshotChunk() != null) {
-                Codec.chunk(out, m.getSnapshotChunk());
+            case AppendEntriesSuccessResponse m -> {
+                out.writeByte(2);
+                out.writeLong(m.getLastLogIndex());
+                out.writeLong(m.getQuerySequenceNumber());
+                out.writeLong(m.getFlowControlSequenceNumber());
             }
-            Codec.endpoints(out, m.getSnapshottedMembers());
-            Codec.view(out, m.getGroupMembersView());
-            out.writeLong(m.getQuerySequenceNumber());
-            out.writeLong(m.getFlowControlSequenceNumber());
-        } else if (message instanceof InstallSnapshotResponse m) {
-            out.writeByte(5);
-            out.writeLong(m.getSnapshotIndex());
-            out.writeInt(m.getRequestedSnapshotChunkIndex());
-            out.writeLong(m.getQuerySequenceNumber());
-            out.writeLong(m.getFlowControlSequenceNumber());
-        } else {
-            writeOfElection(out, message);
+            case AppendEntriesFailureResponse m -> {
+                out.writeByte(3);
+                out.writeLong(m.getExpectedNextIndex());
+                out.writeLong(m.getQuerySequenceNumber());
+                out.writeLong(m.getFlowControlSequenceNumber());
+            }
+            case InstallSnapshotRequest m -> {
+                out.writeByte(4);
+                out.writeBoolean(m.isSenderLeader());
+                out.writeInt(m.getSnapshotTerm());
+                out.writeLong(m.getSnapshotIndex());
+                out.writeInt(m.getTotalSnapshotChunkCount());
+                out.writeBoolean(m.getSnapshotChunk() != null);
+                if (m.getSnapshotChunk() != null) {
+                    Codec.chunk(out, m.getSnapshotChunk());
+                }
+                Codec.endpoints(out, m.getSnapshottedMembers());
+                Codec.view(out, m.getGroupMembersView());
+                out.writeLong(m.getQuerySequenceNumber());
+                out.writeLong(m.getFlowControlSequenceNumber());
+            }
+            case InstallSnapshotResponse m -> {
+                out.writeByte(5);
+                out.writeLong(m.getSnapshotIndex());
+                out.writeInt(m.getRequestedSnapshotChunkIndex());
+                out.writeLong(m.getQuerySequenceNumber());
+                out.writeLong(m.getFlowControlSequenceNumber());
+            }
+            default -> writeOfElection(out, message);
         }
     }
 
     private static void writeOfElection(DataOutputStream out, RaftMessage message) throws IOException {
-        if (message instanceof PreVoteRequest m) {
-            out.writeByte(6);
-            out.writeInt(m.getLastLogTerm());
-            out.writeLong(m.getLastLogIndex());
-        } else if (message instanceof PreVoteResponse m) {
-            out.writeByte(7);
-            out.writeBoolean(m.isGranted());
-        } else if (message instanceof VoteRequest m) {
-            out.writeByte(8);
-            out.writeInt(m.getLastLogTerm());
-            out.writeLong(m.getLastLogIndex());
-            out.writeBoolean(m.isSticky());
-        } else if (message instanceof VoteResponse m) {
-            out.writeByte(9);
-            out.writeBoolean(m.isGranted());
-        } else if (message instanceof TriggerLeaderElectionRequest m) {
-            out.writeByte(10);
-            out.writeInt(m.getLastLogTerm());
-            out.writeLong(m.getLastLogIndex());
+        switch (message) {
+            case PreVoteRequest m -> {
+                out.writeByte(6);
+                out.writeInt(m.getLastLogTerm());
+                out.writeLong(m.getLastLogIndex());
+            }
+            case PreVoteResponse m -> {
+                out.writeByte(7);
+                out.writeBoolean(m.isGranted());
+            }
+            case VoteRequest m -> {
+                out.writeByte(8);
+                out.writeInt(m.getLastLogTerm());
+                out.writeLong(m.getLastLogIndex());
+                out.writeBoolean(m.isSticky());
+            }
+            case VoteResponse m -> {
+                out.writeByte(9);
+                out.writeBoolean(m.isGranted());
+            }
+            case TriggerLeaderElectionRequest m -> {
+                out.writeByte(10);
+                out.writeInt(m.getLastLogTerm());
+                out.writeLong(m.getLastLogIndex());
+            }
+            default -> {}
         }
     }
 

@@ -221,17 +221,16 @@ public final class Clients<C, R> {
 
     private void failed(SimulatedMember<C, R> member, Outcomes.Operation operation, Throwable error) {
         tell(member, operation, "answers " + error);
-        if (error instanceof RaftException.OutcomeUnknown) {
-            operation.unknown();
-        } else if (error instanceof RaftException.Rejected rejected && rejected.isFailure()) {
-            violation(error.getMessage()
-                    + Arrays.stream(error.getSuppressed())
-                            .map(cause -> "\n  cause: " + Objects.requireNonNullElse(cause.getCause(), cause))
-                            .collect(Collectors.joining()));
-        } else if (error instanceof RaftException) {
-            operation.notApplied(error instanceof RaftException.Rejected);
-        } else {
-            violation("a client of " + member.id() + " is told what is no outcome: " + error);
+        switch (error) {
+            case RaftException.OutcomeUnknown _ -> operation.unknown();
+            case RaftException.Rejected rejected
+            when rejected.isFailure() ->
+                violation(error.getMessage()
+                        + Arrays.stream(error.getSuppressed())
+                                .map(cause -> "\n  cause: " + Objects.requireNonNullElse(cause.getCause(), cause))
+                                .collect(Collectors.joining()));
+            case RaftException _ -> operation.notApplied(error instanceof RaftException.Rejected);
+            default -> violation("a client of " + member.id() + " is told what is no outcome: " + error);
         }
     }
 

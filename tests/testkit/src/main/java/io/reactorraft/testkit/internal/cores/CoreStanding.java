@@ -95,6 +95,7 @@ public final class CoreStanding {
      * Voters that the group must be able to do without: as many as there can be, at random. None where it is not sure
      * whom the group consists of: while it is joint, or where some disk holds a change that nobody has applied.
      */
+    @SuppressWarnings("MixedMutabilityReturnType") // callers only read the result
     public List<String> dispensable(Dice dice) {
         ConfState latest = latest();
         if (latest.getVotersOutgoingCount() > 0 || !hasQuorum() || !isSettled()) {

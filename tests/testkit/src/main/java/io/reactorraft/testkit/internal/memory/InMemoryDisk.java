@@ -105,6 +105,7 @@ public final class InMemoryDisk {
         return owner;
     }
 
+    @SuppressWarnings("ReferenceEquality") // the same object is meant
     synchronized void giveUp(Path path, Object holder) {
         Directory directory = directories.get(path);
         if (directory != null && directory.holder == holder) {
@@ -157,6 +158,7 @@ public final class InMemoryDisk {
         return held(path, holder).rejoined.getOrDefault(groupId, ByteString.EMPTY);
     }
 
+    @SuppressWarnings("ReferenceEquality") // the same object is meant
     private Directory held(Path path, Object holder) {
         Directory directory = directories.get(path);
         if (directory == null || directory.holder != holder) {

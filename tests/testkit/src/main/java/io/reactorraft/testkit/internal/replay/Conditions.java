@@ -59,7 +59,7 @@ record Conditions(String name, long millis, int quarter, boolean isReversed) {
                 skipped++;
             }
             for (int i = 0; i < constants.length; i++) {
-                int unused = System.identityHashCode(constants[isReversed ? constants.length - 1 - i : i]);
+                var _ = System.identityHashCode(constants[isReversed ? constants.length - 1 - i : i]);
             }
         }
     }

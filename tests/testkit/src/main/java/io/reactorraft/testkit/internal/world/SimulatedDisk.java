@@ -175,7 +175,7 @@ public final class SimulatedDisk implements LogStore {
         for (Work work : unsynced.subList(0, (int) written)) {
             if (work.writes) {
                 try {
-                    Object unused = work.task.get(); // it is done, and nobody hears of it
+                    var _ = work.task.get();
                 } catch (DiskFullException | IllegalArgumentException refused) {
                     // and nobody hears of that either
                 }

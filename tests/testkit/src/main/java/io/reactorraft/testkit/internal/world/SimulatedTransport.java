@@ -243,7 +243,7 @@ public final class SimulatedTransport implements Transport {
         for (String each : dialled.keySet()) {
             SimulatedTransport peer = reach(each);
             if (peer != null && process.stoppedForNanos() == 0) {
-                boolean unused = peer.process.stoppedForNanos() > 0 || peer.shakeHands(this);
+                var _ = peer.process.stoppedForNanos() > 0 || peer.shakeHands(this);
             }
         }
         network.time().after(REDIAL_NANOS + network.travel(), this::dial);

@@ -26,8 +26,6 @@ public record DatabaseProperties(
     /**
      * Says in which databases the starter creates the table. Spring Boot has such an enum too, but Spring Boot 4 keeps
      * it in a module that an application may lack.
-     *
-     * <p>This enum is not public, because JDK 17's javadoc crashes on a public type inside a record that it leaves out.
      */
     enum Initialization {
         /** In a database that runs inside the application. */

@@ -58,6 +58,7 @@ public final class BundleManagers {
     }
 
     /** Without a trust store, Java trusts every public authority, and anybody can have a certificate of one. */
+    @SuppressWarnings("ReferenceEquality") // the same object is meant
     private static SslBundle requireMember(String name, SslBundle bundle) {
         SslStoreBundle stores = bundle.getStores();
         if (stores != SslStoreBundle.NONE && stores.getTrustStore() == null) {

@@ -37,7 +37,7 @@ final class DistributedLocks {
                         (proxy, method, arguments) -> call(lock, proxy, method, arguments));
     }
 
-    @SuppressWarnings("LockNotBeforeTry") // the caller unlocks
+    @SuppressWarnings({"LockNotBeforeTry", "ReferenceEquality"}) // the caller unlocks, and a proxy equals only itself
     private static @Nullable Object call(Lock lock, Object proxy, Method method, Object @Nullable [] arguments)
             throws Throwable {
         if (arguments != null && method.getName().equals("equals")) {

@@ -96,7 +96,7 @@ public final class RuntimeJobs implements RaftJobs, SmartLifecycle, DisposableBe
                 .subscribe();
         this.place = new ThreadTurn.Place(
                 new JobThreads(task -> {
-                    var unused = pool.submit(task);
+                    var _ = pool.submit(task);
                 }),
                 calls,
                 new Interruptions(shutsDown, pool::isShutdown),

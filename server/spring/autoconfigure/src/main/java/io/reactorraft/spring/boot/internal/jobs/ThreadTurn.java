@@ -156,7 +156,7 @@ final class ThreadTurn implements JobTurn {
         }
         ClaimedRun run = new ClaimedRun(firing, place.method, place.calls);
 
-        var unused = outcome.thenAcceptBoth(
+        var _ = outcome.thenAcceptBoth(
                 threadIsBack, (error, back) -> error.ifPresentOrElse(sink::error, sink::success));
         try {
             if (work instanceof JobWork.Blocking blocking) {

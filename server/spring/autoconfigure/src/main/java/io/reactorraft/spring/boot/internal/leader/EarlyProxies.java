@@ -32,12 +32,14 @@ final class EarlyProxies implements BeanPostProcessor {
 
     /** Returns the early proxy that other beans have of this bare bean, or null if there is none. */
     @Nullable
+    @SuppressWarnings("ReferenceEquality") // the same object is meant
     Object of(Object bean, String name) {
         Object proxy = proxies.get(name);
         return proxy != null && bare(proxy) == bean ? proxy : null;
     }
 
     @Override
+    @SuppressWarnings("ReferenceEquality") // the same object is meant
     public Object postProcessAfterInitialization(Object bean, String name) {
         return proxies.remove(name) == bean ? bare(bean) : bean;
     }

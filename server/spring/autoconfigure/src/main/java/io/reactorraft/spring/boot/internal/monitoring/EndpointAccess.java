@@ -14,8 +14,8 @@ import org.springframework.core.type.AnnotatedTypeMetadata;
 import org.springframework.util.ClassUtils;
 
 /**
- * The access to an actuator endpoint that the properties allow. Spring Boot reads them only from 3.4 on, so the
- * endpoints ask here on all versions.
+ * The access to an actuator endpoint that the properties allow. The endpoints have defaults of their own, so they
+ * ask here.
  *
  * @param id of the endpoint
  */

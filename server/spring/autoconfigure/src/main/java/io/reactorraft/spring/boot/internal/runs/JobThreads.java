@@ -146,7 +146,7 @@ public final class JobThreads {
         LeaderThreads.daemons("raft-job-stand-in")
                 .newThread(() -> standIn(isBack))
                 .start();
-        var unused = isBack.thenRun(this::dismiss);
+        var _ = isBack.thenRun(this::dismiss);
     }
 
     private synchronized void dismiss() {

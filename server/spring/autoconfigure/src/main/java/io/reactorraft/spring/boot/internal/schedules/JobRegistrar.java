@@ -129,6 +129,7 @@ public final class JobRegistrar extends ScheduledTaskRegistrar {
      * Returns the intercepted methods of the bean. Proxies are unwrapped, because Spring may pass either the proxy or
      * its target.
      */
+    @SuppressWarnings("ReferenceEquality") // the same object is meant
     public synchronized List<ScheduledMethod> jobsOf(Object bean) {
         return byId.values().stream()
                 .map(Taken::method)

@@ -41,7 +41,7 @@ public record ScheduledMethod(
         String qualifier = scheduler;
         Clock clock = clock(router);
         return work -> {
-            var unused = router.schedule(new Qualified(qualifier, work), clock.instant());
+            var _ = router.schedule(new Qualified(qualifier, work), clock.instant());
         };
     }
 
@@ -51,7 +51,7 @@ public record ScheduledMethod(
      */
     public Clock clock(TaskScheduler router) {
         AtomicReference<Clock> found = new AtomicReference<>(router.getClock());
-        var unused = router.schedule(asTask(() -> {}), context -> {
+        var _ = router.schedule(asTask(() -> {}), context -> {
             found.set(context.getClock());
             return null;
         });

@@ -73,7 +73,7 @@ public final class MapLockProvider implements ExtensibleLockProvider {
 
     /** Begins the saved unlocks now, and not with the first lock. */
     public void resume() {
-        var unused = locks();
+        var _ = locks();
     }
 
     /** For the shutdown: waits for the jobs that hold a lock, and then for their unlocks. */

@@ -20,7 +20,7 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.security.config.web.server.ServerHttpSecurity;
 import org.springframework.security.web.server.SecurityWebFilterChain;
 
-/** Spring Boot 3.2 does not know the properties, and the newest reads them itself too. */
+/** Spring Boot reads the properties too, and must come to the same result. */
 @ExtendWith(OutputCaptureExtension.class)
 class EndpointAccessTest {
     private static ApplicationContextRunner exposed(String property) {
