@@ -21,9 +21,9 @@
 
     <!-- The root POM names these itself, and would win over Spring Boot. So they are set to what Spring Boot has.
          tests/consumers/run fails if these modules pack other libraries than the examples' own POMs do. -->
-    <hikaricp.version>7.1.0</hikaricp.version>
     <jspecify.version>1.0.1</jspecify.version>
-    <postgresql.version>42.7.15</postgresql.version>
+    <protobuf.version>4.36.2</protobuf.version>
+    <sqlite-jdbc.version>3.53.4.0</sqlite-jdbc.version>
   </properties>
 
   <dependencyManagement>

@@ -30,9 +30,7 @@
     <!-- The root POM names these itself, and would win over Spring Boot. So they are set to what Spring Boot has. -->
     <flyway.version>12.11.0</flyway.version>
     <h2.version>2.5.252</h2.version>
-    <hikaricp.version>7.1.0</hikaricp.version>
     <jspecify.version>1.0.1</jspecify.version>
-    <r2dbc-h2.version>1.1.0.RELEASE</r2dbc-h2.version>
     <r2dbc-pool.version>1.0.2.RELEASE</r2dbc-pool.version>
   </properties>
 
