@@ -58,8 +58,9 @@ public final class DatabaseServer implements AutoCloseable {
         return new DatabaseServer(new MariadbProgram(), folder);
     }
 
+    /** The servers have no certificate, and MariaDB's driver insists on TLS unless it is told so. */
     public String jdbcUrl() {
-        return "jdbc:" + location();
+        return "jdbc:" + location() + (program instanceof MariadbProgram ? "?sslMode=DISABLED" : "");
     }
 
     public String r2dbcUrl() {

@@ -52,8 +52,8 @@ class DatabaseCrashTest {
         String seen = "0 0";
         try (DatabaseServer database =
                 isPostgres ? DatabaseServer.postgres(directory) : DatabaseServer.mariadb(directory)) {
-            String url = database.jdbcUrl() + "?user=" + database.user() + "&password=" + database.password()
-                    + (isPostgres ? "&options=-c%20synchronous_commit=off" : "");
+            String url = database.jdbcUrl() + (isPostgres ? "?" : "&") + "user=" + database.user() + "&password="
+                    + database.password() + (isPostgres ? "&options=-c%20synchronous_commit=off" : "");
             int rounds = Campaigns.share(ROUNDS, 1);
             for (int round = 0; round <= rounds; round++) {
                 List<Path> logs = start(url, size, seen);

@@ -27,8 +27,7 @@ class DiskStateMachineContractTest {
         void run(DiskStateMachineContract<?, ?> contract) throws Exception;
     }
 
-    private abstract static class OfTexts<M extends DiskStateMachine<String, ?>>
-            extends DiskStateMachineContract<M, String> {
+    abstract static class OfTexts<M extends DiskStateMachine<String, ?>> extends DiskStateMachineContract<M, String> {
         @Override
         protected String command(int number, String text) {
             return text;

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.protobuf.DescriptorProtos.DescriptorProto;
 import io.reactorraft.Codec;
 import io.reactorraft.codec.ProtobufCodec;
+import io.reactorraft.spring.boot.Boot;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -113,13 +114,20 @@ class CodecLimitsTest {
                 .withMessageContaining("(1002) exceeds the maximum");
     }
 
+    /** Only newer versions of Jackson hold Base64 to the limit of strings. */
     @ParameterizedTest
     @MethodSource("applications")
-    void binaryDataIsNotHeldToTheLimitOfStrings(JsonCodecs json) {
+    void longBinaryDataIsWrittenOnlyIfTheMapperReadsIt(JsonCodecs json) {
         Codec<byte[]> codec = json.of(byte[].class);
-        int length = maxStringLength(json) / 4 * 3 + 100_000; // Base64 exceeds the limit
+        byte[] data = new byte[maxStringLength(json) / 4 * 3 + 100_000];
 
-        assertThat(codec.decode(codec.encode(new byte[length])).length).isEqualTo(length);
+        if (Boot.either(false, true)) {
+            assertThatIllegalArgumentException()
+                    .isThrownBy(() -> codec.encode(data))
+                    .withMessageContaining("exceeds the maximum");
+        } else {
+            assertThat(codec.decode(codec.encode(data)).length).isEqualTo(data.length);
+        }
     }
 
     @Test

@@ -50,7 +50,7 @@ class LibraryTest {
         assertThat(library.location()).contains(".jar!");
         assertThat(library.location().contains("-" + library.oldest()))
                 .as("%s has the oldest version", library.location())
-                .isEqualTo(Boot.either(true, false));
+                .isEqualTo(Boot.either(true, library == Library.RSOCKET)); // RSocket has had no release since
         assertThatCode(library::require).doesNotThrowAnyException();
     }
 }
