@@ -66,7 +66,7 @@ final class StoreSteps {
     }
 
     private static void suffer(StoreScene scene, Runnable fault) {
-        boolean pauses = scene.world.percent(15);
+        boolean pauses = scene.world.percent(30);
         if (pauses) {
             scene.succeed("a pause", instance -> scene.firings.pause(instance, Firings.SELDOM, true));
         }
