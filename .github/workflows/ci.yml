@@ -51,9 +51,12 @@ jobs:
         with:
           distribution: temurin
           java-version: 25
-      - uses: stCarolas/setup-maven@v5
-        with:
-          maven-version: 3.10.3
+      - name: Install Maven
+        env:
+          MAVEN: 3.10.3
+        run: |
+          curl -fsS "https://repo.maven.apache.org/maven2/org/apache/maven/apache-maven/$MAVEN/apache-maven-$MAVEN-bin.tar.gz" | tar -xz -C "$RUNNER_TEMP"
+          echo "$RUNNER_TEMP/apache-maven-$MAVEN/bin" >> "$GITHUB_PATH"
       # Each step needs other libraries, and only the first job with a key saves them.
       - uses: actions/cache@v4
         with:

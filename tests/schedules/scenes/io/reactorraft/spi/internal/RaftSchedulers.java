@@ -1,4 +1,4 @@
-package io.reactorraft.spi;
+package io.reactorraft.spi.internal;
 
 import java.util.concurrent.TimeUnit;
 import reactor.core.Disposable;
