@@ -58,7 +58,7 @@ record SegmentHead(Segment segment, SegmentStart start) {
                     reader.refuse("the head ends where that of an earlier segment in this file goes on");
                     return null;
                 }
-                var _ = GroupStart.parseFrom(reader.payload());
+                var _ = GroupStart.parseFrom(reader.payload()); // only checks that it can be decoded
             }
             return new SegmentHead(segment, start);
         } catch (InvalidProtocolBufferException e) {

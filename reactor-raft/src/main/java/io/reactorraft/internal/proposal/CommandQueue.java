@@ -93,7 +93,7 @@ final class CommandQueue {
     @SuppressWarnings("ModifyCollectionInEnhancedForLoop") // the queue is concurrent
     private void refuseLate() {
         long now = node.nanoTime();
-        var _ = watchdog.isBlocked(now);
+        var _ = watchdog.isBlocked(now); // logs where the code hangs
         isWatched.set(false);
         for (Task task : tasks) {
             if (now - task.deadlineNanos() < 0) {

@@ -169,7 +169,7 @@ class OtherJvmsTest {
     /** Uses the log's time, an absolute time and three kinds of map. Its snapshot has the order of {@code Map.of}. */
     private static StateMachine<String, String> correct() {
         return new Seats<>(new HashMap<>(), Codec.utf8(), (held, entry) -> {
-            var _ = System.currentTimeMillis();
+            var _ = System.currentTimeMillis(); // as a log line reads it
             if (deadlineOf(entry).isBefore(entry.time())) {
                 throw new RaftException.Rejected("too late for " + Set.of(Tier.values()));
             }

@@ -175,7 +175,7 @@ public final class SimulatedDisk implements LogStore {
         for (Work work : unsynced.subList(0, (int) written)) {
             if (work.writes) {
                 try {
-                    var _ = work.task.get();
+                    var _ = work.task.get(); // it is done, and nobody hears of it
                 } catch (DiskFullException | IllegalArgumentException refused) {
                     // and nobody hears of that either
                 }
