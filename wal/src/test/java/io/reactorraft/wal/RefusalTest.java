@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class RefusalTest {
 
     /** Three segments of five entries each, and somebody who spoils them. */
-    private record Case(List<Path> segments, Path directory) {
+    record Case(List<Path> segments, Path directory) {
         Path segment(int number) {
             return segments.get(number);
         }
