@@ -11,6 +11,9 @@
   <groupId>com.example</groupId>
   <artifactId>spring-boot-client</artifactId>
   <version>1</version>
+  <properties>
+    <java.version>25</java.version>
+  </properties>
 
   <dependencyManagement>
     <dependencies>

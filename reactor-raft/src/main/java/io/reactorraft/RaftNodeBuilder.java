@@ -91,8 +91,9 @@ public final class RaftNodeBuilder<C, R> {
      * Begins the group with the state in a file that {@link RaftNode#backup} has written. Give every instance the same file. It is restored
      * only once, so the setting can stay. Terms and fencing tokens continue above those of earlier groups.
      *
-     * <p>With fixed members, the file is read only if the data directory is empty. {@linkplain Discovery#inStore In a database}, it
-     * replaces the stored state unless a file of this name was restored before. The node then waits until no group runs.
+     * <p>With fixed members, the file is read only if the data directory is empty, so remove the setting before you replace a lost one.
+     * {@linkplain Discovery#inStore In a database}, it replaces the stored state unless a file of this name was restored before. The node
+     * then waits until no group runs.
      */
     public RaftNodeBuilder<C, R> restore(Path backup) {
         plan.backup = backup;

@@ -49,7 +49,7 @@ class LifePublishersTest {
         liveAndEnd(node);
         early.verify();
         again.verify();
-        if (asks != START) {
+        if (!asks.equals(START)) {
             recorder(event).verify();
             recorder(asks.apply(node)).verify();
         }

@@ -266,7 +266,7 @@ public final class InitialBootstrap {
                 return Mono.error(new StartRefusedException(StartRefusedException.Kind.WIPED, objection));
             }
         }
-        if (isCalledByItsGroup || all.stream().anyMatch(each -> each.hasGroupFor(own))) {
+        if ((isCalledByItsGroup && !own.hasState()) || all.stream().anyMatch(each -> each.hasGroupFor(own))) {
             return found(null);
         }
         Predicate<InitialMembersCheck> isLost = each -> settings.foundWithout().contains(each.name());

@@ -77,12 +77,15 @@ record InitialMembersCheck(
         }
         String empty = "start it with an empty one"
                 + (settings.backup() == null ? "" : " and without the setting that restores the backup");
-        // The group accepts any disk for a replaced member, and would send only the entries after the backup.
-        if (!waits() && beginning().hasState() && !beginning().getState().equals(own.getState())) {
-            return "the group of " + name + " began with another backup than the directory of '" + settings.id()
-                    + "'. Nothing was changed. Keep " + settings.dataDir() + ", and " + empty;
-        }
         List<Member> members = beginning().getFoundersList();
+        // The group accepts any disk for a replaced member, and would send only the entries after the backup.
+        boolean isReplaced = members.stream()
+                .anyMatch(each ->
+                        each.getId().equals(settings.id()) && each.getDataId().isEmpty());
+        if (!waits() && isReplaced && !beginning().getState().equals(own.getState())) {
+            return "the group of " + name + " may have begun with another backup than the directory of '"
+                    + settings.id() + "'. Nothing was changed. Keep " + settings.dataDir() + ", and " + empty;
+        }
         boolean isKnown = members.isEmpty()
                 || members.stream()
                         .anyMatch(each -> each.getId().equals(settings.id())

@@ -16,7 +16,7 @@ import reactor.core.publisher.Mono;
 
 /**
  * Stores the snapshots that the stored log follows, for the leader of one term. A snapshot is due once the log outweighs the last one.
- * So snapshots cost the database no more than the log does, and a takeover replays no more than it loads.
+ * So snapshots cost the database no more than the log does, and a takeover replays no more than it loads, or the writes of {@link #REST}.
  *
  * <p>A snapshot is also due once in each term, and after a change of the rules. Otherwise the store would keep what only an earlier
  * release can read, long after the members have dropped it.

@@ -2,7 +2,7 @@
  * Real processes, real files, real sockets: what a user of the server and of the library would see. The fixtures, by subject:
  *
  * <pre>
- *   one process           ServerProcess, QuickStart, NewerJava
+ *   one process           ServerProcess, QuickStart
  *   a cluster of servers  MemberProcesses starts and asks members of any build; ServerCluster is three of this build
  *   clients               WritesOnce, WatchesOnce, LockClient, KeyClient, Bank, WatchCutter, ClientLoad
  *   released versions     Released, ReleasedBuild, RecordedCluster, RecordedKeys, RecordedDocuments, MemberState

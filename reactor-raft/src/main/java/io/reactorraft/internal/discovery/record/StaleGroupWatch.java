@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -52,7 +53,7 @@ public final class StaleGroupWatch {
      */
     private static final int READS_BEFORE_OFFER = 3;
 
-    /** So many reads take longer than the lease. A leader that reaches the store, or a voter that does, has renewed by then. */
+    /** So many reads take longer than the lease. A leader that reaches the store has renewed by then. */
     private static final int READS_BEFORE_LEAVING = 20;
 
     private final Instance instance;
@@ -149,17 +150,24 @@ public final class StaleGroupWatch {
         if (hasLeader()) {
             leaderSeenNanos = instance.nanoTime();
             instanceState.reports().members(member.id(), member.membership().members());
-            return isStranded(seen) ? "gives its group up, because it reaches the store and no voter does" : null;
+            return isStranded(seen)
+                    ? "gives its group up, because it reads the store, and the only voter has let the lease expire"
+                    : null;
         }
         return reasonToGiveUp(seen);
     }
 
-    /** A leader cannot hand over to a learner while a write waits for the store, since the promotion would have to follow that write. */
+    /**
+     * A leader cannot hand over to a learner while a write waits for the store, since the promotion would have to follow that write.
+     * If several voters fail to renew, the fault is likely the store's own, and the group is worth keeping.
+     */
     private boolean isStranded(RecordExpiry seen) {
+        Set<String> voters = member.applier().view().roster().voters();
         return readsInARow >= READS_BEFORE_LEAVING
                 && seen.hasExpired()
                 && store.record().mayTakeWrites()
-                && !member.applier().view().roster().voters().contains(member.id());
+                && voters.size() == 1
+                && !voters.contains(member.id());
     }
 
     /**

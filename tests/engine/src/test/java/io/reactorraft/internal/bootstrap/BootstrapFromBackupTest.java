@@ -101,9 +101,15 @@ class BootstrapFromBackupTest {
         assertThat(write(cluster)).isEqualTo(3);
     }
 
-    @Test
-    void aReplacedMemberMustNotBeginWithAnotherBackup() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aReplacedMemberMustNotBeginWithAnotherBackup(boolean haveOwnSnapshots) {
         VirtualCluster cluster = restored(ALL).started();
+        write(cluster);
+        ALL.stream()
+                .filter(any -> haveOwnSnapshots)
+                .forEach(id ->
+                        Told.of(cluster.node(id).snapshot()).after(cluster).value());
         cluster.kill("n3");
         cluster.pass(SECOND.multipliedBy(5));
         Told.of(cluster.node(cluster.leader()).membership().replace("n3"));
@@ -116,7 +122,7 @@ class BootstrapFromBackupTest {
 
         assertThat(cluster.machine("n3").failure())
                 .isInstanceOf(StartRefusedException.class)
-                .hasMessageContaining("began with another backup");
+                .hasMessageContaining("may have begun with another backup");
     }
 
     @Test

@@ -126,6 +126,18 @@ class StoredLogTest {
     }
 
     @Test
+    void aLearnerOfSeveralVotersStaysWhileTheStoreTakesNoWrites() {
+        pods.maxVoters = 3;
+        List<Pod> all = pods.bootstrap(4);
+        List<String> ids = all.stream().map(pod -> pod.node.id()).toList();
+
+        failWritesOf(".*");
+        pass(60);
+
+        assertThat(all).extracting(pod -> pod.node.id()).isEqualTo(ids);
+    }
+
+    @Test
     void aNewLeaderGetsTheTimeToStoreAWaitingWriteInASlowStore() {
         List<Pod> all = pods.bootstrap(3);
         Pod first = pods.leader();
