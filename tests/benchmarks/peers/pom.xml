@@ -78,11 +78,25 @@
       <groupId>io.microraft</groupId>
       <artifactId>microraft</artifactId>
       <version>0.7</version>
+      <exclusions>
+        <!-- A build plugin. It brings JUnit 3, on which the test run would fail. -->
+        <exclusion>
+          <groupId>net.ju-n.maven.plugins</groupId>
+          <artifactId>checksum-maven-plugin</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>io.microraft</groupId>
       <artifactId>microraft-store-sqlite</artifactId>
       <version>0.7</version>
+      <exclusions>
+        <!-- A build plugin. It brings JUnit 3, on which the test run would fail. -->
+        <exclusion>
+          <groupId>net.ju-n.maven.plugins</groupId>
+          <artifactId>checksum-maven-plugin</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>com.alipay.sofa</groupId>
