@@ -144,15 +144,12 @@ enum Dialect {
     }
 
     /** Returns a query for a text that says why a crash could lose commits. The text is null if none could. */
-    String lossQuery(boolean requiresFsync) {
+    String lossQuery() {
         return switch (this) {
             case POSTGRESQL ->
                 "SELECT CASE WHEN (SELECT relpersistence FROM pg_class WHERE oid = to_regclass('reactor_raft')) <> 'p'"
                         + " THEN 'the table reactor_raft is unlogged. Run ALTER TABLE reactor_raft SET LOGGED'"
-                        + (requiresFsync
-                                ? " WHEN current_setting('fsync') = 'off' THEN 'commits are not flushed. Set fsync=on'"
-                                : "")
-                        + " END";
+                        + " WHEN current_setting('fsync') = 'off' THEN 'commits are not flushed. Set fsync=on' END";
             // MariaDB's value 3 also flushes the commit itself, so that it does not depend on the binary log.
             case MYSQL ->
                 "SELECT CASE WHEN @@global.innodb_flush_log_at_trx_commit NOT IN (1, 3)"

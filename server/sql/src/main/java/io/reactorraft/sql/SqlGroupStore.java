@@ -27,12 +27,6 @@ public interface SqlGroupStore extends GroupStore {
     /** Completes if the store can read and write the table. It changes no row. */
     Mono<Void> check();
 
-    /**
-     * Makes {@link #whyNotDurable} also report PostgreSQL with {@code fsync=off}, where a crash of the machine can lose writes. Call it in
-     * production, before the node starts. Servers for tests usually have that setting.
-     */
-    void requireFsync();
-
     /** Emits whether the database is H2 and runs inside this process. */
     Mono<Boolean> isEmbedded();
 

@@ -54,8 +54,6 @@ abstract class Table implements SqlGroupStore, NonBlockingStore {
     /** Null before the first call. */
     private volatile @Nullable Dialect lastDialect;
 
-    private volatile boolean requiresFsync;
-
     Table(Function<StoreThreads, Mono<Link>> connector) {
         connection = new KeptConnection(connector.apply(threads), threads.serial());
     }
@@ -212,14 +210,9 @@ abstract class Table implements SqlGroupStore, NonBlockingStore {
 
     @Override
     public Mono<String> whyNotDurable() {
-        return call(link -> link.query(link.dialect().lossQuery(requiresFsync), List.of(String.class))
+        return call(link -> link.query(link.dialect().lossQuery(), List.of(String.class))
                 .flatMap(rows -> Mono.justOrEmpty(rows.get(0).get(0, String.class)))
                 .map(why -> "A crash of the database could lose acknowledged writes, because " + why));
-    }
-
-    @Override
-    public void requireFsync() {
-        requiresFsync = true;
     }
 
     @Override

@@ -60,7 +60,6 @@ class PostgresTest {
         @Test
         void anUnloggedTableIsNamed() {
             SqlGroupStore store = unpooled(database);
-            store.requireFsync();
             assertThat(store.whyNotDurable().block(SOON)).isNull();
             database.run("ALTER TABLE reactor_raft SET UNLOGGED");
             try {
@@ -68,6 +67,24 @@ class PostgresTest {
             } finally {
                 database.run("ALTER TABLE reactor_raft SET LOGGED");
             }
+        }
+
+        @Test
+        void aServerWithoutFsyncIsNamed() {
+            SqlGroupStore store = unpooled(database);
+            database.run("ALTER SYSTEM SET fsync = off");
+            try {
+                restart();
+                assertThat(store.whyNotDurable().block(SOON)).contains("Set fsync=on");
+            } finally {
+                database.run("ALTER SYSTEM RESET fsync");
+                restart();
+            }
+        }
+
+        private void restart() {
+            Objects.requireNonNull(server).stop();
+            server.start();
         }
 
         @Test

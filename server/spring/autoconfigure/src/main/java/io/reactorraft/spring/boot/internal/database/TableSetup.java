@@ -52,9 +52,6 @@ final class TableSetup {
         this.isTest = isTest;
         this.acceptsLoss = acceptsLoss;
         this.schemaAdvice = schemaAdvice;
-        if (!isTest) {
-            store.requireFsync();
-        }
         this.first = Mono.defer(this::attempt)
                 .onErrorResume(TableSetup::isTransient, failed -> Mono.fromRunnable(() -> retryInBackground(failed)))
                 .cache();

@@ -1,5 +1,7 @@
 package io.reactorraft.spring.boot.internal.discovery;
 
+import io.reactorraft.spring.boot.internal.form.TestWithoutGroup;
+import org.springframework.beans.factory.config.SingletonBeanRegistry;
 import io.reactorraft.Discovery;
 import io.reactorraft.DiskStateMachine;
 import io.reactorraft.RaftNode;
@@ -69,7 +71,9 @@ public final class DiscoveredNode {
         if (zone != null && !zone.isBlank()) {
             builder.tag("zone", zone.strip());
         }
-        if (properties.stateMayBeLost()) {
+        boolean isTestOfStore = hasStore && beans instanceof SingletonBeanRegistry all && TestWithoutGroup.isTest(all);
+        // Database servers for tests usually run without fsync.
+        if (properties.stateMayBeLost() || isTestOfStore) {
             builder.stateMayBeLost();
         }
         String application = environment.getProperty("spring.application.name", "");

@@ -94,7 +94,6 @@ class TableSetupTest {
         ApplicationContextRunner application = TestDatabase.APPLICATION.withBean(SqlGroupStore.class, () -> server);
 
         assertRefused(application, "Set fsync=on", "state-may-be-lost=true");
-        verify(server).requireFsync();
         application
                 .withPropertyValues("reactor-raft.discovery.state-may-be-lost=true")
                 .run(TestDatabase::awaitGroup);
