@@ -26,5 +26,11 @@ services:
       replicas: 3
     ports:
       - "127.0.0.1::8080"
+    secrets:
+      - source: members
+        target: /tls/members.pem
     restart: on-failure
     stop_grace_period: 70s
+secrets:
+  members:
+    file: ../members.pem

@@ -126,12 +126,19 @@ spec:
           volumeMounts:
             - name: tmp
               mountPath: /tmp
+            - name: tls
+              mountPath: /tls
+              readOnly: true
       volumes:
         # For the log, which no later process reads. It counts as memory of the pod. A larger state needs more.
         - name: tmp
           emptyDir:
             medium: Memory
             sizeLimit: 32Mi
+        # The certificate with which the instances recognize each other. The README shows how to make this secret.
+        - name: tls
+          secret:
+            secretName: leadership-members
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget
@@ -145,7 +152,7 @@ spec:
     matchLabels:
       app: leadership
 ---
-# Without TLS, whoever reaches port 7001 can join the group.
+# Only the instances themselves need port 7001.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:

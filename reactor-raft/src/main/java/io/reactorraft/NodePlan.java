@@ -95,6 +95,7 @@ final class NodePlan<C, R> {
 
     int maxVoters;
     boolean stateMayBeLost;
+    boolean isInsecure;
 
     @Nullable
     Path backup;
@@ -120,7 +121,7 @@ final class NodePlan<C, R> {
         }
         NodeSettings settings = settings();
         NodeServices services = new NodeServices(
-                transport == null ? theOne(Transport.class) : transport,
+                prepared(transport == null ? theOne(Transport.class) : transport),
                 transport == null,
                 logStore == null ? theOne(LogStore.class) : logStore,
                 ownsLogStore,
@@ -181,6 +182,15 @@ final class NodePlan<C, R> {
                     "restore",
                     "needs a durable place for the state: use a database, or fixed members with data directories");
         }
+        if (clusterId == null && discovery instanceof StoreDiscovery) {
+            String shared =
+                    "all unnamed applications in one database would share one group, with its locks and its state";
+            throw new SettingRefusedException(
+                    "clusterId",
+                    shared,
+                    shared + ". Name the application with clusterId(...). If it has run without a name before, call"
+                            + " clusterId(\"default\"), since a new name would start a second group");
+        }
         List<String> names = discovery == null ? List.of() : discovery.serviceNames();
         String cluster = clusterId != null ? clusterId : names.isEmpty() ? "default" : names.get(0);
         requireName("clusterId", cluster);
@@ -219,12 +229,19 @@ final class NodePlan<C, R> {
         boolean isOwnLog = logStores != null;
         long largestEntry = config.maxProposalBytes() * 9 / 8; // leaves room for the entry's metadata
         return new InstanceServices(
-                member -> network.get(),
+                member -> prepared(network.get()),
                 member -> isOwnLog ? logs.get() : logs.get().temporary(largestEntry),
                 member -> snapshots.get(),
                 new TemporaryDirectories(dataDir),
                 metrics,
                 tracing);
+    }
+
+    private Transport prepared(Transport peers) {
+        if (isInsecure) {
+            peers.acceptInsecure();
+        }
+        return peers;
     }
 
     private NodeSettings settings() {

@@ -63,6 +63,11 @@ public final class RaftHostBuilder {
         return forEachNode(node -> node.listen(listen));
     }
 
+    /** Lets the host listen without TLS on an address other than loopback. See {@link RaftNodeBuilder#insecure}. */
+    public RaftHostBuilder insecure() {
+        return forEachNode(RaftNodeBuilder::insecure);
+    }
+
     /** Adds metadata that all members can read. All nodes of a {@link RaftHost} have the same tags. See {@link RaftNodeBuilder#tag}. */
     public RaftHostBuilder tag(String key, String value) {
         return forEachNode(node -> node.tag(key, value));

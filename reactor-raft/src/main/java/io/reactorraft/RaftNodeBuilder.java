@@ -202,6 +202,15 @@ public final class RaftNodeBuilder<C, R> {
         return this;
     }
 
+    /**
+     * Lets the node listen without TLS on an address other than loopback. <b>Whoever reaches the port can then join the group, and read and
+     * change its state.</b> It has no effect on a node with TLS, which a node {@linkplain Discovery#inStore in a database} has by itself.
+     */
+    public RaftNodeBuilder<C, R> insecure() {
+        plan.isInsecure = true;
+        return this;
+    }
+
     /** Adds metadata about this node that all members can read, for example the key {@code http} with a URL. */
     public RaftNodeBuilder<C, R> tag(String key, String value) {
         plan.tags.put(key, value);
@@ -210,7 +219,7 @@ public final class RaftNodeBuilder<C, R> {
 
     /**
      * Sets the cluster id. Peers with another cluster id are rejected. The default is the first of {@link Discovery#serviceNames}, or
-     * else {@code default}.
+     * else {@code default}. A group {@linkplain Discovery#inStore in a database} has no default, since other applications may use its table.
      */
     public RaftNodeBuilder<C, R> clusterId(String clusterId) {
         plan.clusterId = clusterId;

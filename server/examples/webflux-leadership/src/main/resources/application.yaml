@@ -32,6 +32,14 @@ reactor-raft:
     name: leadership-raft
     # The counter lasts as long as one instance does.
     state-may-be-lost: true
+  ssl.bundle: members
+# One file has the certificate that all instances share, and its key. The README shows how to make it.
+members-file: file:/tls/members.pem
+spring.ssl.bundle.pem.members:
+  keystore:
+    certificate: ${members-file}
+    private-key: ${members-file}
+  truststore.certificate: ${members-file}
 ---
 # Any number of instances without a node, as clients of the servers that "raft-server demo" starts.
 spring.config.activate.on-profile: client

@@ -48,6 +48,8 @@ public final class StartRefusedException extends RuntimeException {
         ADDRESS,
         /** The certificate, its key or the CA certificates cannot be used. The message names the files. */
         CERTIFICATE,
+        /** Without TLS, the port would let in anybody from the network. Configure TLS, or accept that with {@code insecure()}. */
+        INSECURE,
         /** The group currently does not admit this member. Start it again after resolving the cause in the group. */
         NOT_LET_IN,
         /**

@@ -38,6 +38,20 @@ public interface Transport {
     default void acceptServiceNames(List<String> names) {}
 
     /**
+     * Declares that the application accepts a port without authentication on an address other than loopback. Otherwise a transport should
+     * refuse such a start as {@link StartRefusedException.Kind#INSECURE}. If called, it is called before {@link #probe} and {@link #start}.
+     */
+    default void acceptInsecure() {}
+
+    /**
+     * Returns the means to secure this transport with a certificate from the group's store, or null if the transport has a certificate of
+     * its own or needs none.
+     */
+    default @Nullable SharedCertificate sharedCertificate() {
+        return null;
+    }
+
+    /**
      * Returns whether addresses must contain a host name or an IP address. If so, the node rejects new addresses that
      * can never work, such as URLs. By default, the host may be any text.
      */

@@ -99,7 +99,7 @@ final class Dialler {
                     .flatMap(connection -> introduced(connection, address, addressee, purpose, groupId)
                             .onErrorMap(DialException.class, error -> afterTls(error, handler.get(), address))
                             .onErrorResume(
-                                    error -> config.plainTextPeers() && error instanceof DialException,
+                                    error -> guard.acceptsPlainText() && error instanceof DialException,
                                     error -> plain));
         });
     }

@@ -21,6 +21,7 @@ import io.reactorraft.spi.internal.RaftSchedulers;
 import io.rsocket.core.RSocketServer;
 import java.io.IOException;
 import java.net.BindException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.UnknownHostException;
@@ -119,6 +120,23 @@ final class Listener {
         } catch (IOException | RuntimeException unbound) {
             throw refusal(listenAddress, unbound);
         }
+    }
+
+    /** Fails if the network could reach the address. If the address cannot be bound at all, that is the error. */
+    static Mono<Void> requireLoopback(String listenAddress) {
+        return Mono.fromCallable(() ->
+                        InetAddress.getByName(HostPort.split(listenAddress).host()))
+                .subscribeOn(RaftSchedulers.blocking())
+                .onErrorMap(unusable -> refusal(listenAddress, unusable))
+                .filter(host -> !host.isLoopbackAddress())
+                .flatMap(exposed -> {
+                    probe(listenAddress);
+                    return Mono.error(new StartRefusedException(
+                            StartRefusedException.Kind.INSECURE,
+                            listenAddress + " is not loopback, and without TLS whoever reaches it could join the group."
+                                    + " Configure TLS. To keep plain text, as a running group without TLS must at first,"
+                                    + " call insecure() on the builder, or set reactor-raft.insecure=true"));
+                });
     }
 
     private static StartRefusedException refusal(String listenAddress, Throwable error) {

@@ -10,6 +10,7 @@ import io.reactorraft.rsocket.internal.frames.Lane;
 import io.reactorraft.rsocket.internal.network.Linkage;
 import io.reactorraft.spi.PeerStatus;
 import io.reactorraft.spi.RaftMetrics;
+import io.reactorraft.spi.SharedCertificate;
 import io.reactorraft.spi.Transport;
 import io.reactorraft.spi.internal.RaftSchedulers;
 import java.nio.ByteBuffer;
@@ -51,6 +52,8 @@ public final class RSocketTransport implements Transport {
     private final Map<String, List<Member>> namedEarly = new HashMap<>();
     private volatile @Nullable StartedTransport running;
     private volatile List<String> serviceNames = List.of();
+    private volatile boolean isInsecure;
+    private final SharedTls shared = new SharedTls();
     private @Nullable Probe probe;
     private @Nullable Mono<Void> closing;
 
@@ -77,6 +80,25 @@ public final class RSocketTransport implements Transport {
     }
 
     @Override
+    public void acceptInsecure() {
+        isInsecure = true;
+    }
+
+    @Override
+    public @Nullable SharedCertificate sharedCertificate() {
+        return config.tlsSource() == null ? shared : null;
+    }
+
+    /** Returns null if connections are plain text. */
+    private @Nullable TlsSource tlsSource() {
+        return shared.isInUse() ? shared : config.tlsSource();
+    }
+
+    private boolean needsLoopback() {
+        return !isInsecure && tlsSource() == null;
+    }
+
+    @Override
     public boolean dialsHosts() {
         return true;
     }
@@ -95,6 +117,7 @@ public final class RSocketTransport implements Transport {
         if (latest == null || !latest.listenAddress.equals(listenAddress)) {
             Mono<Void> result = Mono.<Void>fromRunnable(() -> Listener.probe(listenAddress))
                     .subscribeOn(RaftSchedulers.blocking())
+                    .then(needsLoopback() ? Listener.requireLoopback(listenAddress) : Mono.empty())
                     .doOnError(taken -> forgetProbe())
                     .cache();
             latest = new Probe(listenAddress, result);
@@ -123,7 +146,9 @@ public final class RSocketTransport implements Transport {
                     : Mono.error(new IllegalStateException("the transport was started as " + started
                             + ", and cannot be '" + self.self().getId() + "' on " + listenAddress + " as well"));
         }
-        StartedTransport starting = StartedTransport.create(config, groups, self, listenAddress, serviceNames);
+        TlsSource source = tlsSource();
+        Tls tls = source == null ? null : new Tls(source, config, serviceNames);
+        StartedTransport starting = StartedTransport.create(config, groups, self, listenAddress, tls, needsLoopback());
         running = starting;
         namedEarly.forEach(starting::peers);
         namedEarly.clear();

@@ -40,15 +40,14 @@ final class StartedTransport {
             Groups groups,
             Identity identity,
             String listenAddress,
-            List<String> serviceNames) {
+            @Nullable Tls tls,
+            boolean needsLoopback) {
         Loops loops = new Loops(
                 config.ioThreads(),
                 config.connectTimeout(),
                 Loops.prefersNative(config.ioUring(), Loops.classLoader()));
         try {
-            TlsSource source = config.tlsSource();
-            Tls tls = source == null ? null : new Tls(source, config, serviceNames);
-            return new StartedTransport(config, groups, identity, listenAddress, loops, tls);
+            return new StartedTransport(config, groups, identity, listenAddress, loops, tls, needsLoopback);
         } catch (RuntimeException | LinkageError e) {
             loops.close(LAST_STEP).subscribe(null, e::addSuppressed);
             throw e;
@@ -61,7 +60,8 @@ final class StartedTransport {
             Identity identity,
             String listenAddress,
             Loops loops,
-            @Nullable Tls tls) {
+            @Nullable Tls tls,
+            boolean needsLoopback) {
         this.identity = identity;
         this.listenAddress = listenAddress;
         Handshake handshake = new Handshake(identity, groups);
@@ -73,7 +73,8 @@ final class StartedTransport {
         listener = new Listener(wiring, links);
         requests = new Requests(wiring, links);
         snapshots = new SnapshotSender(wiring, links);
-        address = (tls == null ? Mono.<Void>empty() : tls.ready())
+        address = (needsLoopback ? Listener.requireLoopback(listenAddress) : Mono.<Void>empty())
+                .then(tls == null ? Mono.empty() : tls.ready())
                 .then(listener.bind(listenAddress))
                 .doOnNext(bound -> watch.replace(tls == null ? Disposables.disposed() : tls.watch()))
                 .cache();

@@ -30,12 +30,14 @@ final class Tls {
 
     private final RSocketTransportConfig config;
     private final List<String> serviceNames;
+    private final @Nullable SharedTls shared;
     private final Reloaded<TlsSource.Contexts> contexts;
 
     /** Sets up TLS. {@code serviceNames} are the DNS names of the service that the members belong to, or empty with fixed members. */
     Tls(TlsSource source, RSocketTransportConfig config, List<String> serviceNames) {
         this.serviceNames = serviceNames;
         this.config = config;
+        this.shared = source instanceof SharedTls ofAll ? ofAll : null;
         contexts = new Reloaded<>(source);
     }
 
@@ -47,6 +49,10 @@ final class Tls {
                         StartRefusedException.Kind.CERTIFICATE, unusable.getMessage() + ": mend the files", unusable));
     }
 
+    boolean acceptsPlainText() {
+        return config.plainTextPeers() || (shared != null && shared.acceptsPlainText());
+    }
+
     Disposable watch() {
         return contexts.watch();
     }
@@ -54,7 +60,7 @@ final class Tls {
     /** Adds TLS to an inbound channel. Call it only after {@link #ready} has completed. */
     void guardAccepted(Channel channel) {
         SslContext context = contexts.now().server();
-        if (config.plainTextPeers()) {
+        if (acceptsPlainText()) {
             channel.pipeline().addFirst("raft-tls-or-not", new OptionalSslHandler(context) {
                 @Override
                 protected SslHandler newSslHandler(ChannelHandlerContext called, SslContext used) {
@@ -77,20 +83,27 @@ final class Tls {
     }
 
     /**
-     * Whether the peer's certificate names the member id, the cluster's DNS name, or the host name in one of the addresses. Permitted
-     * plain-text peers always pass.
+     * Whether the peer's certificate names the member id, the cluster's DNS name, or the host name in one of the addresses. A
+     * certificate that all members share, and permitted plain-text peers, always pass.
      */
     boolean proves(FrameConnection connection, String id, List<String> addresses) {
-        if (config.plainTextPeers() && !connection.isSecured()) {
-            return true;
+        if (!connection.isSecured()) {
+            return config.plainTextPeers() || (shared != null && shared.tolerates(connection));
         }
         CertificateNames shown = namesOf(connection);
         return shown != null
                 && (shown.coverId(id)
+                        || isSharedWithUs(shown, connection)
                         || serviceNames.stream().anyMatch(name -> config.accepts(shown, name))
                         || addresses.stream()
                                 .anyMatch(address -> config.accepts(
                                         shown, HostPort.split(address).host())));
+    }
+
+    /** A trusted certificate with the very names of our own can already speak for this member, so no check of names would stop it. */
+    private boolean isSharedWithUs(CertificateNames shown, FrameConnection connection) {
+        X509Certificate own = connection.ownCertificate();
+        return shared != null || (own != null && !shown.isEmpty() && shown.equals(CertificateNames.of(own)));
     }
 
     private SslHandler limited(SslHandler handler) {

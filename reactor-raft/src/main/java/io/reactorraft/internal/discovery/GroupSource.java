@@ -3,6 +3,7 @@ package io.reactorraft.internal.discovery;
 import io.reactorraft.internal.context.GroupLease;
 import io.reactorraft.internal.node.LocalNode;
 import io.reactorraft.proto.SearchNote;
+import io.reactorraft.spi.Transport;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
@@ -27,6 +28,15 @@ public interface GroupSource {
      * @param waits runs after each try that found no address, so that the node's start can complete meanwhile
      */
     Mono<String> ownAddress(Runnable waits);
+
+    /**
+     * Gives the transport the certificate that the members share, if the group has one. Retries until the certificate is known.
+     *
+     * @param waits as in {@link #ownAddress}
+     */
+    default Mono<Void> secure(Transport transport, Runnable waits) {
+        return Mono.empty();
+    }
 
     /**
      * Called when the port cannot be bound. If the source is free to choose another port for the next membership, it
@@ -78,4 +88,7 @@ public interface GroupSource {
 
     /** Called when the member gives its group up and the process goes on. */
     default void end() {}
+
+    /** Called on any thread before the transport closes, however the membership has ended. */
+    default void close() {}
 }

@@ -25,6 +25,7 @@ public final class StoreAccess {
     private final BackupLoader backups;
     private final ClaimReader claims;
     private final JoinSecrets secrets;
+    private final StoredCertificate certificate;
 
     /** Creates the objects without calling the store. The callback {@code fatal} ends the node with an error. */
     public StoreAccess(StoreContext context, GroupStore store, String clusterId, Consumer<Throwable> fatal) {
@@ -40,6 +41,7 @@ public final class StoreAccess {
         this.backups = new BackupLoader(context, states);
         this.claims = new ClaimReader(context, blobs);
         this.secrets = new JoinSecrets(context);
+        this.certificate = new StoredCertificate(calls);
     }
 
     public StoreHealth health() {
@@ -56,6 +58,10 @@ public final class StoreAccess {
 
     public StateLoader loader() {
         return loader;
+    }
+
+    public StoredCertificate certificate() {
+        return certificate;
     }
 
     public BackupLoader backups() {

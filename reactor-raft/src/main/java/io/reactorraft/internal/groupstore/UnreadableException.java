@@ -16,10 +16,10 @@ public final class UnreadableException extends RuntimeException {
     }
 
     static UnreadableException damaged(String record, String how) {
-        return new UnreadableException(
-                "the record '" + record + "' is damaged: " + how
-                        + ". Restore all records of the group from one backup, or " + reset(record),
-                null);
+        String cure = record.equals(StoredCertificate.NAME)
+                ? "Delete that record, and the instances create a new one"
+                : "Restore all records of the group from one backup, or " + reset(record);
+        return new UnreadableException("the record '" + record + "' is damaged: " + how + ". " + cure, null);
     }
 
     /** Returns the advice on how an operator can go on without this record, and what is lost that way. */

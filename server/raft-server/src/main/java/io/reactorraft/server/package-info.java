@@ -31,8 +31,7 @@
  * <li>{@code access}: tokens, certificates and roles.
  * <li>{@code metrics}: the server's meters.
  * <li>{@code api}: the operations and problem documents that both ports share.
- * <li>{@code backup}, {@code trace} and {@code certs}: the format of a backup, traces of requests, and making
- *     certificates.
+ * <li>{@code backup} and {@code trace}: the format of a backup, and traces of requests.
  * <li>{@code process}: finding and signalling the processes of the command {@code lock}.
  * <li>{@code text}: durations, sizes and addresses, as people type them.
  * </ul>

@@ -46,6 +46,10 @@ final class Campaign {
         new ClusterDns(HEADLESS_SERVICE, listed).serve(work);
         List<String> arguments = new ArrayList<>(plan.arguments());
         arguments.addAll(List.of("--witness.ledger=" + ledger, "--logging.level.root=info"));
+        Path secret = work.resolve("members.pem"); // the substitute for the kubelet mounts no volumes
+        Shell.run("openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=members -keyout "
+                + secret + " -out " + secret);
+        arguments.add("--members-file=file:" + secret);
         kubelet = new Kubelet(plane, work.resolve("pods"), arguments, findings::problem);
         traffic = new Traffic(new Endpoints(plane, "leadership", PROXY_LAG), kubelet::isKilled, findings::problem);
     }

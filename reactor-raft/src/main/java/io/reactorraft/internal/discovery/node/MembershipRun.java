@@ -139,7 +139,9 @@ final class MembershipRun<C, R> {
                     resources = opened;
                     byte[] bootId = new byte[16];
                     random.nextBytes(bootId);
-                    return opened.open(ByteString.copyFrom(bootId)).thenReturn(opened);
+                    return made.secure(opened.services().transport(), owner::started)
+                            .then(Mono.defer(() -> opened.open(ByteString.copyFrom(bootId))))
+                            .thenReturn(opened);
                 })
                 .onErrorResume(
                         error -> isAddressRefusal(error) && made.givesPortUp(),
@@ -353,6 +355,7 @@ final class MembershipRun<C, R> {
             return (node == null ? Mono.<Void>empty() : node.stop())
                     .then(afterTheMember)
                     .then(Mono.fromRunnable(answering::dispose))
+                    .then(Mono.fromRunnable(() -> Optional.ofNullable(source).ifPresent(GroupSource::close)))
                     .then(opened == null ? Mono.empty() : opened.close());
         });
     }

@@ -13,13 +13,18 @@ import io.reactorraft.internal.discovery.InstanceState;
 import io.reactorraft.internal.groupstore.MemberLease;
 import io.reactorraft.internal.groupstore.ShutdownSave;
 import io.reactorraft.internal.groupstore.StoreAccess;
+import io.reactorraft.internal.groupstore.StoredCertificate;
 import io.reactorraft.internal.node.LocalNode;
 import io.reactorraft.internal.state.AppliedView;
 import io.reactorraft.proto.SearchNote;
 import io.reactorraft.spi.SettingRefusedException;
+import io.reactorraft.spi.SharedCertificate;
+import io.reactorraft.spi.Transport;
 import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import reactor.core.Disposable;
+import reactor.core.Disposables;
 import reactor.core.publisher.Mono;
 
 /**
@@ -38,6 +43,7 @@ public final class RecordSource implements GroupSource {
     private final String id;
     private final JoinOrTakeover search;
     private final MemberLease lease;
+    private final Disposable.Swap followsCertificate = Disposables.swap();
 
     public RecordSource(
             Instance instance,
@@ -77,6 +83,31 @@ public final class RecordSource implements GroupSource {
                 .doOnNext(instanceState.listing()::chose);
     }
 
+    /** Checks the store before the first write, which a store with wrong settings might refuse forever. */
+    @Override
+    public Mono<Void> secure(Transport transport, Runnable waits) {
+        SharedCertificate shared = transport.sharedCertificate();
+        if (shared == null) {
+            return Mono.empty();
+        }
+        StoredCertificate certificate = store.certificate();
+        Mono<Void> first = requireDurable(waits)
+                .then(untilAnswered(certificate.refresh(shared).thenReturn(true), waits))
+                .then();
+        return Mono.defer(() -> certificate.handTo(shared) ? Mono.<Void>empty() : first)
+                .doOnSuccess(known -> followsCertificate.update(certificate.follow(shared)))
+                .subscribeOn(instance.control());
+    }
+
+    private <T> Mono<T> untilAnswered(Mono<T> call, Runnable waits) {
+        Mono<T> attempt = call.onErrorResume(error -> {
+            search.failed(error);
+            waits.run();
+            return Mono.empty();
+        });
+        return instance.untilEmitted(attempt, JoinOrTakeover.PAUSE);
+    }
+
     private int fixedPort() {
         return ((StoreDiscovery) instance.settings().discovery()).port();
     }
@@ -104,19 +135,15 @@ public final class RecordSource implements GroupSource {
 
     @Override
     public Mono<Decision> search(DiscoveryRequests questions) {
-        return requireDurable().then(search.run(questions));
+        return requireDurable(() -> {}).then(search.run(questions));
     }
 
     /** The store is asked until it answers. */
-    private Mono<Void> requireDurable() {
+    private Mono<Void> requireDurable(Runnable waits) {
         if (instance.settings().durability().mayBeLost()) {
             return Mono.empty();
         }
-        Mono<String> asked = store.whyNotDurable()
-                .defaultIfEmpty("")
-                .doOnError(search::failed)
-                .onErrorComplete();
-        return instance.untilEmitted(asked, JoinOrTakeover.PAUSE)
+        return untilAnswered(store.whyNotDurable().defaultIfEmpty(""), waits)
                 .filter(why -> !why.isEmpty())
                 .flatMap(why -> Mono.error(new SettingRefusedException(
                         "stateMayBeLost", why, why + ". Or accept the loss with stateMayBeLost()")));
@@ -164,5 +191,10 @@ public final class RecordSource implements GroupSource {
     @Override
     public void end() {
         lease.end();
+    }
+
+    @Override
+    public void close() {
+        followsCertificate.dispose();
     }
 }

@@ -15,6 +15,7 @@ import io.rsocket.DuplexConnection;
 import io.rsocket.RSocketErrorException;
 import io.rsocket.frame.ErrorFrameCodec;
 import java.net.SocketAddress;
+import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.EnumMap;
@@ -147,6 +148,13 @@ public final class FrameConnection implements DuplexConnection {
         } catch (SSLPeerUnverifiedException | ClassCastException none) {
             return null;
         }
+    }
+
+    /** Returns the certificate that this side has presented, or null if there is none. */
+    public @Nullable X509Certificate ownCertificate() {
+        SslHandler tls = channel.pipeline().get(SslHandler.class);
+        Certificate[] chain = tls == null ? null : tls.engine().getSession().getLocalCertificates();
+        return chain != null && chain[0] instanceof X509Certificate own ? own : null;
     }
 
     /** Runs the task on the connection's event loop. The task is dropped if the loop has stopped. */

@@ -82,6 +82,10 @@ public record CertificateNames(List<String> hosts, List<String> addresses, List<
         return coverHost(host) || all().anyMatch(name -> name.equalsIgnoreCase(host) || isWildcardFor(name, host));
     }
 
+    public boolean isEmpty() {
+        return all().findAny().isEmpty();
+    }
+
     private Stream<String> all() {
         return Stream.of(hosts, addresses, commonNames).flatMap(List::stream);
     }

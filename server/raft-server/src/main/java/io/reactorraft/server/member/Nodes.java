@@ -42,6 +42,7 @@ interface Nodes {
                     .listen(config.peerListen().toString())
                     .leaderPriority(config.leaderPriority())
                     .transport(transport)
+                    .insecure() // ExposureCheck has already applied the rule, with the server's flags
                     .metrics(metrics)
                     .tracing(new TraceLog(config.id()))
                     .config(raftConfig(config.timing(), config.snapshots())

@@ -3,8 +3,8 @@ package io.reactorraft.server.access;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.rsocket.TlsFiles;
-import io.reactorraft.server.certs.CertificateAuthority;
-import io.reactorraft.server.certs.CertificateAuthority.Issued;
+import io.reactorraft.rsocket.internal.tls.CertificateAuthority;
+import io.reactorraft.rsocket.internal.tls.CertificateAuthority.Issued;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;

@@ -1,8 +1,8 @@
 package io.reactorraft.server.access;
 
+import io.reactorraft.rsocket.internal.tls.CertificateAuthority;
+import io.reactorraft.rsocket.internal.tls.CertificateAuthority.Issued;
 import io.reactorraft.server.access.SecurityFiles.ClientTls;
-import io.reactorraft.server.certs.CertificateAuthority;
-import io.reactorraft.server.certs.CertificateAuthority.Issued;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

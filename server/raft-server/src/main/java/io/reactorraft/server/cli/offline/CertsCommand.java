@@ -1,8 +1,8 @@
 package io.reactorraft.server.cli.offline;
 
+import io.reactorraft.rsocket.internal.tls.CertificateAuthority;
+import io.reactorraft.rsocket.internal.tls.CertificateAuthority.Issued;
 import io.reactorraft.rsocket.internal.tls.Credentials;
-import io.reactorraft.server.certs.CertificateAuthority;
-import io.reactorraft.server.certs.CertificateAuthority.Issued;
 import io.reactorraft.server.cli.console.ExitCode;
 import io.reactorraft.server.cli.console.Subcommand;
 import io.reactorraft.server.cli.offline.CertsFolder.Cluster;

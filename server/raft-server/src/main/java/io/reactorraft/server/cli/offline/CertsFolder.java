@@ -1,10 +1,10 @@
 package io.reactorraft.server.cli.offline;
 
+import io.reactorraft.rsocket.internal.tls.CertificateAuthority.Issued;
 import io.reactorraft.rsocket.internal.tls.CertificateNames;
 import io.reactorraft.rsocket.internal.tls.Credentials;
 import io.reactorraft.server.access.Role;
 import io.reactorraft.server.access.Tokens;
-import io.reactorraft.server.certs.CertificateAuthority.Issued;
 import io.reactorraft.server.cli.console.OwnerOnly;
 import io.reactorraft.server.cli.options.FlagValues;
 import io.reactorraft.server.cli.options.LayeredDefaults;

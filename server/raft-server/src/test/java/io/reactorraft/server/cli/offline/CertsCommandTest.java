@@ -3,10 +3,10 @@ package io.reactorraft.server.cli.offline;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 
+import io.reactorraft.rsocket.internal.tls.CertificateAuthority;
 import io.reactorraft.rsocket.internal.tls.CertificateNames;
 import io.reactorraft.rsocket.internal.tls.Credentials;
 import io.reactorraft.server.access.SecurityFiles;
-import io.reactorraft.server.certs.CertificateAuthority;
 import io.reactorraft.server.cli.Ran;
 import io.reactorraft.server.cli.options.FlagValues;
 import io.reactorraft.server.cli.options.LayeredDefaults;

@@ -120,7 +120,8 @@ class CommitsTest {
                                         "jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1", "sa", ""))
                         .withPropertyValues(
                                 "reactor-raft.discovery.database=true",
-                                "reactor-raft.discovery.state-may-be-lost=true");
+                                "spring.application.name=commits",
+                                "spring.datasource.url=jdbc:h2:mem:");
             default -> application.withPropertyValues("reactor-raft.standalone=true");
         };
     }

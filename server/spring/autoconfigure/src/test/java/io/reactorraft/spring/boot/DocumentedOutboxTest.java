@@ -218,7 +218,7 @@ class DocumentedOutboxTest {
                         "--spring.application.name=outbox",
                         "--reactor-raft.listen=127.0.0.1:0",
                         "--reactor-raft.discovery.database=true",
-                        "--reactor-raft.discovery.state-may-be-lost=true");
+                        "--spring.datasource.url=jdbc:h2:mem:");
         instances.add(instance);
         node(instance).ready().block(Soon.LIMIT);
         return instance;

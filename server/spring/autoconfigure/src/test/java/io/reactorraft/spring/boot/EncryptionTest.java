@@ -10,6 +10,7 @@ import io.reactorraft.rsocket.TlsFiles;
 import io.reactorraft.testkit.internal.fixtures.FreePorts;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -89,6 +90,45 @@ class EncryptionTest {
                 other.getBean(RaftNode.class).ready().block(SOON);
             });
         });
+    }
+
+    @Test
+    void theCommandAndThePropertiesOfTheManualSecureAnExposedPort() throws IOException, InterruptedException {
+        List<String> page = Files.readAllLines(Path.of("../../docs/embedding/encryption.md"));
+        String command = page.stream()
+                .filter(line -> line.startsWith("openssl "))
+                .findFirst()
+                .orElseThrow();
+        assertThat(new ProcessBuilder(command.split(" ", -1))
+                        .directory(directory.toFile())
+                        .start()
+                        .waitFor())
+                .isZero();
+        String[] properties = page.stream()
+                .filter(line -> line.startsWith("reactor-raft.ssl.") || line.startsWith("spring.ssl."))
+                .map(line -> line.replace("/tls", directory.toString()))
+                .toArray(String[]::new);
+
+        exposed()
+                .withPropertyValues(properties)
+                .run(_ -> member("n2")
+                        .withPropertyValues(properties)
+                        .run(other -> other.getBean(RaftNode.class).ready().block(SOON)));
+    }
+
+    private ApplicationContextRunner exposed() {
+        return member("n1")
+                .withPropertyValues("reactor-raft.listen=0.0.0.0:" + members.replaceFirst("[^:]*:(\\d+).*", "$1"));
+    }
+
+    @Test
+    void anExposedPortWithoutABundleNeedsConsent() {
+        ApplicationContextRunner plain = exposed().withPropertyValues("reactor-raft.ssl.bundle=false");
+
+        plain.run(context ->
+                assertThat(context).getFailure().rootCause().hasMessageContaining("reactor-raft.insecure=true"));
+        plain.withPropertyValues("reactor-raft.insecure=true")
+                .run(context -> assertThat(context).hasNotFailed());
     }
 
     @Tag("campaign")

@@ -66,6 +66,28 @@ class DeployFilesTest {
     }
 
     @Test
+    void bothFilesMountTheCertificateWhereTheProfileReadsIt() throws IOException {
+        JsonNode pod = read("kubernetes.yaml", "Deployment").at("/spec/template/spec");
+        Path example = Path.of(System.getProperty("example.folder"));
+
+        assertThat(pod.at("/containers/0/volumeMounts/1/name")).isEqualTo(pod.at("/volumes/1/name"));
+        assertThat(example.resolve("README.md"))
+                .content()
+                .contains("secret generic "
+                        + pod.at("/volumes/1/secret/secretName").asString() + " --from-file=members.pem");
+        assertThat(example.resolve("src/main/resources/application.yaml"))
+                .content()
+                .contains(
+                        "file:"
+                                + pod.at("/containers/0/volumeMounts/1/mountPath")
+                                        .asString() + "/members.pem",
+                        "file:"
+                                + read("compose.yaml", "")
+                                        .at("/services/leadership-raft/secrets/0/target")
+                                        .asString());
+    }
+
+    @Test
     void theComposeFileDisablesEarlyReadinessAndHasAClusterIdAndAHealthCheck() throws IOException {
         JsonNode service = read("compose.yaml", "").at("/services/leadership-raft");
         service.path("environment").forEachEntry((name, value) -> variables.put(name, value.asString()));

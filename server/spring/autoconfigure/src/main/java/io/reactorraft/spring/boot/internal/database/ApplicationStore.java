@@ -2,6 +2,7 @@ package io.reactorraft.spring.boot.internal.database;
 
 import io.reactorraft.spi.GroupStore;
 import io.reactorraft.spring.boot.InvalidRaftPropertyException;
+import io.reactorraft.spring.boot.internal.form.Exclusions;
 import io.reactorraft.spring.boot.internal.form.Form;
 import io.reactorraft.spring.boot.internal.form.Runner;
 import io.reactorraft.spring.boot.internal.form.TestWithoutGroup;
@@ -63,13 +64,16 @@ public final class ApplicationStore implements SmartInitializingSingleton, Dispo
         GroupStore store = bean instanceof GroupStore own ? own : inDatabase(name, bean);
         boolean isTest = TestWithoutGroup.isTest(beans);
         if (DatabaseChoice.isPresent(SQL)) {
+            boolean hasUrl = bean instanceof GroupStore
+                    || Exclusions.isSet(
+                            environment, bean instanceof DataSource ? "spring.datasource.url" : "spring.r2dbc.url");
+            boolean acceptsLoss = Binder.get(environment)
+                    .bind(Form.ACCEPT_LOSS_PROPERTY, Boolean.class)
+                    .orElse(false);
             table = TableSetup.of(
                     store,
                     properties.initializeSchema(),
-                    isTest,
-                    Binder.get(environment)
-                            .bind(Form.ACCEPT_LOSS_PROPERTY, Boolean.class)
-                            .orElse(false),
+                    new TableSetup.Demands(isTest, hasUrl, acceptsLoss),
                     Migrations.schemaAdvice(environment));
         }
         LOG.info("The group meets in the bean '{}'", name);

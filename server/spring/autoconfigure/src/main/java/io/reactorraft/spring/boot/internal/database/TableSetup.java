@@ -33,24 +33,22 @@ final class TableSetup {
     private final SqlGroupStore store;
     private final DatabaseProperties.Initialization mode;
 
-    /** Whether the context belongs to a test, in which an embedded database needs no warning. */
-    private final boolean isTest;
-
-    private final boolean acceptsLoss;
+    private final Demands demands;
     private final String schemaAdvice;
     private final Sinks.Empty<Void> ended = Sinks.empty();
     private final Mono<Void> first;
 
-    TableSetup(
-            SqlGroupStore store,
-            DatabaseProperties.Initialization mode,
-            boolean isTest,
-            boolean acceptsLoss,
-            String schemaAdvice) {
+    /**
+     * What the application accepts of its database. A test accepts any.
+     *
+     * @param hasUrl whether the application has chosen the database. Spring Boot falls back to an embedded one without a URL
+     */
+    record Demands(boolean isTest, boolean hasUrl, boolean acceptsLoss) {}
+
+    TableSetup(SqlGroupStore store, DatabaseProperties.Initialization mode, Demands demands, String schemaAdvice) {
         this.store = store;
         this.mode = mode;
-        this.isTest = isTest;
-        this.acceptsLoss = acceptsLoss;
+        this.demands = demands;
         this.schemaAdvice = schemaAdvice;
         this.first = Mono.defer(this::attempt)
                 .onErrorResume(TableSetup::isTransient, failed -> Mono.fromRunnable(() -> retryInBackground(failed)))
@@ -59,12 +57,8 @@ final class TableSetup {
 
     /** Returns the setup for an SQL store, or null for any other store. */
     static @Nullable TableSetup of(
-            GroupStore store,
-            DatabaseProperties.Initialization mode,
-            boolean isTest,
-            boolean acceptsLoss,
-            String schemaAdvice) {
-        return store instanceof SqlGroupStore sql ? new TableSetup(sql, mode, isTest, acceptsLoss, schemaAdvice) : null;
+            GroupStore store, DatabaseProperties.Initialization mode, Demands demands, String schemaAdvice) {
+        return store instanceof SqlGroupStore sql ? new TableSetup(sql, mode, demands, schemaAdvice) : null;
     }
 
     /**
@@ -78,6 +72,9 @@ final class TableSetup {
     private Mono<Void> attempt() {
         return store.isEmbedded()
                 .flatMap(isEmbedded -> {
+                    if (isEmbedded && !demands.isTest() && !demands.hasUrl()) {
+                        return Mono.error(embedded());
+                    }
                     boolean creates = mode == DatabaseProperties.Initialization.ALWAYS
                             || (isEmbedded && mode == DatabaseProperties.Initialization.EMBEDDED);
                     // Check first, because a user who may use the table may lack the right to create it.
@@ -86,8 +83,7 @@ final class TableSetup {
                                     missing -> creates && missing instanceof SchemaException,
                                     missing -> store.createTable().then(store.check()))
                             .onErrorMap(SchemaException.class, missing -> refusal(missing, creates))
-                            .then(isTest ? Mono.<Void>empty() : requireDurable())
-                            .doOnSuccess(checked -> warnIf(isEmbedded && !isTest));
+                            .then(demands.isTest() ? Mono.<Void>empty() : requireDurable());
                 })
                 .onErrorMap(UnsupportedOperationException.class, TableSetup::unsupported)
                 .timeout(
@@ -98,11 +94,11 @@ final class TableSetup {
     private Mono<Void> requireDurable() {
         return store.whyNotDurable()
                 .doOnNext(why -> {
-                    if (acceptsLoss) {
+                    if (demands.acceptsLoss()) {
                         LOG.warn("{}. The start goes on, because {} is true", why, Form.ACCEPT_LOSS_PROPERTY);
                     }
                 })
-                .filter(why -> !acceptsLoss)
+                .filter(why -> !demands.acceptsLoss())
                 .flatMap(why -> Mono.error(InvalidRaftPropertyException.of(
                         Form.DATABASE_PROPERTY,
                         why,
@@ -145,12 +141,12 @@ final class TableSetup {
                 refused);
     }
 
-    private static void warnIf(boolean isEmbedded) {
-        if (isEmbedded) {
-            LOG.warn(
-                    "The group meets in an embedded database. Every instance with a database of its own leads, and runs all jobs."
-                            + " In production, set spring.datasource.url or spring.r2dbc.url to a database that all instances share");
-        }
+    private static InvalidRaftPropertyException embedded() {
+        return InvalidRaftPropertyException.of(
+                Form.DATABASE_PROPERTY,
+                "the database is embedded in this process, so every instance would lead a group of its own, and run all jobs",
+                "Set spring.datasource.url or spring.r2dbc.url to a database that all instances share. For one instance on a laptop, set "
+                        + Form.STANDALONE_PROPERTY + "=true.");
     }
 
     /** Stops the attempts in the background. */

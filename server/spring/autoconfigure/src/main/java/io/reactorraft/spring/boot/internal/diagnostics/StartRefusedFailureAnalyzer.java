@@ -53,6 +53,9 @@ final class StartRefusedFailureAnalyzer extends AbstractFailureAnalyzer<StartRef
             case STATE_MACHINE ->
                 "If the message names a store, let the bean be a DiskStateMachine that can open it. Otherwise let the bean of the"
                         + " state machine be a new object in each application context, and give each node its own.";
+            case INSECURE ->
+                "Set reactor-raft.ssl.bundle to an SSL bundle. Or set reactor-raft.insecure=true, if the group already runs"
+                        + " without TLS or the network itself keeps others out. A RaftHost has transport(...) and insecure() instead.";
             case CERTIFICATE -> "Correct the SSL bundle that reactor-raft.ssl.bundle names.";
         };
     }

@@ -1,7 +1,5 @@
 package io.reactorraft.spring.boot.internal.discovery;
 
-import io.reactorraft.spring.boot.internal.form.TestWithoutGroup;
-import org.springframework.beans.factory.config.SingletonBeanRegistry;
 import io.reactorraft.Discovery;
 import io.reactorraft.DiskStateMachine;
 import io.reactorraft.RaftNode;
@@ -14,6 +12,7 @@ import io.reactorraft.spring.boot.InvalidRaftPropertyException;
 import io.reactorraft.spring.boot.internal.database.ApplicationStore;
 import io.reactorraft.spring.boot.internal.form.Exclusions;
 import io.reactorraft.spring.boot.internal.form.Form;
+import io.reactorraft.spring.boot.internal.form.TestWithoutGroup;
 import java.time.Duration;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -21,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.ListableBeanFactory;
-import org.springframework.boot.SpringBootConfiguration;
+import org.springframework.beans.factory.config.SingletonBeanRegistry;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.env.Environment;
 import org.springframework.util.ClassUtils;
@@ -86,10 +85,8 @@ public final class DiscoveredNode {
             // The tag raises an alarm if two applications share a group. An explicit cluster id counts as intent.
             builder.tag(Discovery.APPLICATION_TAG, application.strip());
         }
-        if (hasStore
-                && !StringUtils.hasText(application)
-                && !Exclusions.isSet(environment, "reactor-raft.cluster-id")) {
-            tagUnnamed(builder);
+        if (isTestOfStore && !StringUtils.hasText(application)) {
+            builder.clusterId("default"); // reactor-raft.cluster-id is applied later
         }
         if (Exclusions.isSet(environment, "reactor-raft.data-dir")) {
             LOG.warn(
@@ -113,22 +110,6 @@ public final class DiscoveredNode {
                 "Remove " + (isByBean ? "the bean of type Discovery" : property)
                         + ". Give each instance a volume in reactor-raft.data-dir, and use reactor-raft.dns.service or"
                         + " reactor-raft.members.");
-    }
-
-    /**
-     * Warns that the application has no name, and tags the member with its main class. Two unnamed applications in one
-     * database then raise an alarm. The main class is not used as the cluster id, because a rollout that renames the
-     * class would split the group.
-     */
-    private void tagUnnamed(RaftNodeBuilder<?, ?> builder) {
-        LOG.warn(
-                "Neither spring.application.name nor reactor-raft.cluster-id is set, so all unnamed applications in this database form one"
-                        + " group. Set one of the two. If instances run already, stop them all for that change");
-        Stream.of(beans.getBeanNamesForAnnotation(SpringBootConfiguration.class))
-                .flatMap(name -> Stream.ofNullable(beans.getType(name, false)))
-                .findFirst()
-                .ifPresent(main -> builder.tag(
-                        Discovery.APPLICATION_TAG, ClassUtils.getUserClass(main).getName()));
     }
 
     /** Returns the discovery that the configuration selects. A bean replaces DNS, but the database excludes both. */

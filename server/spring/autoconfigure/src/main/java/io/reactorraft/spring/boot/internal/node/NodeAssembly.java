@@ -83,6 +83,9 @@ public final class NodeAssembly {
         builder.groupId(properties.groupId());
         builder.leaderPriority(PriorityProperties.of(environment).leaderPriority());
         properties.tags().forEach(builder::tag);
+        if (properties.insecure()) {
+            builder.insecure();
+        }
         customizers.forEach(customizer -> customizer.customize(builder));
         try {
             return builder.build();
@@ -140,6 +143,14 @@ public final class NodeAssembly {
                     "Set " + Form.ACCEPT_LOSS_PROPERTY + "=true if the application can fill that state again."
                             + " Otherwise set " + Form.DATABASE_PROPERTY
                             + "=true. Or give each instance a volume, and use reactor-raft.dns.service or reactor-raft.members.",
+                    refused);
+        }
+        if (refused.setting().equals("clusterId") && !Exclusions.isSet(environment, PREFIX + "cluster-id")) {
+            return new InvalidRaftPropertyException(
+                    "spring.application.name",
+                    refused.reason(),
+                    "Set spring.application.name. If this application has run without a name before, set " + PREFIX
+                            + "cluster-id=default, since a new name would start a second group.",
                     refused);
         }
         if (refused.setting().equals("syncEntries")) {

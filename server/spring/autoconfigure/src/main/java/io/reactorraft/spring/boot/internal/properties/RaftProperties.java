@@ -32,6 +32,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param exitOnFailure Whether the application exits with code 1 when its node fails, for example after a disk error. A
  *     failed node can only be restarted by restarting the process.
  * @param exitOnRemoval Whether the application exits with code 0 when its node is removed from the group.
+ * @param insecure Whether the node may listen without TLS on an address other than loopback. Whoever reaches the port
+ *     can then join the group. Has no effect with an SSL bundle or a database.
  * @param ssl TLS between the members.
  * @param dns DNS names of the initial members, as an alternative to a list of members.
  */
@@ -52,6 +54,7 @@ public record RaftProperties(
         @DefaultValue("5m") Duration startTimeout,
         @DefaultValue("true") boolean exitOnFailure,
         @DefaultValue("false") boolean exitOnRemoval,
+        @DefaultValue("false") boolean insecure,
         @DefaultValue Ssl ssl,
         @DefaultValue Dns dns) {
 
@@ -59,7 +62,7 @@ public record RaftProperties(
      * The properties for TLS between the members. Either all members use TLS or none does.
      *
      * @param bundle Name of the SSL bundle with this member's certificate and trusted certificate authorities. The
-     *     certificate must name the member's id or host.
+     *     certificate must name the member's id or host, unless all members share it.
      */
     public record Ssl(@Nullable String bundle) {}
 

@@ -12,6 +12,7 @@ import io.reactorraft.coordination.SharedMap;
 import io.reactorraft.harness.FullCampaign;
 import io.reactorraft.spring.LeadershipGranted;
 import io.reactorraft.spring.RaftLeadership;
+import io.reactorraft.spring.boot.Boot;
 import io.reactorraft.spring.boot.RaftLockProvider;
 import io.reactorraft.spring.boot.Soon;
 import io.reactorraft.spring.boot.internal.form.HealthReport;
@@ -152,7 +153,7 @@ class GroupInDatabaseTest {
     }
 
     @Test
-    void theStartWarnsOfWhatDoesHarmInProduction(CapturedOutput log) {
+    void shedLockNeedsNoWarning(CapturedOutput log) {
         database.over("jdbc").withBean(RaftLockProvider.class).run(context -> {
             awaitGroup(context);
             context.getBean(RaftLockProvider.class)
@@ -161,9 +162,26 @@ class GroupInDatabaseTest {
                     .unlock();
         });
 
-        assertThat(log)
-                .contains("meets in an embedded database", "all unnamed applications")
-                .doesNotContain("ShedLock");
+        assertThat(log).doesNotContain("ShedLock");
+    }
+
+    @Test
+    void anApplicationWithoutANameDoesNotStart() {
+        TestDatabase.assertRefused(
+                TestDatabase.UNNAMED.withBean(DataSource.class, () -> database.plain),
+                "all unnamed applications",
+                "reactor-raft.cluster-id=default");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"DataSource", "R2dbc"})
+    void anApplicationWithoutADatabaseUrlDoesNotStart(String configuration) {
+        TestDatabase.assertRefused(
+                TestDatabase.UNNAMED
+                        .withPropertyValues("spring.application.name=orders")
+                        .withConfiguration(Boot.configurations(configuration)),
+                "every instance would lead",
+                "spring.datasource.url or spring.r2dbc.url");
     }
 
     @Test

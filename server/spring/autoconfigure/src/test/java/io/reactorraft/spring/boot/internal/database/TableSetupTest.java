@@ -4,7 +4,6 @@ import static io.reactorraft.spring.boot.internal.database.TestDatabase.assertRe
 import static io.reactorraft.spring.boot.internal.database.TestDatabase.awaitGroup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.mockito.Mockito.mock;
-import static org.mockito.Mockito.verify;
 import static org.mockito.Mockito.when;
 
 import io.reactorraft.coordination.Coordination;
@@ -32,6 +31,8 @@ import reactor.test.StepVerifier;
 /** When the table is made, and what a start says without it. */
 class TableSetupTest {
     private static final String MODE = DatabaseProperties.INITIALIZE + "=";
+
+    private static final TableSetup.Demands PRODUCTION = new TableSetup.Demands(false, true, false);
 
     private final TestDatabase database = new TestDatabase();
 
@@ -75,11 +76,11 @@ class TableSetupTest {
         SqlGroupStore real = new JdbcGroupStore(database.plain);
         SqlGroupStore server = mock(SqlGroupStore.class, AdditionalAnswers.delegatesTo(real));
         when(server.isEmbedded()).thenReturn(Mono.just(false));
-        StepVerifier.create(new TableSetup(server, DatabaseProperties.Initialization.EMBEDDED, false, false, "")
+        StepVerifier.create(new TableSetup(server, DatabaseProperties.Initialization.EMBEDDED, PRODUCTION, "")
                         .firstAttempt())
                 .expectError(InvalidRaftPropertyException.class)
                 .verify(Soon.LIMIT);
-        new TableSetup(server, DatabaseProperties.Initialization.ALWAYS, false, false, "")
+        new TableSetup(server, DatabaseProperties.Initialization.ALWAYS, PRODUCTION, "")
                 .firstAttempt()
                 .then(real.close())
                 .block(Soon.LIMIT);
@@ -104,7 +105,7 @@ class TableSetupTest {
     void aSilentDatabaseHoldsTheStartUpForOneAttempt() {
         SqlGroupStore silent = mock(SqlGroupStore.class);
         when(silent.isEmbedded()).thenReturn(Mono.never());
-        TableSetup setup = new TableSetup(silent, DatabaseProperties.Initialization.ALWAYS, false, false, "");
+        TableSetup setup = new TableSetup(silent, DatabaseProperties.Initialization.ALWAYS, PRODUCTION, "");
         StepVerifier.withVirtualTime(setup::firstAttempt)
                 .expectSubscription()
                 .expectNoEvent(TableSetup.MAX_ATTEMPT)

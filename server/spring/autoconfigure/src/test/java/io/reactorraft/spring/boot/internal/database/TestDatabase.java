@@ -20,10 +20,16 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
 /** An H2 database in memory that outlasts its applications. */
 final class TestDatabase {
-    static final ApplicationContextRunner APPLICATION = new ApplicationContextRunner()
+    static final ApplicationContextRunner UNNAMED = new ApplicationContextRunner()
             .withConfiguration(
                     AutoConfigurations.of(RaftAutoConfiguration.class, RaftCoordinationAutoConfiguration.class))
             .withPropertyValues("reactor-raft.discovery.database=true");
+
+    /** For a test that brings an H2 database as a bean of its own. */
+    static final ApplicationContextRunner APPLICATION = UNNAMED.withPropertyValues(
+            "spring.application.name=default",
+            "spring.datasource.url=jdbc:h2:mem:",
+            "spring.r2dbc.url=r2dbc:h2:mem:///own");
 
     private final String name = UUID.randomUUID().toString();
     final String jdbcUrl = "jdbc:h2:mem:" + name + ";DB_CLOSE_DELAY=-1";

@@ -59,6 +59,7 @@ class BackupTest {
                 .withConfiguration(Boot.configurations("DataSource"))
                 .withPropertyValues(
                         "reactor-raft.discovery.database=true",
+                        "reactor-raft.cluster-id=default",
                         "reactor-raft.listen=127.0.0.1:0",
                         "spring.datasource.url=jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1");
     }

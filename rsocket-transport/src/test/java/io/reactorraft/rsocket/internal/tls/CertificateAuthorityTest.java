@@ -1,12 +1,10 @@
-package io.reactorraft.server.certs;
+package io.reactorraft.rsocket.internal.tls;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.reactorraft.rsocket.internal.tls.CertificateNames;
-import io.reactorraft.rsocket.internal.tls.Credentials;
-import io.reactorraft.server.certs.CertificateAuthority.Issued;
+import io.reactorraft.rsocket.internal.tls.CertificateAuthority.Issued;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -1,4 +1,4 @@
-package io.reactorraft.server.certs;
+package io.reactorraft.rsocket.internal.tls;
 
 import java.io.ByteArrayOutputStream;
 import java.math.BigInteger;

@@ -1,4 +1,4 @@
-package io.reactorraft.server.certs;
+package io.reactorraft.rsocket.internal.tls;
 
 import io.netty.util.NetUtil;
 import java.io.ByteArrayInputStream;
@@ -119,16 +119,29 @@ public final class CertificateAuthority {
                 sign(subject, pair.getPrivate(), subject, pair.getPublic(), valid, extensions), pair.getPrivate());
     }
 
+    /** A certificate for both sides of TLS that needs no authority, because its peers trust this very certificate. */
+    public static Issued selfSigned(String name, Duration valid) throws GeneralSecurityException {
+        KeyPair pair = keyPair();
+        X500Principal subject = subject(name);
+        return new Issued(
+                sign(subject, pair.getPrivate(), subject, pair.getPublic(), valid, forTls()), pair.getPrivate());
+    }
+
+    private static byte[] forTls() {
+        return Der.joined(
+                extension("551d0f", true, Der.bits(7, new byte[] {(byte) 0b1000_0000})), // signs handshakes
+                extension(
+                        "551d25",
+                        false,
+                        Der.sequence(Der.identifier("2b06010505070301"), Der.identifier("2b06010505070302"))));
+    }
+
     /** A certificate, for both sides of TLS, that names these hosts and IP addresses. */
     public Issued issue(String name, Collection<String> hosts, Duration valid) throws GeneralSecurityException {
         KeyPair pair = keyPair();
         byte[] names = Der.joined(hosts.stream().map(CertificateAuthority::name).toArray(byte[][]::new));
         byte[] extensions = Der.joined(
-                extension("551d0f", true, Der.bits(7, new byte[] {(byte) 0b1000_0000})), // signs handshakes
-                extension(
-                        "551d25",
-                        false,
-                        Der.sequence(Der.identifier("2b06010505070301"), Der.identifier("2b06010505070302"))),
+                forTls(),
                 hosts.isEmpty() ? new byte[0] : extension("551d11", false, Der.sequence(names)),
                 extension("551d0e", false, Der.octets(keyId(pair.getPublic()))),
                 authorityKeyId());
