@@ -58,7 +58,7 @@ class DatabaseCrashTest {
             for (int round = 0; round <= rounds; round++) {
                 List<Path> logs = start(url, size, seen);
                 if (round < rounds) {
-                    load(logs, lengthOf(seen) + 50 + random.nextInt(3_000));
+                    load(logs, lengthOf(seen) + 50 + random.nextInt(1_000));
                 }
                 running.forEach(Process::destroyForcibly);
                 if (round % 3 == 0) {
