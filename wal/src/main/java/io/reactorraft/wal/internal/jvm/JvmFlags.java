@@ -4,6 +4,7 @@ import io.reactorraft.spi.StartRefusedException;
 import io.reactorraft.spi.StartRefusedException.Kind;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Properties;
 import java.util.function.Predicate;
 import net.openhft.chronicle.core.Jvm;
 import net.openhft.chronicle.core.UnsafeMemory;
@@ -21,13 +22,15 @@ public final class JvmFlags {
     /** The packages of {@code java.base} whose public classes Chronicle uses. */
     private static final List<String> EXPORTED = List.of("jdk.internal.ref");
 
+    private static final String NO_PROPERTIES = "META-INF/reactor-raft/no-system.properties";
+
     private JvmFlags() {}
 
     /**
      * Prepares the JVM, and throws {@link StartRefusedException} if Chronicle cannot work. Must be called before any Chronicle class is
      * initialised.
      */
-    public static void prepare() {
+    public static synchronized void prepare() {
         disableBackgroundServices();
         Module chronicle = chronicle();
         JdkAccess.open(OPENED, chronicle);
@@ -36,10 +39,24 @@ public final class JvmFlags {
         Module base = Object.class.getModule();
         refuse(missing(
                 opened -> base.isOpen(opened, chronicle), exported -> base.isExported(exported, chronicle), chronicle));
-        NativeLibrary.postponeDuring(() -> {
+        withoutPropertiesFile(() -> NativeLibrary.postponeDuring(() -> {
             checkMemoryAccess();
             Jvm.disablePerfHandler(); // otherwise Chronicle logs the duration of each mapping at INFO
-        });
+        }));
+    }
+
+    /**
+     * Chronicle would turn each line of a file {@code system.properties} into a system property, and an application may have such a file
+     * for purposes of its own. So Chronicle is given an empty file, unless the user has named one.
+     */
+    private static void withoutPropertiesFile(Runnable initialisation) {
+        Properties system = System.getProperties();
+        system.putIfAbsent(Jvm.SYSTEM_PROPERTIES, NO_PROPERTIES);
+        try {
+            initialisation.run();
+        } finally {
+            system.remove(Jvm.SYSTEM_PROPERTIES, NO_PROPERTIES);
+        }
     }
 
     /** Disables Chronicle's analytics, startup banner and disk monitor, unless the user has set these properties. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.reactorraft.wal.OpenElsewhere;
 import io.reactorraft.wal.OpenInOwnLoader;
 import io.reactorraft.wal.fixtures.OtherJvm;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -82,5 +83,26 @@ class JvmFlagsTest {
                         .run(OpenElsewhere.class, directory)
                         .last())
                 .isEqualTo(OPENED);
+    }
+
+    @Test
+    void anApplicationsPropertiesFileIsLoadedOnlyIfTheUserNamesIt() throws Exception {
+        Path file = Files.writeString(directory.resolve("system.properties"), "shop.password=secret");
+        String[] inDirectory = {"sh", "-c", "cd \"$0\" && exec \"$@\"", directory.toString()};
+
+        OtherJvm.Output unasked = new OtherJvm().within(inDirectory).run(ShowsProperties.class);
+        OtherJvm.Output asked = new OtherJvm("-Dsystem.properties=" + file).run(ShowsProperties.class);
+
+        assertThat(unasked.last()).isEqualTo("null null");
+        assertThat(asked.last()).isEqualTo("secret " + file);
+    }
+
+    public static final class ShowsProperties {
+        private ShowsProperties() {}
+
+        public static void main(String[] none) {
+            JvmFlags.prepare();
+            System.out.println(System.getProperty("shop.password") + " " + System.getProperty("system.properties"));
+        }
     }
 }
