@@ -294,10 +294,12 @@ final class SegmentWriter implements AutoCloseable {
     private void force() throws IOException {
         MappedByteBuffer part = Objects.requireNonNull(mapped);
         try {
-            if (wasSynced) {
+            boolean isMappingEnough = disk.syncsMappingsDurably();
+            if (wasSynced || !isMappingEnough) {
                 part.force((int) unsyncedFrom, (int) (Math.min(unsyncedTo, part.capacity()) - unsyncedFrom));
-            } else {
-                Objects.requireNonNull(file).force(true);
+            }
+            if (!wasSynced || !isMappingEnough) {
+                Objects.requireNonNull(file).force(!wasSynced);
             }
         } catch (UncheckedIOException failed) {
             throw new IOException(path(cycle) + " cannot be synced: " + failed.getMessage(), failed);

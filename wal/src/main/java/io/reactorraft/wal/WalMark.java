@@ -27,13 +27,15 @@ final class WalMark implements AutoCloseable {
     private static final int SLOT_DISTANCE = 4096;
     private static final int FILE_BYTES = 2 * SLOT_DISTANCE;
 
+    private final FileChannel channel;
     private final MappedByteBuffer mapped;
     private final ByteBuffer slot = ByteBuffer.allocate(SLOT_BYTES).order(ByteOrder.LITTLE_ENDIAN);
     private final CRC32C crc = new CRC32C();
     private int next;
     private volatile boolean synced;
 
-    private WalMark(MappedByteBuffer mapped, ByteString dataId) {
+    private WalMark(FileChannel channel, MappedByteBuffer mapped, ByteString dataId) {
+        this.channel = channel;
         this.mapped = mapped;
         slot.position(16);
         dataId.copyTo(slot);
@@ -42,15 +44,21 @@ final class WalMark implements AutoCloseable {
     /** Opens the file for writing, and creates it if necessary. */
     static WalMark open(Path directory, ByteString dataId) throws IOException {
         Path file = directory.resolve(FILE);
-        try (FileChannel channel =
-                FileRights.open(file, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
+        FileChannel channel =
+                FileRights.open(file, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
+        try {
             FileRights.restrict(file); // an earlier release may have created it with wider permissions
             long size = channel.size();
             if (size < FILE_BYTES) { // allocate both slots now, because the disk may be full later
                 channel.write(ByteBuffer.allocate((int) (FILE_BYTES - size)), size);
             }
             return new WalMark(
-                    Mappings.of(file, () -> channel.map(FileChannel.MapMode.READ_WRITE, 0, FILE_BYTES)), dataId);
+                    channel,
+                    Mappings.of(file, () -> channel.map(FileChannel.MapMode.READ_WRITE, 0, FILE_BYTES)),
+                    dataId);
+        } catch (IOException | RuntimeException failed) {
+            channel.close();
+            throw failed;
         }
     }
 
@@ -97,6 +105,7 @@ final class WalMark implements AutoCloseable {
     void sync() throws IOException {
         try {
             mapped.force();
+            channel.force(false); // on macOS, only this flushes the drive's cache
             synced = true;
         } catch (UncheckedIOException failed) {
             throw new IOException("wal.mark cannot be synced", failed);
@@ -104,7 +113,8 @@ final class WalMark implements AutoCloseable {
     }
 
     @Override
-    public void close() {
+    public void close() throws IOException {
         IOTools.clean(mapped);
+        channel.close();
     }
 }

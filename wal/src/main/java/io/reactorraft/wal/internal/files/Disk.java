@@ -17,12 +17,22 @@ public interface Disk {
 
     Disk REAL = new Disk() {};
 
+    boolean IS_LINUX = "Linux".equals(System.getProperty("os.name"));
+
     /** The copy-on-write file systems, by their {@link FileStore#type}. */
     Set<String> COPYING_ON_WRITE = Set.of("btrfs", "zfs", "bcachefs");
 
     /** Runs an fsync. After an error, it is unknown which data reached the disk. */
     default void sync(Step flush) throws IOException {
         flush.run();
+    }
+
+    /**
+     * Whether {@code MappedByteBuffer.force} is enough to survive a power failure. On macOS it leaves the pages in the drive's cache, which
+     * only {@code FileChannel.force} flushes. Linux is spared that call, because it would also write Chronicle's first page each time.
+     */
+    default boolean syncsMappingsDurably() {
+        return IS_LINUX;
     }
 
     /** Preallocates and fsyncs a file of the given size, replacing any existing file. After an error, no file remains. */
