@@ -3,7 +3,6 @@ package io.reactorraft.rsocket.internal.frames;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
-import com.google.protobuf.UnsafeByteOperations;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.reactorraft.proto.Message;
@@ -49,10 +48,12 @@ public final class Batch {
         return buffer.writerIndex(bytes);
     }
 
-    /** Decodes a batch from an array-backed buffer. The messages share that array, so it must not be modified afterwards. */
+    /**
+     * Decodes a batch. The messages get copies of their bytes. Otherwise one small entry in a cache would keep the whole batch on the heap,
+     * and no budget would count that.
+     */
     public static List<Message> decode(ByteBuffer payload) throws InvalidProtocolBufferException {
-        CodedInputStream in = UnsafeByteOperations.unsafeWrap(payload).newCodedInput();
-        in.enableAliasing(true);
+        CodedInputStream in = CodedInputStream.newInstance(payload);
         List<Message> messages = new ArrayList<>();
         try {
             while (!in.isAtEnd()) {

@@ -7,7 +7,7 @@ import io.rsocket.frame.decoder.PayloadDecoder;
 import io.rsocket.util.DefaultPayload;
 
 /**
- * Copies a frame's payload into heap arrays, which need no release and can be shared by log entries. RSocket's default decoder also copies,
+ * Copies a frame's payload into heap arrays, which need no release. RSocket's default decoder also copies,
  * but does so twice for fragmented payloads such as large appends.
  */
 public final class OneCopyDecoder implements PayloadDecoder {

@@ -41,16 +41,16 @@ class BatchTest {
     }
 
     @Test
-    void sharesItsBytesWithTheEntriesInsteadOfCopyingThem() throws InvalidProtocolBufferException {
+    void anEntryDoesNotKeepTheBytesOfItsBatch() throws InvalidProtocolBufferException {
         Message message = Message.newBuilder()
-                .addEntries(Entry.newBuilder().setData(ByteString.copyFromUtf8("shared")))
+                .addEntries(Entry.newBuilder().setData(ByteString.copyFromUtf8("copied")))
                 .build();
         byte[] payload = encode(List.of(message));
 
         Entry entry = Batch.decode(ByteBuffer.wrap(payload)).get(0).getEntries(0);
         payload[payload.length - 1] ^= 1;
 
-        assertThat(entry.getData().toStringUtf8()).isEqualTo("sharee");
+        assertThat(entry.getData().toStringUtf8()).isEqualTo("copied");
     }
 
     @Test
