@@ -41,7 +41,8 @@ final class Requests {
         int bytes = body.remaining();
         return payload(groupId, body)
                 .flatMap(payload ->
-                        over(groupId, address, session -> session.requests().ahead(bytes, ask(session, payload))));
+                        over(groupId, address, session -> session.requests().ahead(bytes, ask(session, payload))))
+                .contextWrite(LateErrors::ignored); // the queue may refuse a request just as its caller cancels
     }
 
     Mono<ByteBuffer> requestInTurn(String groupId, String address, Supplier<@Nullable ByteBuffer> body) {
@@ -50,9 +51,11 @@ final class Requests {
             return bytes == null ? Mono.empty() : payload(groupId, bytes);
         });
         return over(
-                groupId,
-                address,
-                session -> session.requests().inTurn(groupId, payload.flatMap(request -> ask(session, request))));
+                        groupId,
+                        address,
+                        session ->
+                                session.requests().inTurn(groupId, payload.flatMap(request -> ask(session, request))))
+                .contextWrite(LateErrors::ignored);
     }
 
     private Mono<Payload> payload(String groupId, ByteBuffer body) {

@@ -235,8 +235,8 @@ public final class InitialBootstrap {
 
     /** @param id of the member that is meant; empty: whoever answers */
     private Mono<InitialMembersCheck> ask(String name, String id, String address) {
-        return PeerCalls.ping(node, address)
-                .timeout(
+        return PeerCalls.within(
+                        PeerCalls.ping(node, address),
                         // A host that starts many groups answers late.
                         settings.config()
                                 .electionTimeout()

@@ -4,7 +4,9 @@ import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.proto.ForwardReply;
 import io.reactorraft.proto.ForwardRequest;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Scheduler;
 
 /** Requests of this node to other members. */
 public final class PeerCalls {
@@ -23,6 +25,16 @@ public final class PeerCalls {
                 .transport()
                 .request(node.groupId(), address, bytes(node, request))
                 .flatMap(bytes -> Mono.fromCallable(() -> ForwardReply.parseFrom(bytes)));
+    }
+
+    /**
+     * Limits the time for an answer. A failure passes the timeout as a value, because Reactor would log one that comes a moment too late
+     * as a dropped error.
+     */
+    public static <T> Mono<T> within(Mono<T> call, Duration limit, Mono<T> otherwise, Scheduler timers) {
+        return call.materialize()
+                .timeout(limit, otherwise.materialize(), timers)
+                .dematerialize();
     }
 
     /** A request of this node. */

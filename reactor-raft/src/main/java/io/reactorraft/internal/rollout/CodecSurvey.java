@@ -5,6 +5,7 @@ import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.directory.MemberDirectory;
 import io.reactorraft.internal.request.PeerCalls;
 import io.reactorraft.internal.state.AppliedView;
+import io.reactorraft.proto.ForwardReply;
 import io.reactorraft.proto.ForwardRequest;
 import io.reactorraft.proto.RecordedCodecs;
 import io.reactorraft.replicated.Roster;
@@ -14,8 +15,10 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Mono;
 
 /**
  * Has a leader ask each member for the descriptions of its codecs, and finds what the log must record of them. Each start of a member
@@ -126,15 +129,19 @@ public final class CodecSurvey {
             return;
         }
         question.isOpen = true;
-        PeerCalls.ask(
+        Mono<ForwardReply> answer = PeerCalls.ask(
                         node,
                         member.address(),
                         ForwardRequest.newBuilder().setPing(true).setAsksForCodecs(true))
                 .filter(reply -> reply.hasProgram() // a member that still searches for its group tells none
                         && reply.getMembers().getMembersList().stream()
                                 .anyMatch(self -> self.getId().equals(member.id())))
-                .single()
-                .timeout(patience, node.threads().timers())
+                .single();
+        PeerCalls.within(
+                        answer,
+                        patience,
+                        Mono.error(TimeoutException::new),
+                        node.threads().timers())
                 .subscribe(
                         reply -> node.loop().post(core -> question.answer = reply.getCodecsMap()),
                         failure -> node.loop().post(core -> {
