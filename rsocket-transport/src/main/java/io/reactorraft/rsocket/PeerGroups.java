@@ -62,6 +62,12 @@ final class PeerGroups {
         return named;
     }
 
+    /** The group no longer lists the peer. Returns whether it did. */
+    boolean leave(String groupId) {
+        nextReportNanos.remove(groupId);
+        return named.remove(groupId);
+    }
+
     /** Returns the rejection that blocks the group's traffic, or null if none is known. */
     @Nullable
     Objection objectionTo(String groupId) {

@@ -74,6 +74,11 @@ final class PeerLink {
         return groups.named();
     }
 
+    /** The group no longer lists the peer. Returns whether it did. */
+    boolean leave(String groupId) {
+        return groups.leave(groupId);
+    }
+
     @Nullable
     OutboundSession session() {
         PeerConnection current = active;

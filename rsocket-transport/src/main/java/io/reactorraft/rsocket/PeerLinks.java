@@ -67,7 +67,7 @@ final class PeerLinks {
             }
         }
         links.forEach((peerId, link) -> {
-            if (!named.contains(peerId) && link.groups().remove(groupId)) {
+            if (!named.contains(peerId) && link.leave(groupId)) {
                 wiring.groups().forget(groupId, peerId);
             }
             letGoIfRefused(groupId, peerId, link);
@@ -93,6 +93,7 @@ final class PeerLinks {
 
     /** Notifies all peers that a local group has started or stopped. */
     void groupChanged(String groupId) {
+        wiring.intakes().groupChanged(groupId, wiring.groups().find(groupId));
         links.values().forEach(link -> {
             link.greetings().groupChanged(groupId);
             link.dialNow();

@@ -37,6 +37,7 @@ final class SnapshotIntake {
     static final String BUSY = "the receiver is busy: ";
 
     private final SnapshotOpening opening;
+    private final Receiver receiver;
     private final Wiring wiring;
     private final Credits credits;
     private final Sinks.Many<Part> parts = Sinks.many().unicast().onBackpressureBuffer();
@@ -49,10 +50,15 @@ final class SnapshotIntake {
     private volatile @Nullable Disposable storing;
     private @Nullable Part latest;
 
-    SnapshotIntake(SnapshotOpening opening, Wiring wiring, Credits credits) {
+    SnapshotIntake(SnapshotOpening opening, Receiver receiver, Wiring wiring, Credits credits) {
+        this.receiver = receiver;
         this.credits = credits;
         this.opening = opening;
         this.wiring = wiring;
+    }
+
+    boolean isFor(@Nullable Receiver node) {
+        return receiver.equals(node);
     }
 
     ByteString transferId() {
@@ -60,7 +66,7 @@ final class SnapshotIntake {
     }
 
     /** Passes the snapshot to the group, which stores it. Must be called only once. */
-    void begin(Receiver receiver) {
+    void begin() {
         Flux<ByteBuffer> content = parts.asFlux().concatMap(Part::buffers, 1);
         storing = Mono.defer(() -> receiver.snapshot(opening.getMetadata(), content))
                 .subscribe(null, this::fail, () -> {
@@ -72,6 +78,7 @@ final class SnapshotIntake {
     /** Aborts the transfer, both for the group and for a sender that is still waiting. */
     synchronized void fail(Throwable reason) {
         done = true;
+        unfinished.clear();
         stored.tryEmitError(
                 reason instanceof BusyException ? new RejectedException(BUSY + reason.getMessage()) : reason);
         Disposable started = storing;
@@ -113,7 +120,10 @@ final class SnapshotIntake {
     }
 
     @SuppressWarnings("MixedMutabilityReturnType") // callers only read the result
-    private List<ByteBuffer> take(Payload payload) {
+    private synchronized List<ByteBuffer> take(Payload payload) {
+        if (done) {
+            return List.of();
+        }
         Chunk chunk = Chunk.decode(payload.getData());
         if (chunk.number() != next) {
             throw refused("chunk " + chunk.number() + " where " + next + " was due");

@@ -7,11 +7,12 @@ import io.reactorraft.spi.Transport.Receiver;
 import io.rsocket.exceptions.RejectedException;
 import java.util.HashMap;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** The incoming snapshots, at most one for each sender and group. A new transfer replaces the sender's abandoned one. Thread-safe. */
 final class SnapshotIntakes {
 
-    /** The maximum number of transfers for one group. Finished transfers are remembered until this limit is reached. */
+    /** The maximum number of transfers for one group. Finished transfers are remembered until this limit is reached, or the group stops. */
     static final int MAX_INTAKES = 64;
 
     private final Map<Key, SnapshotIntake> intakes = new HashMap<>();
@@ -39,9 +40,9 @@ final class SnapshotIntakes {
                 throw new RejectedException("more than " + MAX_INTAKES + " snapshots are on their way here");
             }
         }
-        SnapshotIntake intake = new SnapshotIntake(opening, wiring, credits);
+        SnapshotIntake intake = new SnapshotIntake(opening, receiver, wiring, credits);
         intakes.put(key, intake);
-        intake.begin(receiver);
+        intake.begin();
         return intake;
     }
 
@@ -50,6 +51,18 @@ final class SnapshotIntakes {
                         .filter(key -> key.groupId().equals(groupId))
                         .count()
                 >= MAX_INTAKES;
+    }
+
+    /** Forgets the transfers to a node that has left the transport, because each of them refers to that node. */
+    synchronized void groupChanged(String groupId, @Nullable Receiver current) {
+        intakes.entrySet().removeIf(each -> {
+            boolean isOver =
+                    each.getKey().groupId().equals(groupId) && !each.getValue().isFor(current);
+            if (isOver) {
+                each.getValue().fail(new IllegalStateException("the group has stopped here"));
+            }
+            return isOver;
+        });
     }
 
     synchronized void close() {

@@ -9,6 +9,7 @@ import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.context.NodeServices;
 import io.reactorraft.internal.members.GracefulLeave;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
@@ -72,8 +73,16 @@ final class NodeStop {
                         node.settings().policy().leavesAtStop()
                                 ? Mono.fromRunnable(parts.status()::forgetPeers)
                                 : Mono.empty())
+                .then(Mono.fromRunnable(this::releasePeers))
                 .then(Mono.fromRunnable(start::detach))
                 .then(Mono.fromRunnable(parts.applier().machines()::end));
+    }
+
+    /** The transport of a host outlives this node, and would go on dialling and measuring the group's peers. */
+    private void releasePeers() {
+        if (node.share() != null) {
+            node.services().transport().peers(node.groupId(), List.of());
+        }
     }
 
     /** Whatever becomes of {@code leave}, everybody is told, and port and log are closed. */
