@@ -116,7 +116,7 @@ public interface RaftNode<C, R> {
      * Completes once this node has caught up with a leader for the first time. Does not start the node.
      *
      * <p>Fails with {@link RaftException.Stopped} if the node terminates first, or if the group has fixed members and this node stops
-     * applying entries with {@link Alarm.Kind#OUTCOME_DIFFERS}.
+     * applying entries with {@link Alarm.Kind#OUTCOME_DIFFERS}. If a leader's snapshot frees such a node, a later subscription completes.
      */
     Mono<Void> ready();
 

@@ -58,6 +58,7 @@ public final class Lifecycle {
     private final Disposable.Swap opened = Disposables.swap();
     private final Sinks.Empty<Void> started = Sinks.empty();
     private final Sinks.Empty<Void> ready = Sinks.empty();
+    private final Sinks.Empty<Void> caughtUp = Sinks.empty();
     private final Sinks.One<Ending> closed = Sinks.one();
     private final List<Alarm> leftBehind = new CopyOnWriteArrayList<>();
     private final LogFence logFence = new LogFence();
@@ -141,7 +142,12 @@ public final class Lifecycle {
     }
 
     public Mono<Void> ready() {
-        return ready.asMono();
+        return Mono.defer(() -> hasCaughtUp ? caughtUp.asMono() : ready.asMono());
+    }
+
+    /** Like {@link #ready}, but it waits on after {@link #cannotBecomeReady}: a leader's snapshot may still free the node. */
+    public Mono<Void> caughtUp() {
+        return caughtUp.asMono();
     }
 
     public Mono<Ending> closed() {
@@ -201,6 +207,7 @@ public final class Lifecycle {
     /** This node has caught up with a leader for the first time. */
     public void becameReady() {
         hasCaughtUp = true;
+        signals.post(caughtUp::tryEmitEmpty);
         signals.post(ready::tryEmitEmpty);
     }
 
@@ -306,6 +313,7 @@ public final class Lifecycle {
     private void tellOfTheEnd() {
         RaftException.Stopped why = why();
         started.tryEmitError(why); // no effect if it was emitted before
+        caughtUp.tryEmitError(why);
         ready.tryEmitError(why);
         Throwable failure = cause.get();
         if (failure == null) {

@@ -58,8 +58,9 @@ public final class CommitStreams {
         this.turns = new StreamScheduler(node.signals());
         this.pieces = new StreamLogReader(node, turns, applier::view);
         this.watches = new Watches(node, positions, () -> applier.view().index(), this::refusal);
-        node.lifecycle().ready().subscribe(nothing -> {}, ended -> {}, () -> {
+        node.lifecycle().caughtUp().subscribe(nothing -> {}, ended -> {}, () -> {
             isReady = true;
+            watches.caughtUp();
             wake();
         });
     }

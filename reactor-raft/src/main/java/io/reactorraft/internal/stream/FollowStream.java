@@ -47,8 +47,8 @@ public record FollowStream(Scheduler timers) {
                         gapsInARow.set(0);
                         return new Update.Next<>(from.at(next.index()), next.command(), next.time(), next.version());
                     });
-            Flux<Update<S, C>> reset = read.flatMapMany(now -> commands.apply(now.position())
-                    .startWith(Mono.just(new Update.Reset<S, C>(now.position(), now.value()))));
+            Flux<Update<S, C>> reset = read.flatMapMany(now -> Flux.concat(
+                    once(new Update.Reset<S, C>(now.position(), now.value())), commands.apply(now.position())));
             AtomicReference<Flux<Update<S, C>>> next =
                     new AtomicReference<>(after == null ? reset : commands.apply(after));
             return Flux.defer(() -> next.getAndSet(reset))
@@ -57,6 +57,12 @@ public record FollowStream(Scheduler timers) {
                                     ? pause(gapsInARow.getAndIncrement())
                                     : Mono.error(failure.failure()))));
         });
+    }
+
+    /** {@code Mono.just} would keep the value, which is a whole state, for as long as the stream is open. */
+    private static <T> Mono<T> once(T value) {
+        AtomicReference<@Nullable T> held = new AtomicReference<>(value);
+        return Mono.fromSupplier(() -> held.getAndSet(null));
     }
 
     /** Repeats a read for as long as the group has no leader, or the node has no room for it. */

@@ -4,6 +4,8 @@ import java.util.Objects;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import reactor.core.Disposable;
+import reactor.core.Disposables;
 import reactor.core.publisher.FluxSink;
 
 /**
@@ -14,6 +16,7 @@ import reactor.core.publisher.FluxSink;
 final class Watcher<T> {
     private final Supplier<? extends @Nullable T> query;
     private final FluxSink<T> sink;
+    private final Disposable.Swap firstRead = Disposables.swap();
     private @Nullable T emitted;
 
     /** The index of the state that the subscriber knows; -1 before it knows any. */
@@ -26,6 +29,11 @@ final class Watcher<T> {
     Watcher(Supplier<? extends @Nullable T> query, FluxSink<T> sink) {
         this.query = query;
         this.sink = sink;
+    }
+
+    /** The read that the watch begins with. Any thread. */
+    Disposable.Swap firstRead() {
+        return firstRead;
     }
 
     boolean hasDemand() {

@@ -12,14 +12,12 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import reactor.core.Disposable;
-import reactor.core.Disposables;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.FluxSink;
-import reactor.core.publisher.Mono;
 
 /**
  * The open watches of a node. Each begins with a linearizable read of its own. After that, all share <em>rounds</em>: when more entries
@@ -35,6 +33,9 @@ final class Watches {
 
     /** Queries that one read runs, and so the most that a write or another signal waits for. */
     static final int MAX_PER_READ = 256;
+
+    /** A read runs no further query after this time, so that slow queries let the writes in between. */
+    static final Duration MAX_READ_TIME = Duration.ofMillis(10);
 
     static final Duration MIN_PAUSE = Duration.ofMillis(2);
     static final Duration MAX_PAUSE = Duration.ofSeconds(1);
@@ -56,9 +57,15 @@ final class Watches {
     private final LongSupplier appliedIndex;
     private final Supplier<@Nullable RaftException> refusal;
     private final AtomicBoolean wakeWaits = new AtomicBoolean();
+    private final AtomicBoolean admissionWaits = new AtomicBoolean();
+
+    /** The watches that the signal thread has yet to see. That thread may be blocked, so a cancelled one leaves by itself. Guarded by itself. */
+    private final Set<Watcher<?>> arriving = new LinkedHashSet<>();
+
     private final Set<Watcher<?>> beginning = new LinkedHashSet<>();
     private final Set<Watcher<?>> begun = new LinkedHashSet<>();
-    private volatile int count;
+    private final AtomicInteger count = new AtomicInteger();
+    private boolean hasCaughtUp;
     private volatile boolean isRoundOrPause;
     private volatile boolean hasResting;
     private long searchedAt;
@@ -84,44 +91,74 @@ final class Watches {
     }
 
     int count() {
-        return count;
+        return count.get();
     }
 
     /** Whether a watcher waits for a tick to end its rest. */
     boolean hasResting() {
-        return hasResting && count > 0;
+        return hasResting && count() > 0;
     }
 
     <T> Flux<T> watch(Supplier<? extends @Nullable T> query) {
-        return Flux.create(
-                sink -> {
-                    Watcher<T> watcher = new Watcher<>(query, sink);
-                    Disposable.Swap firstRead = Disposables.swap();
-                    node.signals().post(() -> open(watcher, firstRead));
-                    sink.onRequest(demand -> wake()).onDispose(() -> {
-                        firstRead.dispose();
-                        node.signals().post(() -> close(watcher));
-                    });
-                },
-                FluxSink.OverflowStrategy.ERROR);
+        return Flux.create(sink -> arrive(new Watcher<>(query, sink), sink), FluxSink.OverflowStrategy.ERROR);
     }
 
-    private void open(Watcher<?> watcher, Disposable.Swap firstRead) {
-        RaftException refused = count < MAX_OPEN ? refusal.get() : tooMany();
-        if (refused != null) {
-            watcher.fail(refused);
+    private void arrive(Watcher<?> watcher, FluxSink<?> sink) {
+        if (count.incrementAndGet() > MAX_OPEN) {
+            count.decrementAndGet();
+            watcher.fail(tooMany());
             return;
         }
-        beginning.add(watcher);
-        count = beginning.size() + begun.size();
-        Mono<Positioned<List<Watcher<?>.Answer>>> read =
-                updates.untilAnswered(positions.read(() -> query(List.of(watcher))));
-        firstRead.update(node.lifecycle()
-                .ready()
-                .then(read)
-                .subscribe(
-                        first -> begin(watcher, first),
-                        failure -> node.signals().post(() -> fail(watcher, failure))));
+        synchronized (arriving) {
+            arriving.add(watcher);
+        }
+        sink.onRequest(demand -> wake()).onDispose(() -> leave(watcher));
+        if (admissionWaits.compareAndSet(false, true)) {
+            node.signals().post(this::admit);
+        }
+    }
+
+    private void leave(Watcher<?> watcher) {
+        watcher.firstRead().dispose();
+        boolean wasArriving;
+        synchronized (arriving) {
+            wasArriving = arriving.remove(watcher);
+        }
+        if (wasArriving) {
+            count.decrementAndGet();
+        } else {
+            node.signals().post(() -> close(watcher));
+        }
+    }
+
+    private void admit() {
+        admissionWaits.set(false);
+        List<Watcher<?>> arrived;
+        synchronized (arriving) {
+            arrived = List.copyOf(arriving);
+            arriving.clear();
+        }
+        beginning.addAll(arrived);
+        RaftException refused = refusal.get();
+        if (refused != null) {
+            arrived.forEach(watcher -> fail(watcher, refused));
+        } else if (hasCaughtUp) {
+            arrived.forEach(this::readFirst);
+        }
+    }
+
+    /** The node has caught up with a leader for the first time. Signal thread. */
+    void caughtUp() {
+        hasCaughtUp = true;
+        List.copyOf(beginning).forEach(this::readFirst);
+    }
+
+    private void readFirst(Watcher<?> watcher) {
+        watcher.firstRead()
+                .update(updates.untilAnswered(positions.read(() -> query(List.of(watcher))))
+                        .subscribe(
+                                first -> begin(watcher, first),
+                                failure -> node.signals().post(() -> fail(watcher, failure))));
     }
 
     private RaftException tooMany() {
@@ -139,14 +176,14 @@ final class Watches {
     }
 
     private void close(Watcher<?> watcher) {
-        beginning.remove(watcher);
-        begun.remove(watcher);
-        count = beginning.size() + begun.size();
+        if (beginning.remove(watcher) || begun.remove(watcher)) {
+            count.decrementAndGet();
+        }
     }
 
     /** More is applied, a subscriber asks for more, or the node may refuse reads. The end of a pause looks by itself. */
     void wake() {
-        if (count > 0 && !isRoundOrPause && wakeWaits.compareAndSet(false, true)) {
+        if (count() > 0 && !isRoundOrPause && wakeWaits.compareAndSet(false, true)) {
             node.signals().post(() -> {
                 wakeWaits.set(false);
                 if (!isRoundOrPause) {
@@ -183,15 +220,18 @@ final class Watches {
         Position atLeast = latest;
         (atLeast == null ? positions.read(() -> query(some)) : positions.read(atLeast, () -> query(some)))
                 .subscribe(
-                        answers -> continueRound(due, from + MAX_PER_READ, pauseNanos + tell(answers)),
+                        answers -> continueRound(due, from + answers.value().size(), pauseNanos + tell(answers)),
                         failure -> node.signals().post(() -> endRound(failure)));
     }
 
-    /** Apply thread. */
+    /** Answers the first of these watchers, and as many more as there is time for. Apply thread. */
     private List<Watcher<?>.Answer> query(List<Watcher<?>> watchers) {
         List<Watcher<?>.Answer> answers = new ArrayList<>(watchers.size());
-        for (Watcher<?> watcher : watchers) {
-            answers.add(watcher.query(node.threads().nanoTime()));
+        long spentNanos = 0;
+        for (int i = 0; i < watchers.size() && spentNanos < MAX_READ_TIME.toNanos(); i++) {
+            Watcher<?>.Answer answer = watchers.get(i).query(node.threads().nanoTime());
+            answers.add(answer);
+            spentNanos += answer.queryNanos();
         }
         return answers;
     }

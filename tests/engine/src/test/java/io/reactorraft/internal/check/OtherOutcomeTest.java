@@ -8,6 +8,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.reactorraft.Committed;
 import io.reactorraft.RaftConfig;
 import io.reactorraft.RaftException;
+import io.reactorraft.RaftNode;
+import io.reactorraft.stream.Position;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -344,5 +346,33 @@ class OtherOutcomeTest {
 
         assertThat(group.lastIndex() - before).as("checks").isEqualTo(2);
         assertThat(group.message(changed, OUTCOME_DIFFERS)).contains("at index " + index + ",");
+    }
+
+    @Test
+    void aMemberThatHaltedBeforeItWasReadyServesStreamsOnceASnapshotHasFreedIt() {
+        group.cluster.config(RaftConfig.defaults().withKeepEntries(0));
+        group.startAll(() -> new Box(4));
+        group.write(3);
+        String changed = group.followers().get(0);
+        group.pass(2);
+        group.restart(changed, new Box(2));
+        RaftNode<Long, Long> node = group.node(changed);
+        assertThatThrownBy(() -> group.await(node.ready())).hasCauseInstanceOf(RaftException.Stopped.class);
+
+        group.cluster.network.isolate(changed);
+        for (int i = 0; i < 3; i++) {
+            group.write(1);
+            group.await(group.node(group.leader()).snapshot());
+            group.pass(40);
+        }
+        group.cluster.network.heal();
+        group.pass(10);
+        assertThat(group.alarms(changed)).isEmpty();
+
+        group.await(node.ready());
+        assertThat(group.await(node.watch(() -> group.box(changed).sum).next())).isEqualTo(6);
+        Position now = group.await(node.readAt(() -> 0)).position();
+        long index = group.write(1);
+        assertThat(group.await(node.committed(now).next()).index()).isEqualTo(index);
     }
 }

@@ -10,6 +10,7 @@ import io.reactorraft.VirtualCluster;
 import io.reactorraft.VirtualCluster.Journal;
 import io.reactorraft.spi.Metric;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
@@ -250,5 +251,31 @@ class WatchesTest {
         Received<T> received = cluster.node(follower).<T>watch(query).subscribeWith(new Received<>(demand));
         cluster.pass(SECOND);
         return received;
+    }
+
+    @Test
+    void manySlowQueriesLetOtherWorkInBetweenThem() {
+        AtomicInteger queries = new AtomicInteger();
+        List<Integer> queriesBeforeTheRead = new ArrayList<>();
+        for (int i = 0; i < 20; i++) {
+            cluster.node(leader)
+                    .watch(() -> {
+                        if (text(leader).equals("a")) {
+                            cluster.standStill(leader, Watches.MAX_READ_TIME);
+                            if (queries.incrementAndGet() == 1) {
+                                cluster.node(leader).inspect(queries::get).subscribe(queriesBeforeTheRead::add);
+                            }
+                        }
+                        return text(leader);
+                    })
+                    .subscribe();
+        }
+        cluster.pass(SECOND);
+
+        write("a");
+        cluster.pass(SECOND);
+
+        assertThat(queries).hasValueGreaterThanOrEqualTo(20);
+        assertThat(queriesBeforeTheRead).containsExactly(1);
     }
 }
