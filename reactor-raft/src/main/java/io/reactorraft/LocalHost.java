@@ -62,6 +62,7 @@ final class LocalHost implements RaftHost {
         this.metrics = new HostMetrics(metrics);
         this.isNew = !AddressValidation.hasData(settings.dataDir);
         this.nodes = new HostedNodes(settings.id, transport, settings.maxPendingBytes);
+        log.leaveFree(nodes::keptFromLog);
         this.stop = Flux.concatDelayError(
                         nodes.stop(),
                         closing("its port", transport::close),

@@ -86,10 +86,10 @@ public final class RaftHostBuilder {
     }
 
     /**
-     * Sets the maximum total size of the pending proposals of all groups. Default: 128 MiB. One group may use at most
-     * half, and further proposals fail with {@link RaftException.Overloaded}. The same limit applies to entries waiting
-     * to be written, and to entries waiting to be applied. It must be at least twice each group's
-     * {@link RaftConfig#maxProposalBytes}.
+     * Sets how much of the heap the pending proposals and reads of all groups may take. Default: 128 MiB. The proposals
+     * or the reads of one group may use at most half, and further ones fail with {@link RaftException.Overloaded}. The same
+     * limit applies to entries waiting to be written, and to entries waiting to be applied. It must be at least twice each
+     * group's {@link RaftConfig#maxProposalBytes}.
      */
     public RaftHostBuilder maxPendingBytes(long maxPendingBytes) {
         if (maxPendingBytes < 1) {

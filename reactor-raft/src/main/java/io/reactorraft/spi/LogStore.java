@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import reactor.core.Disposable;
 import reactor.core.publisher.Mono;
 
@@ -52,6 +53,13 @@ public interface LogStore {
      * {@link Metric#LOG_BYTES} under the empty group id, because all groups share the log.
      */
     default void measure(RaftMetrics metrics) {}
+
+    /**
+     * Sets how many bytes of its disk the log must leave free. The log asks before it grows, and counts as {@linkplain #isFull full} if too
+     * little would remain. A {@code RaftHost} thus protects the files of state machines while a group restores a snapshot, and so keeps
+     * the log from shrinking. The supplier does not block, and any thread may call it.
+     */
+    default void leaveFree(LongSupplier bytes) {}
 
     /**
      * Returns a similar log store for a directory that is never reopened, so that entries need no fsync. Called on the store that was

@@ -49,6 +49,7 @@ public final class ChronicleLogStore implements LogStore {
     private final AtomicInteger waitingDeletions = new AtomicInteger();
     private final boolean isTemporary;
     private volatile RaftMetrics metrics = RaftMetrics.NONE;
+    private volatile LongSupplier leftFree = () -> 0;
     private volatile @Nullable OpenLog log;
     private boolean closed;
 
@@ -107,6 +108,11 @@ public final class ChronicleLogStore implements LogStore {
     }
 
     @Override
+    public void leaveFree(LongSupplier bytes) {
+        this.leftFree = bytes;
+    }
+
+    @Override
     public Mono<Owner> open(Path directory, String clusterId, String nodeId) {
         return open(directory, clusterId, nodeId, owner -> Mono.empty());
     }
@@ -126,7 +132,8 @@ public final class ChronicleLogStore implements LogStore {
         if (current != null) {
             return current.opened(owner, directory).delayUntil(check);
         }
-        SegmentSpace room = isTemporary ? SegmentSpace.temporary(config) : SegmentSpace.durable(config);
+        SegmentSpace room =
+                isTemporary ? SegmentSpace.temporary(config) : SegmentSpace.durable(config, () -> leftFree.getAsLong());
         current = new OpenLog(owner, directory, new LogOpening.Sizes(config, budget, room), disk, metrics);
         log = current; // set first, because the check reads this log store
         current.begin(check);

@@ -147,8 +147,9 @@ final class SegmentSupply {
         try {
             handles.fill();
             handles.release(); // creating the file needs descriptors too
-            if (room.leftFreeBytes() > 0) {
-                checkRoom(segment);
+            long leftFree = room.leftFreeBytes().getAsLong();
+            if (leftFree > 0) {
+                checkRoom(segment, room.bytes() + leftFree);
             }
             disk.prepare(SegmentName.prepared(segment), room.bytes());
             handles.fill();
@@ -171,8 +172,7 @@ final class SegmentSupply {
         }
     }
 
-    private void checkRoom(Path segment) throws IOException {
-        long needed = (long) room.bytes() + room.leftFreeBytes();
+    private void checkRoom(Path segment, long needed) throws IOException {
         Path folder = Directories.parent(segment);
         if (disk.usableBytes(folder) >= needed) {
             return;

@@ -163,7 +163,7 @@ class FullDiskTest {
         ChronicleLogStore log = new ChronicleLogStore(Logs.SMALL, copying);
         log.open(other, "c1", "n1").block(Logs.SOON);
         Logs.append(log, Logs.entries(1, 1, ENTRY));
-        free.set(SegmentSpace.durable(Logs.SMALL).spareBytes() * 3L / 2);
+        free.set(SegmentSpace.durable(Logs.SMALL, () -> 0).spareBytes() * 3L / 2);
 
         assertThatThrownBy(() -> Logs.append(log, Logs.entries(2, 2, ENTRY)))
                 .isInstanceOf(DiskFullException.class)
@@ -229,5 +229,21 @@ class FullDiskTest {
         close();
         disk.makeRoom();
         open();
+    }
+
+    @Test
+    void theLogIsFullBeforeItTakesTheRoomThatItMustLeaveFree() throws Exception {
+        AtomicLong leftFree = new AtomicLong(Long.MAX_VALUE / 2);
+        store.leaveFree(leftFree::get);
+
+        assertThatThrownBy(() -> Logs.append(store, Logs.entries(1, 200, ENTRY)))
+                .isInstanceOf(DiskFullException.class);
+        assertThat(store.isFull()).isTrue();
+
+        disk.forgetFiles();
+        leftFree.set(0);
+        disk.awaitFile();
+        Logs.append(store, Logs.entries(1, 3, ENTRY));
+        assertThat(store.isFull()).isFalse();
     }
 }

@@ -24,7 +24,7 @@ class SegmentSupplyTest {
     private final SegmentSupply supply = new SegmentSupply(
             cycle -> Path.of(cycle + SegmentName.SUFFIX),
             1,
-            new SegmentSpace(1 << 20, 0),
+            new SegmentSpace(1 << 20, () -> 0),
             new Disk() {
                 @Override
                 public void prepare(Path file, int bytes) {
@@ -87,7 +87,7 @@ class SegmentSupplyTest {
         SegmentSupply lost = new SegmentSupply(
                 cycle -> folder.resolve(cycle + SegmentName.SUFFIX),
                 1,
-                new SegmentSpace(1 << 20, 0),
+                new SegmentSpace(1 << 20, () -> 0),
                 Disk.REAL,
                 new SpareHandles(Path.of(".")),
                 background::add);

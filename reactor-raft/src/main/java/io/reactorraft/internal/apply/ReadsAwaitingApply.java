@@ -5,22 +5,27 @@ import io.reactorraft.internal.request.PendingRead;
 import io.reactorraft.internal.request.ReadBatch;
 import io.reactorraft.internal.state.ReplicatedState;
 import io.reactorraft.internal.threads.SerialQueue;
-import java.util.ArrayDeque;
-import java.util.Iterator;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Answers confirmed reads on the apply thread, once their index is applied. Any thread may call the public methods. */
 public final class ReadsAwaitingApply {
-    private final ArrayDeque<ReadBatch> waiting = new ArrayDeque<>();
+    /** Ordered by index, so that a new read or entry costs nothing for the reads that go on waiting. */
+    private final NavigableMap<Long, List<ReadBatch>> waiting = new TreeMap<>();
+
     private final AtomicInteger count = new AtomicInteger();
     private final SerialQueue queue;
     private final ReplicatedState state;
     private final ApplierStages stages;
     private final SnapshotRestore restoration;
     private final HaltAndSkip skipping;
-    private final Supplier<@Nullable RaftException> refusal;
+    private final Supplier<@Nullable RaftException> beforeQuery;
     private long first = Long.MAX_VALUE; // until the disk was read
 
     /** {@code refusal} says why no query may run any more, or gives null. */
@@ -36,7 +41,10 @@ public final class ReadsAwaitingApply {
         this.stages = stages;
         this.restoration = restoration;
         this.skipping = skipping;
-        this.refusal = refusal;
+        this.beforeQuery = () -> {
+            queue.progressed(); // many queries in a row are no state machine that hangs
+            return refusal.get();
+        };
     }
 
     /** Reads that were handed over and are still held, answered or not. Any thread. */
@@ -48,7 +56,8 @@ public final class ReadsAwaitingApply {
     public void answer(ReadBatch confirmed) {
         count.addAndGet(confirmed.reads().size());
         queue.post(() -> {
-            waiting.add(confirmed);
+            waiting.computeIfAbsent(confirmed.index(), index -> new ArrayList<>())
+                    .add(confirmed);
             answerDue();
         });
     }
@@ -80,19 +89,21 @@ public final class ReadsAwaitingApply {
         if (applied < first) {
             return;
         }
-        for (Iterator<ReadBatch> each = waiting.iterator(); each.hasNext(); ) {
-            ReadBatch next = each.next();
-            if (next.index() <= applied) {
-                each.remove();
-                forget(next);
-                next.answer(applied, refusal);
+        while (!waiting.isEmpty() && waiting.firstKey() <= applied) {
+            for (ReadBatch due : waiting.pollFirstEntry().getValue()) {
+                forget(due);
+                due.answer(applied, beforeQuery);
             }
         }
     }
 
+    private Stream<ReadBatch> batches() {
+        return waiting.values().stream().flatMap(List::stream);
+    }
+
     /** What a node that is not ready has to apply, as its leader has said. {@link Long#MAX_VALUE} if no such read waits. */
     long indexOfFirstCatchUp() {
-        return waiting.stream()
+        return batches()
                 .filter(batch -> batch.reads().stream().anyMatch(PendingRead::isPatient))
                 .mapToLong(ReadBatch::index)
                 .min()
@@ -101,25 +112,29 @@ public final class ReadsAwaitingApply {
 
     /** Forgets reads that were answered, or whose subscribers have left. */
     void purge() {
-        waiting.removeIf(batch -> {
-            boolean isOver = batch.isOver();
-            if (isOver) {
-                forget(batch);
-            }
-            return isOver;
-        });
+        waiting.values().forEach(batches -> batches.removeIf(this::forgetIfOver));
+        waiting.values().removeIf(List::isEmpty);
+    }
+
+    private boolean forgetIfOver(ReadBatch batch) {
+        boolean isOver = batch.isOver();
+        if (isOver) {
+            forget(batch);
+        }
+        return isOver;
     }
 
     /** Fails all reads but the patient ones. */
     void fail(RaftException why) {
-        waiting.forEach(batch ->
-                batch.reads().stream().filter(read -> !read.isPatient()).forEach(read -> read.fail(why)));
+        batches()
+                .forEach(batch ->
+                        batch.reads().stream().filter(read -> !read.isPatient()).forEach(read -> read.fail(why)));
         purge();
     }
 
     /** Fails all reads. */
     void end(RaftException why) {
-        waiting.forEach(batch -> batch.reads().forEach(read -> read.fail(why)));
+        batches().forEach(batch -> batch.reads().forEach(read -> read.fail(why)));
         waiting.clear();
     }
 

@@ -17,15 +17,15 @@ import reactor.core.publisher.Sinks;
  * A snapshot on its way into this node, from its first byte to the end of its restore. It has a place of the host. For a store it has also
  * booked room for the file, and for the growth of the store: the file and the new store lie side by side until the restore has ended.
  *
- * <p><b>Threads.</b> Under the lock of {@link SnapshotReceiver}, but for the final fields.
+ * <p><b>Threads.</b> Under the lock of {@link SnapshotReceiver}, but for the final fields and {@link #received}.
  */
 final class IncomingSnapshot {
     /** A snapshot that nobody installs for so long, or whose restore stands still, leaves its place to others. */
     static final Duration PATIENCE = Duration.ofSeconds(30);
 
-    final AtomicLong receivedBytes = new AtomicLong();
+    private final AtomicLong receivedBytes = new AtomicLong();
 
-    /** Fails when the room runs out. */
+    /** Fails when the room runs out, or another snapshot takes the place of this one. */
     final Sinks.Empty<Void> aborted = Sinks.empty();
 
     private final GroupDiskSpace room;
@@ -43,7 +43,7 @@ final class IncomingSnapshot {
     private long restoredBytes;
     private @Nullable Space measured;
     private long entryBytes; // that were taken since that measurement
-    private long movedNanos;
+    private volatile long movedNanos;
 
     IncomingSnapshot(
             String memberId, GroupDiskSpace room, SnapshotSlots.Ticket place, SnapshotMetadata sent, long nowNanos) {
@@ -55,6 +55,20 @@ final class IncomingSnapshot {
         this.fileBytes = isStream ? room.fileBytesOf(sent.getStoreBytes()) : sent.getSizeBytes();
         this.storeBytes = sent.getStoreBytes() > 0 ? sent.getStoreBytes() : fileBytes;
         this.meter = new PhaseMeter(memberId, CatchUp.Phase.RECEIVING, 0, nowNanos);
+        this.movedNanos = nowNanos;
+    }
+
+    void received(int bytes, long nowNanos) {
+        receivedBytes.addAndGet(bytes);
+        movedNanos = nowNanos;
+    }
+
+    /**
+     * Whether this snapshot keeps its place when the other one comes. A snapshot does not tell its sender's term. But a former leader that
+     * resumes after a pause offers an older state than the current leader, and a transfer that it has abandoned stands still.
+     */
+    boolean outranks(SnapshotMetadata other, Duration patience, long nowNanos) {
+        return other.getIndex() < index && nowNanos - movedNanos < patience.toNanos();
     }
 
     /** Books the room, or throws. */
@@ -170,6 +184,11 @@ final class IncomingSnapshot {
         }
         if (isBooked && isSaved) {
             host.fileLingers(nowNanos + PATIENCE.toNanos());
+        }
+        Space data = room.dataDisk();
+        if (isRestoring && data != null) {
+            long forStores = host.hasStoresBeside(room) ? (host.floor(data) - data.reserveBytes()) / 2 : 0;
+            host.restoreHoldsLog(forStores, nowNanos + PATIENCE.toNanos());
         }
         boolean standsStill = isSaved && nowNanos - movedNanos > PATIENCE.toNanos();
         if (standsStill) {

@@ -79,13 +79,20 @@ public final class SnapshotReceiver {
     /** Receives a snapshot. Completes once it is durable here, at once if it is already. */
     public Mono<Void> receive(SnapshotMetadata sent, Flux<ByteBuffer> content) {
         return Mono.defer(() -> {
-            IncomingSnapshot mine = admit(sent);
+            List<IncomingSnapshot> displaced = new ArrayList<>();
+            IncomingSnapshot mine;
+            try {
+                mine = admit(sent, displaced);
+            } finally { // outside the lock. Without its place and its booking, a transfer would go on without any limit
+                displaced.forEach(earlier -> earlier.aborted.tryEmitError(
+                        new Transport.BusyException("another snapshot of this group has taken its place")));
+            }
             if (mine == null) {
                 return Mono.empty();
             }
             SnapshotMetadata own =
                     sent.toBuilder().clearStoreBytes().clearIsUrgent().build();
-            Flux<ByteBuffer> counted = content.doOnNext(buffer -> mine.receivedBytes.addAndGet(buffer.remaining()));
+            Flux<ByteBuffer> counted = content.doOnNext(buffer -> mine.received(buffer.remaining(), node.nanoTime()));
             Mono<Void> booked =
                     room.hasStore() ? room.measureAll().then(Mono.fromRunnable(() -> book(mine))) : Mono.empty();
             Mono<Void> saved = booked.then(
@@ -100,8 +107,8 @@ public final class SnapshotReceiver {
         });
     }
 
-    /** Null if the snapshot lies here already. A later snapshot of this group takes the place of the earlier one. */
-    private synchronized @Nullable IncomingSnapshot admit(SnapshotMetadata sent) {
+    /** Null if the snapshot lies here already. It may take the place of an earlier one of this group, which is added to {@code displaced}. */
+    private synchronized @Nullable IncomingSnapshot admit(SnapshotMetadata sent, List<IncomingSnapshot> displaced) {
         if (ended != null) {
             throw ended;
         }
@@ -111,10 +118,14 @@ public final class SnapshotReceiver {
         if (arrival != null && arrival.isRestoring() && room.hasStore()) {
             throw new Transport.BusyException("it is still restoring an earlier snapshot");
         }
+        long now = node.nanoTime();
         if (arrival != null) {
+            if (arrival.outranks(sent, node.config().electionTimeout(), now)) {
+                throw new Transport.BusyException("it is receiving a newer snapshot");
+            }
+            displaced.add(arrival);
             leave(arrival);
         }
-        long now = node.nanoTime();
         SnapshotSlots.Ticket place =
                 room.host().incoming().take(Math.max(sent.getSizeBytes(), sent.getStoreBytes()), sent.getIsUrgent());
         if (!place.hasPlace(now)) {

@@ -9,6 +9,7 @@ import java.util.function.LongSupplier;
  *
  * @param proposals for proposals of this node that wait for their result
  * @param forwarded for proposals of other members that wait for their result
+ * @param reads for reads that wait for their answer
  * @param appends for entries that a leader has sent, and that are not durable yet
  * @param applyingBytes how many bytes of entries may wait for the state machine; it changes with the number of groups
  * @param searches of all nodes of the host
@@ -18,6 +19,7 @@ import java.util.function.LongSupplier;
 public record HostShare(
         SharedBudget.Account proposals,
         SharedBudget.Account forwarded,
+        SharedBudget.Account reads,
         SharedBudget.Account appends,
         LongSupplier applyingBytes,
         Searches searches,
@@ -28,6 +30,7 @@ public record HostShare(
     public void close() {
         proposals.close();
         forwarded.close();
+        reads.close();
         appends.close();
     }
 }

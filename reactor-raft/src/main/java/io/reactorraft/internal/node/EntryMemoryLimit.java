@@ -15,6 +15,9 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Threads.</b> Any thread may call {@link #receive}. The rest runs on the loop.
  */
 final class EntryMemoryLimit implements RunLoop.Turn {
+    /** About what the objects of an entry take of the heap. */
+    private static final int BYTES_BESIDE_AN_ENTRY = 96;
+
     private final @Nullable HostShare share;
     private final RunLoop loop;
     private final ArrayDeque<Held> held = new ArrayDeque<>();
@@ -33,7 +36,7 @@ final class EntryMemoryLimit implements RunLoop.Turn {
         if (share == null || message.getEntriesCount() == 0) {
             return loop.receive(message);
         }
-        long bytes = message.getSerializedSize();
+        long bytes = message.getSerializedSize() + (long) message.getEntriesCount() * BYTES_BESIDE_AN_ENTRY;
         if (!share.appends().reserve(bytes)) {
             return false;
         }

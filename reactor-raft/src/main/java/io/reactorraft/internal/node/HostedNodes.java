@@ -71,6 +71,7 @@ public final class HostedNodes implements NodeFactory.Maker {
         HostShare share = new HostShare(
                 proposals.account(),
                 proposals.account(),
+                proposals.account(),
                 appends.account(),
                 this::applyingBytes,
                 searches,
@@ -83,6 +84,11 @@ public final class HostedNodes implements NodeFactory.Maker {
             share.close();
         });
         return node;
+    }
+
+    /** See {@code LogStore.leaveFree}. */
+    public long keptFromLog() {
+        return room.keptFromLog(System.nanoTime());
     }
 
     /** Committed entries can be read again from the log, so each group gets an equal part, and no group is refused. */

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ProposalBudget {
     /** About what a waiting proposal takes of the heap, beside its command. */
-    static final int BYTES_BESIDE_A_COMMAND = 256;
+    static final int BYTES_BESIDE_A_COMMAND = 640;
 
     private final AtomicInteger count = new AtomicInteger();
     private final AtomicLong bytes = new AtomicLong();

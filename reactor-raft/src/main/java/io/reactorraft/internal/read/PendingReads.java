@@ -9,7 +9,9 @@ import io.reactorraft.core.ReadState;
 import io.reactorraft.core.StepOutcome;
 import io.reactorraft.internal.apply.Applier;
 import io.reactorraft.internal.apply.ApplierHalt;
+import io.reactorraft.internal.context.HostShare;
 import io.reactorraft.internal.context.NodeContext;
+import io.reactorraft.internal.context.SharedBudget;
 import io.reactorraft.internal.directory.MemberDirectory;
 import io.reactorraft.internal.loop.RunLoop;
 import io.reactorraft.internal.request.PendingRead;
@@ -19,7 +21,6 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
@@ -37,7 +38,11 @@ import reactor.util.concurrent.Queues;
  * <p><b>Threads.</b> Any thread submits. The loop does the rest, and hands confirmed reads to the {@link Applier}.
  */
 public final class PendingReads implements RunLoop.Turn {
+    /** About what a waiting read takes of the heap, without what its query and its subscriber refer to. */
+    static final int BYTES_OF_A_READ = 384;
+
     private final NodeContext node;
+    private final SharedBudget.@Nullable Account ofHost;
     private final MemberDirectory members;
     private final Applier<?, ?> applier;
     private final Lease lease;
@@ -69,6 +74,8 @@ public final class PendingReads implements RunLoop.Turn {
 
     public PendingReads(NodeContext node, MemberDirectory members, Applier<?, ?> applier) {
         this.node = node;
+        HostShare share = node.share();
+        this.ofHost = share == null ? null : share.reads();
         this.members = members;
         this.applier = applier;
         this.lease = new Lease(
@@ -79,12 +86,18 @@ public final class PendingReads implements RunLoop.Turn {
 
     /** Makes room for a read. Answers why there is none, or null. */
     RaftException.@Nullable Overloaded reserve() {
-        int limit = node.config().maxPendingReads();
-        if (count.incrementAndGet() <= limit) {
-            return null;
+        if (count.incrementAndGet() > node.config().maxPendingReads()) {
+            count.decrementAndGet();
+            return overloaded();
         }
-        count.decrementAndGet();
-        return overloaded();
+        if (ofHost != null && !ofHost.reserve(BYTES_OF_A_READ)) {
+            count.decrementAndGet();
+            return new RaftException.Overloaded(
+                    "the reads of this group have used up their part of the bytes that may wait on its host (the host's"
+                            + " maxPendingBytes=" + ofHost.limit() + "); try again shortly",
+                    node.config().heartbeatInterval());
+        }
+        return null;
     }
 
     private RaftException.Overloaded overloaded() {
@@ -109,6 +122,9 @@ public final class PendingReads implements RunLoop.Turn {
     /** Releases the room of a read whose subscriber has been told. */
     void release() {
         count.decrementAndGet();
+        if (ofHost != null) {
+            ofHost.release(BYTES_OF_A_READ);
+        }
     }
 
     /** Why stale reads are refused; null unless the group never had the local state. Any thread. */
@@ -257,7 +273,7 @@ public final class PendingReads implements RunLoop.Turn {
                 if (waitsAlone) {
                     handOver(new ReadBatch(state.index(), List.of(read), node.signals()));
                 }
-                return waitsAlone;
+                return waitsAlone || read.left();
             });
             handOver(new ReadBatch(state.index(), confirmed.reads, node.signals()));
         }
@@ -302,12 +318,12 @@ public final class PendingReads implements RunLoop.Turn {
         long nowNanos = node.nanoTime();
         Round asked = round;
         if (asked != null) {
-            giveUpLate(asked.reads.iterator(), nowNanos, leader);
+            asked.reads.removeIf(read -> giveUpUnconfirmed(read, nowNanos, leader));
             if (nowNanos - asked.askedNanos > node.config().electionTimeout().toNanos()) {
                 askAgain(asked);
             }
         }
-        giveUpLate(waiting.iterator(), nowNanos, leader);
+        waiting.removeIf(read -> giveUpUnconfirmed(read, nowNanos, leader));
         int pending = count.get();
         hadReads = pending > 0;
         ReadBatch ofStale;
@@ -319,21 +335,17 @@ public final class PendingReads implements RunLoop.Turn {
         node.record(Metric.READS_PENDING, pending);
     }
 
-    private void giveUpLate(Iterator<PendingRead> reads, long nowNanos, Supplier<@Nullable Member> leader) {
-        while (reads.hasNext()) {
-            PendingRead read = reads.next();
-            if (read.left()) {
-                reads.remove();
-            } else if (read.deadlineNanos() - nowNanos <= 0) {
-                reads.remove();
-                Member known = leader.get();
-                read.fail(new RaftException.NotLeader(
-                        known == null
-                                ? "the read could not be confirmed in time: this node knows no member that leads"
-                                : whyUnconfirmed(),
-                        known));
-            }
+    /** Fails the read if its time is over. Returns whether it waits no longer. */
+    private boolean giveUpUnconfirmed(PendingRead read, long nowNanos, Supplier<@Nullable Member> leader) {
+        if (!read.left() && read.deadlineNanos() - nowNanos <= 0) {
+            Member known = leader.get();
+            read.fail(new RaftException.NotLeader(
+                    known == null
+                            ? "the read could not be confirmed in time: this node knows no member that leads"
+                            : whyUnconfirmed(),
+                    known));
         }
+        return read.left();
     }
 
     private String whyUnconfirmed() {
@@ -357,7 +369,7 @@ public final class PendingReads implements RunLoop.Turn {
             if (now != null) {
                 List<PendingRead> impatient = new ArrayList<>(waiting);
                 impatient.removeIf(PendingRead::isPatient);
-                waiting.removeAll(impatient);
+                waiting.removeIf(read -> !read.isPatient());
                 impatient.forEach(read -> read.fail(now.refusal()));
             }
         }

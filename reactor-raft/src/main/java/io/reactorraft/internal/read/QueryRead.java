@@ -99,6 +99,11 @@ final class QueryRead<T> extends Operators.MonoSubscriber<T, T> implements Pendi
     }
 
     @Override
+    public boolean hasAnswer() {
+        return isAnswered;
+    }
+
+    @Override
     public void tell() {
         if (isAnswered) {
             isAnswered = false; // a read that was asked about again is in two batches

@@ -11,6 +11,11 @@ public interface PendingRead {
     /** Finds its answer: this node has applied everything up to {@code index}. Apply thread. */
     void answer(long index);
 
+    /** Whether {@link #tell} has anything to do, after {@link #answer} or {@link #fail}. Apply thread. */
+    default boolean hasAnswer() {
+        return true;
+    }
+
     /** Tells its subscriber the answer, if there is one. Signal thread. */
     default void tell() {}
 

@@ -38,6 +38,7 @@ public final class ReadBatch {
 
     /** Apply thread. Once {@code refusal} gives an error, the remaining reads fail with it, and their queries do not run. */
     public void answer(long applied, Supplier<@Nullable RaftException> refusal) {
+        boolean isAnyToBeTold = false;
         for (int i = 0; i < reads.size(); i++) {
             RaftException refused = refusal.get();
             if (refused == null) {
@@ -46,7 +47,11 @@ public final class ReadBatch {
                 reads.get(i).fail(refused);
             }
             answered = i + 1;
-            if (told == i) { // else the task that tells of those before it comes to this one, too
+            // A read that was cancelled has given its room back, so it must not wait for a blocked signal thread.
+            isAnyToBeTold |= reads.get(i).hasAnswer();
+            if (!isAnyToBeTold) {
+                told = i + 1;
+            } else if (told == i) { // else the task that tells of those before it comes to this one, too
                 signals.post(this::tell);
             }
             if (answered % STRIDE == 0) {

@@ -31,6 +31,8 @@ public final class FreeSpaceLimits {
     private final Map<Object, Limit> limits = new HashMap<>();
     private long storeBytes;
     private @Nullable Long filesUntilNanos;
+    private @Nullable Long logHeldUntilNanos;
+    private long keptFromLogBytes;
 
     /** The free bytes below which the catch-ups on one disk end, and how many catch-ups there are. */
     private static final class Limit {
@@ -149,6 +151,24 @@ public final class FreeSpaceLimits {
 
     public synchronized boolean hasLingeringFiles(long nowNanos) {
         return filesUntilNanos != null && nowNanos - filesUntilNanos < 0;
+    }
+
+    /**
+     * A group restores a snapshot. It cannot compact its entries meanwhile, so a shared log keeps all that any group writes after them.
+     *
+     * @param forStores what the log must leave to the stores of the other groups
+     * @param untilNanos by then the group has applied and compacted those entries, unless it says this again
+     */
+    public synchronized void restoreHoldsLog(long forStores, long untilNanos) {
+        keptFromLogBytes = forStores;
+        logHeldUntilNanos = untilNanos;
+    }
+
+    /** The free bytes that the log must not take. A full log only makes its groups wait, while a store without room fails. */
+    public synchronized long keptFromLog(long nowNanos) {
+        Space data = dataDisk.latest();
+        boolean isHeld = logHeldUntilNanos != null && nowNanos - logHeldUntilNanos < 0;
+        return isHeld && data != null ? booked(data) + keptFromLogBytes : 0;
     }
 
     /** What all snapshots are going to take of this disk. */

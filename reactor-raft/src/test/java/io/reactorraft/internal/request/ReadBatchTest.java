@@ -109,4 +109,21 @@ class ReadBatchTest {
         runSignalThread();
         assertThat(events).containsExactly("answered 1", "answered 2", "told 2");
     }
+
+    @Test
+    void cancelledReadsDoNotWaitForTheSignalThread() {
+        Read cancelled = new Read(1) {
+            @Override
+            public boolean hasAnswer() {
+                return false;
+            }
+        };
+
+        new ReadBatch(1, List.of(cancelled), signals).answer(1, () -> null);
+        assertThat(ofSignalThread).isEmpty();
+
+        new ReadBatch(1, List.of(cancelled, new Read(2)), signals).answer(1, () -> null);
+        runSignalThread();
+        assertThat(events).endsWith("answered 2", "told 2");
+    }
 }

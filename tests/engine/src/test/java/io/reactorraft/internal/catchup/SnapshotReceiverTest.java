@@ -29,6 +29,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Flux;
+import reactor.core.publisher.Sinks;
 import reactor.core.scheduler.Schedulers;
 import reactor.test.StepVerifier;
 import reactor.test.scheduler.VirtualTimeScheduler;
@@ -56,6 +57,7 @@ class SnapshotReceiverTest {
                 alone.threads(),
                 alone.lease(),
                 new HostShare(
+                        budget.account(),
                         budget.account(),
                         budget.account(),
                         budget.account(),
@@ -358,5 +360,50 @@ class SnapshotReceiverTest {
                         .setIndex(index)
                         .setTerm(2))
                 .build();
+    }
+
+    @Test
+    void aTransferThatLosesItsPlaceIsAborted() {
+        CompletableFuture<Void> earlier = begin(received, GIB);
+
+        CompletableFuture<Void> later =
+                received.receive(ofStore(10, GIB), Flux.never()).toFuture();
+
+        assertThat(earlier).failsWithin(SOON).withThrowableThat().withCauseInstanceOf(BusyException.class);
+        assertThat(later).isNotDone();
+        assertThat(host.hasBookings()).isTrue();
+    }
+
+    @Test
+    void theOlderSnapshotOfAFormerLeaderDisplacesOnlyATransferThatStandsStill() {
+        Sinks.Many<ByteBuffer> content = Sinks.many().unicast().onBackpressureBuffer();
+        CompletableFuture<Void> current =
+                received.receive(ofStore(10, GIB), content.asFlux()).toFuture();
+        time.advanceTimeBy(SOON);
+        content.tryEmitNext(ByteBuffer.allocate(1));
+
+        assertBusy(received, GIB);
+        assertThat(current).isNotDone();
+
+        time.advanceTimeBy(SOON);
+        assertThat(begin(received, GIB)).isNotDone();
+        assertThat(current).isCompletedExceptionally();
+    }
+
+    @Test
+    void theSharedLogLeavesRoomForARestoreAndForTheOtherStoresUntilItCanShrink() {
+        host.storeHas("another group", 50 * GIB);
+        received.receive(ofStore(9, 20 * GIB), Flux.just(ByteBuffer.allocate(100)))
+                .block(SOON);
+        assertThat(host.keptFromLog(0)).isZero();
+
+        received.tick(9, 0, 50);
+        assertThat(host.keptFromLog(0))
+                .as("half of the store, and half of the floor")
+                .isEqualTo(15 * GIB);
+
+        received.tick(9, 9, 100);
+        assertThat(host.keptFromLog(0)).isEqualTo(5 * GIB);
+        assertThat(host.keptFromLog(IncomingSnapshot.PATIENCE.toNanos())).isZero();
     }
 }

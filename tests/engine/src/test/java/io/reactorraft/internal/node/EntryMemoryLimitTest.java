@@ -50,6 +50,7 @@ class EntryMemoryLimitTest {
                     budget.account(),
                     budget.account(),
                     budget.account(),
+                    budget.account(),
                     () -> ENTRY_BYTES,
                     new Searches(),
                     new FreeSpaceLimits(),

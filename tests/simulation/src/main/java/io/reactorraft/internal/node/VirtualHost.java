@@ -36,6 +36,7 @@ public final class VirtualHost {
         HostShare share = new HostShare(
                 proposals.account(),
                 proposals.account(),
+                proposals.account(),
                 appends.account(),
                 () -> PENDING_BYTES / 8,
                 searches,
