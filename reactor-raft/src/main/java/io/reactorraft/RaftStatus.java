@@ -10,6 +10,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param firstIndex the lowest index in the log
  * @param lastIndex the highest index in the log, whether or not it is durable
+ * @param lastTerm the term of the entry at {@code lastIndex}, or 0 if there is none. Of two logs, the one with the higher last term is more
+ *     up to date, and with equal terms the longer one. The current term says nothing about that
  * @param commitIndex the highest index that is known to be committed
  * @param appliedIndex the highest applied index, which is at most {@code commitIndex}
  * @param peers all members, including this node. Refreshed when the leadership or the members change, and otherwise about once per election
@@ -27,6 +29,7 @@ public record RaftStatus(
         Leadership leadership,
         long firstIndex,
         long lastIndex,
+        long lastTerm,
         long commitIndex,
         long appliedIndex,
         List<Peer> peers,

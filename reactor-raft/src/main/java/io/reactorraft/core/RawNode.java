@@ -451,6 +451,11 @@ public final class RawNode {
         return log.lastIndex();
     }
 
+    /** The term of the entry at {@link #lastIndex}. */
+    public long lastTerm() {
+        return log.lastTerm();
+    }
+
     /** The highest index known to be committed. */
     public long commitIndex() {
         return log.commit();

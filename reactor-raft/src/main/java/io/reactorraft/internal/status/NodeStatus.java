@@ -230,17 +230,18 @@ public final class NodeStatus implements RunLoop.Turn {
             partsInForce = inForce;
             refresh(core);
         }
-        show(core, Objects.requireNonNull(begun).log.firstIndex());
+        show(core, Objects.requireNonNull(begun).log.firstIndex(), core.lastTerm());
         renewStanding(core);
         stream.offer();
         return false;
     }
 
-    private void show(RawNode core, long firstIndex) {
+    private void show(RawNode core, long firstIndex, long lastTerm) {
         status = new RaftStatus(
                 leadership.latest(),
                 firstIndex,
                 core.lastIndex(),
+                lastTerm,
                 core.commitIndex(),
                 core.appliedIndex(),
                 peers,
@@ -347,7 +348,11 @@ public final class NodeStatus implements RunLoop.Turn {
         LoopBeginning then = begun;
         if (then != null) {
             catchUps = List.of();
-            show(then.core, latest().firstIndex()); // the log may have been closed already
+            // The log may have been closed already. Entries that came after the last turn are still in the core's
+            // memory.
+            RaftStatus last = latest();
+            boolean isSameEnd = last.lastIndex() == then.core.lastIndex();
+            show(then.core, last.firstIndex(), isSameEnd ? last.lastTerm() : then.core.lastTerm());
             gauges.end();
         }
     }

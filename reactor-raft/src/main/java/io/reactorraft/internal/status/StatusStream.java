@@ -76,6 +76,7 @@ public final class StatusStream {
                 status.leadership(),
                 status.firstIndex(),
                 status.lastIndex(),
+                status.lastTerm(),
                 status.commitIndex(),
                 status.appliedIndex(),
                 status.peers(),

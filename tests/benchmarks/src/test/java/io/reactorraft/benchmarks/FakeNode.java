@@ -84,6 +84,7 @@ final class FakeNode implements RaftNode<byte[], Long> {
                 1,
                 1,
                 1,
+                1,
                 List.of(),
                 List.of(),
                 null,

@@ -236,6 +236,7 @@ public final class Documents {
         body.put("commitIndex", status.commitIndex());
         body.put("appliedIndex", status.appliedIndex());
         body.put("lastIndex", status.lastIndex());
+        body.put("lastTerm", status.lastTerm());
         body.put("firstIndex", status.firstIndex());
         body.put("revision", replica.store().revision());
         body.put("compactedRevision", replica.store().compactedRevision());

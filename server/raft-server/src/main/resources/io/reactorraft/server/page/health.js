@@ -4,7 +4,7 @@ const ADVICE = {
   'disk-full': ['The disk is full', 'Make room on it, or mend what the message names, before any restart. The member goes on by itself.'],
   'disk-stalled': ['The disk does not answer', 'Look at the disk and its system log. The member goes on once it answers.'],
   'applier-halted': ['Changes are no longer applied', 'Read its log, then restart it. If several members halted, replace none.'],
-  'outcome-differs': ['A member decides writes otherwise than the cluster', 'Keep a copy of its directory, and replace it. If several members differ, replace none yet.'],
+  'outcome-differs': ['A member decides writes otherwise than the cluster', 'If the status names one member, keep a copy of its directory and replace it. If it names several, replace none yet.'],
   'slow-apply': ['Changes are applied slowly', 'Look for long pauses: memory, CPU, swap. The log shows what the thread does.'],
   'snapshots-fail': ['No snapshots are taken, so the log grows', 'Mend what the message names before the disk is full.'],
   'log-held': ['Another group keeps the log from shrinking', 'Start or delete the group that the message names.'],
@@ -20,7 +20,7 @@ const ADVICE = {
   'write-undone': ['A write that may have been acknowledged was undone', 'Check what depends on the skipped command. Then restart the member.'],
   'sessions-nearly-full': ['Soon no client gets a session', 'Find the client that opens sessions and does not end them, and stop it.'],
   'locks-nearly-full': ['Soon no client gets a lock', 'Find the client that takes locks and does not release them, and stop it.'],
-  divergence: ['A replica differs from the others', 'If one member is named, keep a copy of its directory and replace it. If several are, replace none yet.'],
+  divergence: ['A replica differs from the others', 'If the status names one member, keep a copy of its directory and replace it. If it names several, replace none yet.'],
 };
 
 const CLOCK_LIMIT_MILLIS = 1000;

@@ -67,6 +67,7 @@ class TimeAheadTest {
                 now.leadership(),
                 now.firstIndex(),
                 now.lastIndex(),
+                now.lastTerm(),
                 now.commitIndex(),
                 now.appliedIndex(),
                 now.peers(),

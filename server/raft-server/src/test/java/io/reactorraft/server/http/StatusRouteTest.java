@@ -27,7 +27,7 @@ class StatusRouteTest {
                     .isEqualTo("{\"id\":\"n1\",\"clusterId\":\"test\",\"version\":\"1.2.3\",\"commit\":\""
                             + RaftVersion.commit() + "\",\"term\":3,"
                             + "\"role\":\"leader\",\"leader\":\"n1\",\"commitIndex\":8,\"appliedIndex\":7,"
-                            + "\"lastIndex\":9,\"firstIndex\":1,\"revision\":0,\"compactedRevision\":0,"
+                            + "\"lastIndex\":9,\"lastTerm\":2,\"firstIndex\":1,\"revision\":0,\"compactedRevision\":0,"
                             + "\"electionInMillis\":1500,\"heartbeatInMillis\":100,\"alarms\":[],\"members\":["
                             + "{\"id\":\"n1\",\"address\":\"127.0.0.1:7001\",\"http\":\"http://127.0.0.1:8001\","
                             + "\"rsocket\":null,\"voter\":true,\"match\":9,\"state\":\"replicate\",\"active\":true,\"silentMillis\":null},"

@@ -202,6 +202,7 @@ public final class FakeNode implements RaftNode<Command, Result> {
                 current,
                 1,
                 9,
+                2,
                 8,
                 7,
                 List.of(

@@ -11,6 +11,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The files of {@code server/raft-server/monitoring} by themselves. */
 class AlertsTest {
@@ -42,6 +44,21 @@ class AlertsTest {
             assertThat(alert.labels().get("severity")).as(alert.name()).isIn("page", "ticket");
             assertThat(alert.annotations()).as(alert.name()).containsOnlyKeys("summary", "action");
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"'outcome-differs':", "divergence:"})
+    void theStatusPageGivesTheAdviceOfTheAlertForReplicasThatDiffer(String alarm) {
+        String page = MonitoringFiles.read(Path.of("src/main/resources/io/reactorraft/server/page/health.js"));
+        MonitoringFiles.Alert alert = MonitoringFiles.alerts().stream()
+                .filter(each -> each.name().equals("RaftReplicasDiffer"))
+                .findAny()
+                .orElseThrow();
+
+        assertThat(page.lines().filter(line -> line.strip().startsWith(alarm)))
+                .singleElement()
+                .asString()
+                .endsWith("'" + alert.annotations().get("action") + "'],");
     }
 
     /** Grafana takes a file with other faults too, and shows an empty place. */

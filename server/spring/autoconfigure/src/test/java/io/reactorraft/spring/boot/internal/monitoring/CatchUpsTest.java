@@ -31,6 +31,7 @@ class CatchUpsTest {
                         new Leadership("orders", 3, Role.LEADER, "n1"),
                         1,
                         9,
+                        3,
                         9,
                         9,
                         List.of(),
