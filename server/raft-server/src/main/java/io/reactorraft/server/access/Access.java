@@ -6,11 +6,9 @@ import io.reactorraft.server.access.SecurityFiles.Waiver;
 import io.reactorraft.server.metrics.SecurityMeters;
 import io.reactorraft.server.text.SettingText;
 import io.reactorraft.spi.StartRefusedException;
-import java.io.IOException;
 import java.net.SocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,7 +36,7 @@ public final class Access {
     private final @Nullable ServerTls tls;
     private final @Nullable Reloaded<Tokens> tokens;
     private final boolean tokensAreOptional;
-    private final boolean ownSessions;
+
     private final SecurityMeters meters;
     private final Duration checkEvery;
     private final QuietLog log = new QuietLog(LOG, System::nanoTime);
@@ -61,37 +59,6 @@ public final class Access {
                 ? null
                 : new Reloaded<>(new TokenFile(tokenFile, clients != null && clients.authorities() != null));
         this.tokensAreOptional = files.optional().contains(Waiver.TOKENS);
-        this.ownSessions = files.ownSessions();
-    }
-
-    private record TokenFile(Path file, boolean certificates) implements Reloaded.Source<Tokens> {
-
-        @Override
-        public Object version() {
-            return Reloaded.versionOf(List.of(file));
-        }
-
-        @Override
-        public Tokens make() throws IOException {
-            try {
-                Tokens read = Tokens.read(file);
-                if (!read.weakLines().isEmpty()) {
-                    LOG.warn("{}: tokens that are this short can be guessed, in lines {}", file, read.weakLines());
-                }
-                read.warnings().forEach(warning -> LOG.warn("{}", warning));
-                if (read.knowsCertificates() && !certificates) {
-                    LOG.warn("{}: lines of cert: let nobody in without --http-tls-client-ca", file);
-                }
-                return read;
-            } catch (IllegalArgumentException wrong) {
-                throw new IOException(wrong.getMessage(), wrong);
-            }
-        }
-
-        @Override
-        public String toString() {
-            return "the tokens in " + file;
-        }
     }
 
     /** Reads the files; an error where they cannot be used. Nobody may be let in before it completes. */
@@ -121,10 +88,6 @@ public final class Access {
 
     boolean hasTokens() {
         return tokens != null;
-    }
-
-    boolean keepsSessionsApart() {
-        return ownSessions;
     }
 
     /** The port of this name, as logs and metrics have it. */

@@ -95,7 +95,7 @@ public final class Permit {
 
     /** Whether {@link #mayUseSession} is true for every session, so that the session need not be looked up. */
     public boolean mayUseEverySession() {
-        return caller.rights().allowEverywhere(port.keepsSessionsApart() ? Role.ADMIN : Role.WRITE);
+        return caller.rights().allowEverywhere(Role.ADMIN);
     }
 
     /** A session without a known opener, 0, may hold any lock. So a caller with prefixes may not use such a session either. */

@@ -87,11 +87,6 @@ public final class PortAccess {
         return access.hasTokens();
     }
 
-    /** Whether only administrators may use a session that another caller has opened. */
-    boolean keepsSessionsApart() {
-        return access.keepsSessionsApart();
-    }
-
     /** Counts and logs that the caller has asked for another caller's session, and gives its answer. */
     Problem refuseSession(Caller caller, ClientCredentials claim, String session) {
         access.refused(port, "forbidden", claim.from(), caller.name() + " may not use another caller's " + session);

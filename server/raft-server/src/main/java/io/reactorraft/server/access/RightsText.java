@@ -43,9 +43,9 @@ final class RightsText {
         Role plain = role(word);
         if (plain != null) {
             if (nameLooksLikeRights) {
-                warnings.accept(
-                        "the role " + EnumNames.of(plain) + " holds for all keys, because the words after it are"
-                                + " only a name. To limit a role, join its prefix to it, " + EXAMPLE);
+                throw new IllegalArgumentException("the name after the role looks like a prefix, but the role "
+                        + EnumNames.of(plain) + " would hold for all keys. Join the prefix to the role with a colon, "
+                        + EXAMPLE + ", or choose a name without a slash");
             }
             return Rights.everywhere(plain);
         }

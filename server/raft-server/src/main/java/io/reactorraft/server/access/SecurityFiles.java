@@ -15,23 +15,15 @@ import org.jspecify.annotations.Nullable;
  * @param clients what the server shows to clients; null: they speak plain text
  * @param tokens who may come in, and what each may do; null: everybody may do everything
  * @param optional what clients and peers may do without, though there are files for it
- * @param ownSessions whether only administrators may use a session that another caller has opened
  */
 public record SecurityFiles(
         @Nullable TlsFiles peers,
         @Nullable ClientTls clients,
         @Nullable Path tokens,
-        Set<Waiver> optional,
-        boolean ownSessions) {
+        Set<Waiver> optional) {
 
     public SecurityFiles {
         optional = Set.copyOf(optional);
-    }
-
-    /** Everybody who may write may use every session. */
-    public SecurityFiles(
-            @Nullable TlsFiles peers, @Nullable ClientTls clients, @Nullable Path tokens, Set<Waiver> optional) {
-        this(peers, clients, tokens, optional, false);
     }
 
     /** Everything is open, as it may be on loopback. */

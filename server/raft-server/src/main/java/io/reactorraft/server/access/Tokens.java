@@ -42,6 +42,7 @@ public final class Tokens {
     private final Map<String, Caller> certificates = new HashMap<>();
     private final List<Integer> weakLines = new ArrayList<>();
     private final List<String> warnings = new ArrayList<>();
+    private final List<String> faults = new ArrayList<>();
 
     @SuppressWarnings("ArrayRecordComponent") // never compared as a record
     private record Entry(byte[] hash, Caller caller) {}
@@ -52,19 +53,41 @@ public final class Tokens {
 
     /** May block. An {@link IllegalArgumentException} names the file, the line and what is wrong there, but no token. */
     public static Tokens read(Path file) {
-        Tokens tokens = new Tokens(file);
-        int number = 0;
-        for (String line : SavedText.read(file, MAX_BYTES).split("\r\n|\r|\n", -1)) {
-            number++;
-            String text = SettingText.clean(line);
-            if (!text.isEmpty() && !text.startsWith("#")) {
-                tokens.add(number, LINE.matcher(text).matches() ? text : line.strip());
-            }
-        }
-        if (tokens.entries.isEmpty() && tokens.certificates.isEmpty()) {
-            throw new IllegalArgumentException(file + ": lets nobody in; write lines of TOKEN ROLE NAME");
+        Tokens tokens = readValidLines(file);
+        if (!tokens.faults.isEmpty()) {
+            throw new IllegalArgumentException(tokens.faults.getFirst());
         }
         return tokens;
+    }
+
+    /** May block. Leaves out each invalid line, and admits nobody if the file cannot be read. {@link #faults} says why. */
+    static Tokens readValidLines(Path file) {
+        Tokens tokens = new Tokens(file);
+        tokens.notingFault(() -> tokens.addAll(SavedText.read(file, MAX_BYTES)));
+        if (tokens.faults.isEmpty() && tokens.entries.isEmpty() && tokens.certificates.isEmpty()) {
+            tokens.faults.add(file + ": lets nobody in; write lines of TOKEN ROLE NAME");
+        }
+        return tokens;
+    }
+
+    private void addAll(String content) {
+        String[] lines = content.split("\r\n|\r|\n", -1);
+        for (int index = 0; index < lines.length; index++) {
+            int number = index + 1;
+            String line = lines[index];
+            String text = SettingText.clean(line);
+            if (!text.isEmpty() && !text.startsWith("#")) {
+                notingFault(() -> add(number, LINE.matcher(text).matches() ? text : line.strip()));
+            }
+        }
+    }
+
+    private void notingFault(Runnable reading) {
+        try {
+            reading.run();
+        } catch (IllegalArgumentException wrong) {
+            faults.add(String.valueOf(wrong.getMessage()));
+        }
     }
 
     private void add(int number, String text) {
@@ -182,6 +205,11 @@ public final class Tokens {
 
     boolean knowsCertificates() {
         return !certificates.isEmpty();
+    }
+
+    /** Says what is wrong with the file, or with each line that was left out. */
+    List<String> faults() {
+        return List.copyOf(faults);
     }
 
     /** Says which lines may grant more than their author meant. */

@@ -81,9 +81,9 @@ record LockRoutes(RequestGate gate, PortAccess portAccess) {
         Permit permit = exchange.permit();
         long caller = permit.caller().id();
         // The first version of the rules does not remember who has opened a session.
-        Mono<Void> remembersCaller = permit.writesByPrefix()
+        Mono<Void> remembersCaller = caller != 0
                 ? replica.requireClientCommands(
-                        "sessions of callers with prefixes", ProblemType.NOT_READY, exchange.remaining())
+                        "sessions of callers with tokens", ProblemType.NOT_READY, exchange.remaining())
                 : Mono.empty();
         return SessionParameters.read(exchange)
                 .doOnNext(asked -> permit.require(Need.ofClientName(asked.client())))

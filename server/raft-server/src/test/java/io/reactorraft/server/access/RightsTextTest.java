@@ -83,11 +83,11 @@ class RightsTextTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"s3cret write orders/", "s3cret write :orders", "s3cret write orders read:config"})
-    void aPlainRoleHoldsEverywhereAndANameThatLooksLikeAPrefixGetsAWarning(String line) throws IOException {
-        Tokens tokens = read(line);
-
-        assertThat(rights(tokens)).isEqualTo(Rights.everywhere(Role.WRITE));
-        assertThat(tokens.warnings()).singleElement().asString().contains(":1: the role write holds for all keys");
+    void aPlainRoleBeforeANameThatLooksLikeAPrefixIsRefused(String line) {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> read(line))
+                .withMessageContainingAll(":1: ", "would hold for all keys", "with a colon")
+                .withMessageNotContaining("s3cret");
     }
 
     @Test

@@ -6,6 +6,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import io.reactorraft.server.access.Caller;
 import io.reactorraft.server.access.PortAccess;
 import io.reactorraft.server.access.SecurityFiles;
 import io.reactorraft.server.http.HttpFixture.Response;
@@ -48,26 +49,28 @@ class SessionAccessTest {
     }
 
     @Test
-    void byDefaultEveryWriterMayTakeALockAwayAndIsLogged() throws IOException {
-        try (HttpFixture http = guarded(false)) {
+    void anAdministratorMayTakeALockAwayAndIsLogged() throws IOException {
+        try (HttpFixture http = guarded()) {
             long session = holding(http, "bills");
 
-            assertThat(send(http, "DELETE", lock(session), "reports").status()).isEqualTo(200);
+            assertThat(send(http, "DELETE", lock(session), "administers").status())
+                    .isEqualTo(200);
             assertThat(send(http, "DELETE", "/v1/sessions/" + session, "administers")
                             .status())
                     .isEqualTo(200);
 
             assertThat(lines())
                     .satisfiesExactly(
-                            line -> assertThat(line).contains("DELETE /v1/locks/stock", "by reporting from", ": done"),
+                            line -> assertThat(line)
+                                    .contains("DELETE /v1/locks/stock", "by night-shift from", ": done"),
                             line -> assertThat(line)
                                     .contains("session " + session + " of 'job\\n1'", "by night-shift"));
         }
     }
 
     @Test
-    void withOwnSessionsAnotherCallerNeedsAdmin() throws IOException {
-        try (HttpFixture http = guarded(true)) {
+    void aSessionBelongsToTheNameOfTheTokenThatOpenedIt() throws IOException {
+        try (HttpFixture http = guarded()) {
             long session = holding(http, "bills");
             String path = "/v1/sessions/" + session;
 
@@ -88,8 +91,24 @@ class SessionAccessTest {
     }
 
     @Test
+    void aWriterCannotUseTheSessionOfAJavaClient() throws IOException {
+        try (HttpFixture http = guarded()) {
+            long session = Objects.requireNonNull(http.node
+                            .clientSessions()
+                            .open("shop/a", Duration.ofMinutes(10), Caller.ofSecret(new byte[16]))
+                            .block(HttpFixture.SOON))
+                    .number();
+
+            for (String method : List.of("PUT", "DELETE")) {
+                send(http, method, "/v1/sessions/" + session, "bills").isProblem(403, "forbidden", "no");
+                send(http, method, lock(session), "bills").isProblem(403, "forbidden", "no");
+            }
+        }
+    }
+
+    @Test
     void aSessionWhoseCallerIsNotKnownStaysOpenToEveryWriter() throws IOException {
-        try (HttpFixture http = guarded(true)) {
+        try (HttpFixture http = guarded()) {
             long session = Objects.requireNonNull(http.node
                             .clientSessions()
                             .open("from before", Duration.ofMinutes(10))
@@ -116,7 +135,7 @@ class SessionAccessTest {
 
     @Test
     void rolesAndOwnSessionsGuardKeysToo() throws IOException {
-        try (HttpFixture http = guarded(true)) {
+        try (HttpFixture http = guarded()) {
             long session = holding(http, "bills");
             String key = "/v1/kv/a?session=" + session;
             String[] once = {"Authorization", "Bearer bills", "Idempotency-Key", new UUID(1, 1).toString()};
@@ -134,9 +153,9 @@ class SessionAccessTest {
         }
     }
 
-    private HttpFixture guarded(boolean ownSessions) throws IOException {
+    private HttpFixture guarded() throws IOException {
         Path tokens = Files.writeString(directory.resolve("tokens"), TOKENS);
-        return new HttpFixture(new SecurityFiles(null, null, tokens, Set.of(), ownSessions)).running();
+        return new HttpFixture(new SecurityFiles(null, null, tokens, Set.of())).running();
     }
 
     private static long holding(HttpFixture http, String token) {

@@ -74,7 +74,7 @@ final class ExposureCheck {
             refuseBeyondLoopback("--http-advertise", options.httpAdvertise, needed);
             refuseBeyondLoopback("--rsocket-listen", options.rsocketListen, needed);
         }
-        return new SecurityFiles(peers, clients, tokens, optional, options.httpOwnSessions);
+        return new SecurityFiles(peers, clients, tokens, optional);
     }
 
     /** Reads {@code peer,http,tokens}; {@code true} and {@code false} are all and nothing. */

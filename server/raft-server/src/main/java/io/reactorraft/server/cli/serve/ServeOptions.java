@@ -74,8 +74,9 @@ public final class ServeOptions {
     @Option(
             names = "--http-own-sessions",
             fallbackValue = FlagValues.YES,
-            description = "Only the role admin may use or end a session that another caller has opened.")
-    boolean httpOwnSessions;
+            defaultValue = "true",
+            description = "Not needed: with tokens, a session always belongs to its client.")
+    boolean httpOwnSessions = true;
 
     @Option(
             names = "--rsocket-listen",

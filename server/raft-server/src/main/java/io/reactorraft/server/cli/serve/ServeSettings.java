@@ -100,8 +100,9 @@ public final class ServeSettings {
     private SecurityFiles security(HostPort peerListen, List<Member> members) {
         SecurityFiles files = ExposureCheck.check(options, peerListen, members);
         refuse(
-                options.httpOwnSessions && files.tokens() == null,
-                "--http-own-sessions needs --http-tokens: without tokens, callers cannot be told apart");
+                !options.httpOwnSessions && files.tokens() != null,
+                "--http-own-sessions cannot be false, because a session always belongs to its client: remove the"
+                        + " setting, and use an admin token to end the sessions of other clients");
         return files;
     }
 

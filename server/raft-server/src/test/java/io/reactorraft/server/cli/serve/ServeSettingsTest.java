@@ -168,13 +168,13 @@ class ServeSettingsTest {
     }
 
     @Test
-    void ownSessionsNeedTokensAndAreOffUnlessAskedFor() {
-        options.httpOwnSessions = true;
-        refused("", "--http-own-sessions needs --http-tokens");
+    void sessionsCannotBeOpenedToOtherTokens() {
         options.security.tokens = Path.of("tokens");
-        assertThat(ServeSettings.check(options, line -> {}).ports().security().ownSessions())
-                .isTrue();
-        assertThat(new ServeOptions().httpOwnSessions).isFalse();
+        assertThat(ServeSettings.check(options, line -> {}).ports().security().tokens())
+                .isNotNull();
+
+        options.httpOwnSessions = false;
+        refused("", "--http-own-sessions cannot be false");
     }
 
     private void accepted(String insecure) {
