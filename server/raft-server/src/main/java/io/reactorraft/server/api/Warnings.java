@@ -3,7 +3,6 @@ package io.reactorraft.server.api;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.reactorraft.coordination.internal.store.Transactions;
-import io.reactorraft.server.text.Durations;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -28,24 +27,8 @@ public final class Warnings {
                 warnings.lines.add(step.path("value")
                         + ": was decoded as base64, but looks like plain text; plain text belongs in the field text");
             }
-            warnings.checkTimeToLive(step);
         }
         return warnings;
-    }
-
-    /** For the options of a single put. */
-    public static Warnings ofPut(Fields options) {
-        Warnings warnings = new Warnings();
-        warnings.checkTimeToLive(options);
-        return warnings;
-    }
-
-    private void checkTimeToLive(Fields put) {
-        String ttl = put.text("ttl");
-        String warning = ttl == null ? null : Durations.warning(ttl);
-        if (warning != null) {
-            lines.add(put.path("ttl") + ": " + warning);
-        }
     }
 
     /** Returns the answer, which has the field only if there is a warning. */

@@ -128,7 +128,7 @@ public final class CommandLineInterface {
         });
         root.setExecutionStrategy(parsed -> {
             tellOfLineEnds(parsed, err);
-            FlagValues.warnings(parsed).forEach(err::println);
+
             return new CommandLine.RunLast().execute(parsed);
         });
         try {

@@ -106,7 +106,7 @@ record KeyValueRoutes(RequestGate gate, PortAccess portAccess) {
                 .map(put -> Operations.once(idempotencyKey, put))
                 .flatMap(command -> change(replica, command, exchange))
                 .onErrorMap(Problem.class, Problem::ofSingleWrite)
-                .map(result -> Answer.json(Warnings.ofPut(options).addTo(Documents.put(result)))
+                .map(result -> Answer.json(Documents.put(result))
                         .with(HttpHeaderNames.ETAG, EntityTags.tag(result.getRevision())));
     }
 

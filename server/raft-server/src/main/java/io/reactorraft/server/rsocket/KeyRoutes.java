@@ -103,8 +103,7 @@ record KeyRoutes(RequestGate gate, Duration timeout, Routes.Client client) {
         Command put = Commands.put(key(request), value, condition(request));
         return write(replica, request, TransactionDocument.withOptions(put, request))
                 .onErrorMap(Problem.class, Problem::ofSingleWrite)
-                .map(Documents::put)
-                .map(Warnings.ofPut(request)::addTo);
+                .map(Documents::put);
     }
 
     private Mono<ObjectNode> delete(Request request) {

@@ -17,7 +17,7 @@ public final class Base64Text {
 
     private Base64Text() {}
 
-    /** Whether this is base64 that reads better as it is than decoded. A short binary value may do so too, so this only warrants a warning. */
+    /** Whether this is base64 that reads better as it is than decoded. A short binary value may do so too, so the caller must leave a way to store it. */
     public static boolean looksPlain(String text) {
         if (text.length() > MAX_PLAIN_LENGTH
                 || text.length() % 4 != 0

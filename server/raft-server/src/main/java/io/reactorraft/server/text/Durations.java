@@ -14,7 +14,8 @@ public final class Durations {
 
     private static final Pattern PART = Pattern.compile("([0-9]{1,9}(?:\\.[0-9]{1,9})?) *([a-z]+) *");
 
-    private static final Pattern LIKE_MONTHS = Pattern.compile("([0-9.]{1,19}) *M");
+    /** Elsewhere, a capital M stands for months. */
+    private static final Pattern LIKE_MONTHS = Pattern.compile("[0-9] *M(?![a-zA-Z])");
 
     private static final Duration SHORTEST = Duration.ofMillis(1);
 
@@ -49,16 +50,6 @@ public final class Durations {
         return SettingText.word(text).matches("0+") || read(text).isZero() ? Duration.ZERO : parse(text);
     }
 
-    /** A warning for a valid duration that may mean something else, or null. Elsewhere, a capital M alone stands for months. */
-    public static @Nullable String warning(String text) {
-        Matcher months = LIKE_MONTHS.matcher(SettingText.clean(text));
-        if (!months.matches()) {
-            return null;
-        }
-        String number = months.group(1);
-        return "'" + number + "M' is read as minutes, not months; write " + number + "m for minutes, or use h or d";
-    }
-
     private static Duration read(String text) {
         String word = SettingText.word(text);
         return word.startsWith("p") ? iso(text, word) : sum(text, word);
@@ -74,6 +65,10 @@ public final class Durations {
 
     /** The sum of all parts, which go from the largest unit to the smallest. */
     private static Duration sum(String text, String word) {
+        if (LIKE_MONTHS.matcher(SettingText.clean(text)).find()) {
+            throw SettingText.refused(
+                    text, "could mean minutes or months: write m for minutes, or days such as 180d for half a year");
+        }
         if (word.matches("[0-9]+")) {
             throw notADuration(text, ": its unit is missing");
         }

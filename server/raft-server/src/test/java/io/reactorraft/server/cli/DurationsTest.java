@@ -23,7 +23,8 @@ class DurationsTest {
         "1h 30m,PT1H30M",
         "500 ms,PT0.5S",
         "1.5s,PT1.5S",
-        "2 M,PT2M",
+        "2 m,PT2M",
+        "500MS,PT0.5S",
         "1d,PT24H",
         "PT1S,PT1S",
         "pt1m30s,PT1M30S",
@@ -67,6 +68,14 @@ class DurationsTest {
         assertThatExceptionOfType(IllegalArgumentException.class)
                 .isThrownBy(() -> Durations.parse(text))
                 .withMessageContaining("'" + text + "'");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"6M", "1.5 M", "1H6M", "6M30s", "'6M'\r"})
+    void aCapitalMIsRefusedBecauseItMayMeanMonths(String text) {
+        assertThatExceptionOfType(IllegalArgumentException.class)
+                .isThrownBy(() -> Durations.parseTimeToLive(text))
+                .withMessageContaining("minutes or months");
     }
 
     @Test

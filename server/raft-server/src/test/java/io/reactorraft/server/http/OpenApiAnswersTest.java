@@ -108,7 +108,7 @@ class OpenApiAnswersTest {
         assertThat(http.get("/v1/kv/a/b").status()).isEqualTo(200);
         put(422, "other", "Idempotency-Key", IDEMPOTENCY_KEY);
         put(412, "a%2Fb?lock=none&fence=1", "If-Match", tag);
-        put(200, "timed?ttl=6M"); // the capital earns a warning
+        put(200, "timed?ttl=6m");
         put(200, "owned?session=" + session);
         call(200, "GET /v1/kv/a%2Fb?revision=1&consistency=stale", "If-Match", tag);
         call(304, "GET /v1/kv/a%2Fb", "If-None-Match", tag);
@@ -133,7 +133,7 @@ class OpenApiAnswersTest {
         String transaction = """
                 {'if':   [{'key':'a/b','revision':1}, {'key':'c','exists':false}, {'key':'owned','session':%d},
                           {'lock':'stock','fence':%d}],
-                 'then': [{'deletePrefix':'a/'}, {'delete':'b'}, {'put':'c','value':'dGVh','ttl':'6M'},
+                 'then': [{'deletePrefix':'a/'}, {'delete':'b'}, {'put':'c','value':'5432','ttl':'6m'},
                           {'put':'d','text':'tea','session':%d}]}
                 """.formatted(session, fence, session);
         json(200, "POST /v1/transactions", transaction);

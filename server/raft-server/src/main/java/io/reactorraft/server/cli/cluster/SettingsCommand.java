@@ -67,13 +67,7 @@ public final class SettingsCommand extends ClientCommand {
         try {
             switch (name) {
                 case "quota" -> body.put(name, Sizes.parse(value));
-                case "idempotencyWindow" -> {
-                    body.put(name, Durations.text(Durations.parse(value)));
-                    String warning = Durations.warning(value);
-                    if (warning != null) {
-                        tell(name + " " + warning);
-                    }
-                }
+                case "idempotencyWindow" -> body.put(name, Durations.text(Durations.parse(value)));
                 case "leaseReads" -> body.put(name, FlagValues.yesOrNo(value));
                 case "version", "history" -> body.put(name, FlagValues.wholeNumber(value));
                 default -> body.set(name, guessed(value)); // the server knows more names, or refuses this one

@@ -6,7 +6,6 @@ import com.google.protobuf.ByteString;
 import io.reactorraft.coordination.internal.store.Key;
 import io.reactorraft.server.api.Json;
 import io.reactorraft.server.cli.keys.Remarks.Kind;
-import io.reactorraft.server.text.Base64Text;
 import io.reactorraft.server.text.SettingText;
 import java.io.IOException;
 import java.time.Instant;
@@ -98,10 +97,8 @@ final class ExportReader {
                 : null;
         boolean isAdded = add(bytes, false, value, deadline, entry.hasNonNull("session"));
         // A line with a revision was printed by range, so its value is base64 whatever it looks like.
-        if (isAdded
-                && !entry.has("revision")
-                && Base64Text.looksPlain(entry.path("value").asText(""))) {
-            remarks.add(Kind.PLAIN_TEXT, name);
+        if (isAdded && entry.hasNonNull("value") && !entry.hasNonNull("revision")) {
+            options.binary.check(entry.path("value").asText(), value);
         }
     }
 
@@ -152,6 +149,8 @@ final class ExportReader {
         if (!addOfAnotherStore(Key.encoded(name, "a key"), value)) {
             return;
         }
+        // People and scripts also write Consul's format by hand, and nothing tells such a file from an export.
+        options.binary.check(entry.path("value").asText(""), value);
         if (EntryFields.isSet(entry, "flags")) {
             remarks.add(Kind.FLAGS, name);
         }

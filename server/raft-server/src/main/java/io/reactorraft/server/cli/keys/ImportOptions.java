@@ -1,6 +1,7 @@
 package io.reactorraft.server.cli.keys;
 
 import io.reactorraft.server.cli.options.FlagValues;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The flags with which {@code import} accepts a file that it would otherwise refuse. */
@@ -17,4 +18,7 @@ final class ImportOptions {
             fallbackValue = FlagValues.YES,
             description = "Accepts an export of etcd in which no key has a value.")
     boolean allowEmptyValues;
+
+    @Mixin
+    final BinaryFlag binary = new BinaryFlag();
 }

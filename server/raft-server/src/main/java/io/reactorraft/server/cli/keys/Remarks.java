@@ -23,10 +23,7 @@ final class Remarks {
         INVALID("invalid", "left out %s that this store cannot hold"),
         RENAMED("renamed", "removed the leading slash from %s, since no key here begins with a slash"),
         FLAGS("droppedFlags", "dropped Consul's flags of %s, since keys have no flags here"),
-        NAMESPACE("droppedNamespaces", "dropped Consul's namespace or partition of %s"),
-        PLAIN_TEXT(
-                "likePlainText",
-                "decoded the 'value' of %s as base64, but it looks like plain text, which belongs in 'text'");
+        NAMESPACE("droppedNamespaces", "dropped Consul's namespace or partition of %s");
 
         private final String field;
         private final String line;

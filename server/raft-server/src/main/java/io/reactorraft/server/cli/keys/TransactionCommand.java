@@ -2,6 +2,7 @@ package io.reactorraft.server.cli.keys;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.protobuf.ByteString;
 import io.reactorraft.server.cli.options.FlagValues;
 import io.reactorraft.server.cli.remote.ClientCommand;
 import io.reactorraft.server.cli.remote.Endpoints;
@@ -36,6 +37,9 @@ public final class TransactionCommand extends ClientCommand {
     @Mixin
     private final IfHeld ifHeld;
 
+    @Mixin
+    private final BinaryFlag binary = new BinaryFlag();
+
     @Option(
             names = "--idempotency-key",
             paramLabel = "UUID",
@@ -50,7 +54,7 @@ public final class TransactionCommand extends ClientCommand {
     @Override
     public Integer call() throws IOException {
         JsonNode answer = TransactionRequest.send(new Endpoints(client), read(ifHeld.conditions()), idempotencyKey);
-        answer.path("warnings").forEach(warning -> tell(warning.asText()));
+
         return show(answer, "revision " + answer.path("revision").asLong());
     }
 
@@ -67,8 +71,23 @@ public final class TransactionCommand extends ClientCommand {
             if (input.next() != null) {
                 throw input.unexpected("has a second object");
             }
+            checkValues(body.path("then"), input);
             body.withArrayProperty("if").addAll(further);
             return body;
+        }
+    }
+
+    private void checkValues(JsonNode steps, JsonInput input) {
+        for (int index = 0; index < steps.size(); index++) {
+            JsonNode step = steps.path(index);
+            try {
+                if (step.hasNonNull("value")) {
+                    ByteString decoded = EntryFields.textOrValue(step);
+                    binary.check(step.path("value").asText(), decoded);
+                }
+            } catch (IllegalArgumentException wrong) {
+                throw input.refused("then[" + index + "]: " + wrong.getMessage());
+            }
         }
     }
 }

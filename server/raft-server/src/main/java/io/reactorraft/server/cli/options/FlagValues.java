@@ -12,7 +12,6 @@ import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
@@ -21,9 +20,6 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.ITypeConverter;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Model.OptionSpec;
-import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.TypeConversionException;
 
 /** Reads the values of flags as people type them. A refusal shows what was typed. */
@@ -54,36 +50,6 @@ public final class FlagValues {
                 .registerConverter(ClientOptions.Output.class, word(ClientOptions.Output.class))
                 .registerConverter(ServerConfig.Sync.class, word(ServerConfig.Sync.class))
                 .registerConverter(Logging.Format.class, word(Logging.Format.class));
-    }
-
-    /** The lines that warn of durations which may mean something else, whether from a flag, a variable or a file. */
-    public static List<String> warnings(ParseResult parsed) {
-        List<String> lines = new ArrayList<>();
-        for (ParseResult each = parsed; each != null; each = each.subcommand()) {
-            CommandSpec command = each.commandSpec();
-            for (OptionSpec option : command.options()) {
-                String typed = isDuration(option) ? typed(command, option) : null;
-                String warning = typed == null ? null : Durations.warning(typed);
-                if (warning != null) {
-                    lines.add(command.qualifiedName() + ": " + option.longestName() + " " + warning);
-                }
-            }
-        }
-        return lines;
-    }
-
-    private static boolean isDuration(OptionSpec option) {
-        ITypeConverter<?>[] converters = option.converters();
-        return option.type() == Duration.class || (converters.length > 0 && converters[0] instanceof TimeToLive);
-    }
-
-    private static @Nullable String typed(CommandSpec command, OptionSpec option) {
-        if (!option.originalStringValues().isEmpty()) {
-            return option.originalStringValues().get(0);
-        }
-        return command.defaultValueProvider() instanceof LayeredDefaults defaults
-                ? defaults.defaultValue(option)
-                : null;
     }
 
     /** Picocli shows the message of this exception alone. */

@@ -146,10 +146,27 @@ class ExportReaderTest {
         assertThat(told()).contains("keys.json is empty");
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "{'key':'a','value':'5432'}",
+                "{'key':'a','value':'2500'}",
+                "{'key':'a','value':'/w=='}",
+                "[{'key':'a','flags':0,'value':'5432'}]"
+            })
+    void aValueThatIsNoTextNeedsTheFlag(String json) throws IOException {
+        assertThatThrownBy(() -> read(json)).hasMessageContainingAll("keys.json:1: ", "base64", "'text'", "--binary");
+
+        options.binary.isSet = true;
+        assertThat(read(json)).hasSize(1);
+    }
+
     @Test
-    void onlyALineThatWasWrittenByHandIsSuspectedOfPlainText() throws IOException {
-        read("{'key':'a','value':'5432'}{'key':'b','value':'5432','revision':1}{'key':'c','text':'true','value':null}");
-        assertThat(told()).endsWith("belongs in 'text': 'a'").doesNotContain("5432");
+    void textAndTheExportsOfOursAndOfEtcdNeedNoFlag() throws IOException {
+        assertThat(read("{'key':'a','value':<5432>}{'key':'b','value':'5432','revision':1}"
+                        + "{'key':'c','text':'true','value':null}{'kvs':[{'key':<d>,'value':'5432'}]}"))
+                .hasSize(4);
+        assertThat(told()).isEmpty();
     }
 
     @Test

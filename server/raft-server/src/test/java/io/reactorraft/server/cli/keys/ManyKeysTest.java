@@ -1,6 +1,7 @@
 package io.reactorraft.server.cli.keys;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.reactorraft.server.api.Json;
@@ -230,12 +231,17 @@ class ManyKeysTest {
     }
 
     @Test
-    void whatLooksLikeAMistakeKeepsItsMeaningAndGetsAWarning() throws IOException {
-        assertFails(server.run("import", file("{'key':'w/a','value':'5432'}")), 0, "belongs in 'text': 'w/a'");
-        assertFails(
-                server.run("transaction", "--file", file("{'then':[{'put':'w/b','value':'true'}]}")),
-                0,
-                "then[0].value: was decoded as base64");
+    void aFileStoresBinaryValuesOnlyOnRequest() throws IOException {
+        String keys = "{'key':'w/a','value':'5432'}";
+        String change = "{'then':[{'put':'w/b','value':'true'}]}";
+        assertFails(server.run("import", file(keys)), 1, "add --binary");
+        assertFails(server.run("transaction", "--file", file(change)), 1, "then[0]: 'value' is read as base64");
+        assertThat(server.ask("GET", "/v1/kv?prefix=w/").findValuesAsText("value"))
+                .isEmpty();
+
+        assertThat(server.run("import", file(keys), "--binary").code()).isZero();
+        assertThat(server.run("transaction", "--file", file(change), "--binary").code())
+                .isZero();
         assertThat(server.ask("GET", "/v1/kv?prefix=w/").findValuesAsText("value"))
                 .containsExactly("5432", "true");
         assertThat(server.run(
@@ -243,15 +249,16 @@ class ManyKeysTest {
                                 file(server.run("range", "w/", "-o", "json").out()))
                         .err())
                 .isEmpty();
-        assertFails(
-                server.run("transaction", "--file", file("{'then':[{'put':'w/c','text':'','ttl':'6M'}]}")),
-                0,
-                "then[0].ttl: '6M' is read as minutes");
-        assertThat(server.ask("PUT", "/v1/kv/w/c?ttl=6M").path("warnings")).hasSize(1);
-        assertThat(server.ask("PUT", "/v1/kv/w/c?ttl=6m").has("warnings")).isFalse();
-        assertFails(server.run("put", "w/c", "1", "--ttl", "6M"), 0, "--ttl '6M' is read as minutes");
-        assertFails(server.run("settings", "idempotencyWindow=10M"), 0, "'10M' is read as minutes");
         server.run("delete", "--prefix=w/");
+    }
+
+    @Test
+    void aCapitalMIsRefusedWhereverADurationIsTyped() throws IOException {
+        String why = "minutes or months";
+        assertFails(server.run("transaction", "--file", file("{'then':[{'put':'w/c','text':'','ttl':'6M'}]}")), 1, why);
+        assertFails(server.run("put", "w/c", "1", "--ttl", "6M"), 2, why);
+        assertFails(server.run("settings", "idempotencyWindow=10M"), 1, why);
+        assertThatThrownBy(() -> server.ask("PUT", "/v1/kv/w/c?ttl=6M")).hasMessageContaining(why);
     }
 
     @Test

@@ -1,12 +1,12 @@
 package io.reactorraft.server.cli.options;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
@@ -31,8 +31,8 @@ class FlagValuesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"6M, 3", "1.5 M, 3", "6m, 0", "1H6M, 0", "PT6M, 0"})
-    void aCapitalMAloneGetsAWarningInEveryDuration(String typed, int warnings) {
+    @ValueSource(strings = {"--ttl=6M", "--wait=6M", "--name=6M"})
+    void aCapitalMIsRefusedInEveryDuration(String flag) {
         CommandSpec spec = CommandSpec.create()
                 .addOption(OptionSpec.builder("--ttl")
                         .type(String.class)
@@ -41,12 +41,12 @@ class FlagValuesTest {
                 .addOption(OptionSpec.builder("--wait").type(Duration.class).build())
                 .addOption(OptionSpec.builder("--timeout").type(Duration.class).build())
                 .addOption(OptionSpec.builder("--name").type(String.class).build());
-        CommandLine command = FlagValues.readBy(new CommandLine(spec))
-                .setDefaultValueProvider(new LayeredDefaults(Map.of("RAFT_TIMEOUT", typed), null));
+        // The name is no duration, so in that case the variable is at fault.
+        Map<String, String> variables = flag.startsWith("--name") ? Map.of("RAFT_TIMEOUT", "6M") : Map.of();
+        CommandLine command =
+                FlagValues.readBy(new CommandLine(spec)).setDefaultValueProvider(new LayeredDefaults(variables, null));
 
-        assertThat(FlagValues.warnings(command.parseArgs("--ttl", typed, "--wait", typed, "--name", typed)))
-                .hasSize(warnings)
-                .allMatch(line -> line.contains("minutes, not months"));
+        assertThatThrownBy(() -> command.parseArgs(flag)).hasMessageContaining("minutes or months");
     }
 
     /** A variable was empty, for instance: the cluster would begin with one member too few. */

@@ -1,0 +1,23 @@
+package io.reactorraft.server.cli.keys;
+
+import com.google.protobuf.ByteString;
+import io.reactorraft.server.cli.options.FlagValues;
+import io.reactorraft.server.text.Base64Text;
+import picocli.CommandLine.Option;
+
+/** {@code --binary}. Without it, a file must not have plain text in the field {@code value}, where it would pass for base64. */
+final class BinaryFlag {
+    @Option(
+            names = "--binary",
+            fallbackValue = FlagValues.YES,
+            description = "Accepts a 'value' whose base64 decodes to something other than text.")
+    boolean isSet;
+
+    /** Throws an {@link IllegalArgumentException} unless the value is text, or the flag is set. The message does not show the value. */
+    void check(String base64, ByteString decoded) {
+        if (!isSet && (!decoded.isValidUtf8() || Base64Text.looksPlain(base64))) {
+            throw new IllegalArgumentException("'value' is read as base64, and does not decode to text: write plain"
+                    + " text as 'text', or add --binary if the value is really binary");
+        }
+    }
+}
