@@ -6,7 +6,9 @@ import com.fasterxml.jackson.core.JsonParseException;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamReadFeature;
+import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -25,9 +27,23 @@ import java.util.Map;
  */
 public final class Json {
 
+    /** No request has more than three levels. */
+    static final int MAX_REQUEST_DEPTH = 16;
+
+    /** The largest transaction has about 20,000 tokens. A token of one byte may take 50 bytes in a tree, so bytes alone are no limit. */
+    static final int MAX_REQUEST_TOKENS = 25_000;
+
+    /** What the parser of a client's request enforces, before a tree has grown large. */
+    public static final StreamReadConstraints REQUEST_LIMITS = StreamReadConstraints.builder()
+            .maxNestingDepth(MAX_REQUEST_DEPTH)
+            .maxTokenCount(MAX_REQUEST_TOKENS)
+            .build();
+
     private static final JsonFactory FACTORY = JsonFactory.builder()
             .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
             .build();
+    private static final JsonFactory OF_REQUESTS =
+            FACTORY.rebuild().streamReadConstraints(REQUEST_LIMITS).build();
     private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
 
     private Json() {}
@@ -46,7 +62,28 @@ public final class Json {
 
     /** The tree that these bytes are; what is not JSON, or has anything twice or behind it, is an {@link IOException}. */
     public static JsonNode parse(byte[] bytes) throws IOException {
-        try (JsonParser parser = FACTORY.createParser(bytes)) {
+        return parse(FACTORY, bytes);
+    }
+
+    /** As {@link #parse(byte[])}, but throws a {@link StreamConstraintsException} beyond the {@link #REQUEST_LIMITS}. */
+    public static JsonNode parseRequest(byte[] bytes) throws IOException {
+        return parse(OF_REQUESTS, bytes);
+    }
+
+    /** The refusal of a request that could not be parsed in this format. */
+    public static Problem refusal(String field, String format, IOException garbled) {
+        if (garbled instanceof StreamConstraintsException) {
+            return Problem.at(
+                    ProblemType.TOO_LARGE,
+                    field,
+                    "a request has at most " + MAX_REQUEST_DEPTH + " levels, and " + MAX_REQUEST_TOKENS
+                            + " names, values and brackets: " + reason(garbled));
+        }
+        return Problem.invalid(field, "is not " + format + ": " + reason(garbled));
+    }
+
+    private static JsonNode parse(JsonFactory factory, byte[] bytes) throws IOException {
+        try (JsonParser parser = factory.createParser(bytes)) {
             if (parser.nextToken() == null) {
                 return NODES.missingNode();
             }

@@ -23,9 +23,9 @@ final class JsonBody {
         requireJson(exchange);
         return Body.read(exchange, what, maxBytes).map(body -> {
             try {
-                return Json.parse(body.toByteArray());
+                return Json.parseRequest(body.toByteArray());
             } catch (IOException garbled) {
-                throw Problem.invalid("body", "is not JSON: " + Json.reason(garbled));
+                throw Json.refusal("body", "JSON", garbled);
             }
         });
     }

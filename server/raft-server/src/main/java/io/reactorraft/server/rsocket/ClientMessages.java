@@ -1,5 +1,6 @@
 package io.reactorraft.server.rsocket;
 
+import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
@@ -14,11 +15,26 @@ import java.util.List;
  */
 final class ClientMessages {
 
+    /**
+     * Protobuf's parser cannot limit the number of elements, but each takes at least two bytes. The largest batch, with three bytes for
+     * each character of its names, has about 200 KiB.
+     */
+    static final int MAX_BYTES = 256 << 10;
+
+    /** No message of a client has more than six levels. */
+    static final int MAX_DEPTH = 16;
+
     private ClientMessages() {}
 
     static <M extends Message> M read(Parser<M> parser, byte[] data) {
+        if (data.length > MAX_BYTES) {
+            throw Problem.at(ProblemType.TOO_LARGE, "data", "a message has at most " + MAX_BYTES + " bytes");
+        }
+        CodedInputStream input = CodedInputStream.newInstance(data);
+        input.setRecursionLimit(MAX_DEPTH);
         try {
-            M message = parser.parseFrom(data);
+            M message = parser.parseFrom(input);
+            input.checkLastTagWas(0);
             requireKnown(message);
             return message;
         } catch (InvalidProtocolBufferException garbled) {

@@ -1,11 +1,13 @@
 package io.reactorraft.server.rsocket;
 
+import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.cfg.MapperBuilder;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.dataformat.cbor.CBORFactory;
 import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
 import io.reactorraft.server.api.Json;
 import java.io.IOException;
@@ -15,10 +17,12 @@ import org.jspecify.annotations.Nullable;
 /** The encoding of the data of requests and answers: the same documents, as text or as binary. */
 enum DataFormat {
     /** What a client gets that does not ask for anything else. */
-    JSON(JsonMapper.builder()),
+    JSON(JsonMapper.builder(
+            JsonFactory.builder().streamReadConstraints(Json.REQUEST_LIMITS).build())),
 
     /** What Spring Boot's {@code RSocketRequester} sends unless it is told otherwise. Values are byte strings. */
-    CBOR(CBORMapper.builder());
+    CBOR(CBORMapper.builder(
+            CBORFactory.builder().streamReadConstraints(Json.REQUEST_LIMITS).build()));
 
     @SuppressWarnings("ImmutableEnumChecker") // nobody configures it any more
     private final ObjectMapper mapper;

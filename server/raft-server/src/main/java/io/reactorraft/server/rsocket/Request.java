@@ -54,7 +54,7 @@ final class Request extends Fields {
                 return data;
             }
         } catch (IOException garbled) {
-            throw Problem.invalid("data", "is not " + format + ": " + Json.reason(garbled));
+            throw Json.refusal("data", format.name(), garbled);
         }
         throw Problem.invalid("data", "must be an object");
     }
