@@ -17,6 +17,7 @@ import io.reactorraft.coordination.internal.store.StoreSettings;
 import io.reactorraft.coordination.internal.store.StoreView;
 import io.reactorraft.coordination.internal.store.Transactions;
 import io.reactorraft.coordination.internal.store.WatchEvent;
+import io.reactorraft.coordination.internal.store.Watches;
 import io.reactorraft.coordination.internal.store.proto.Command;
 import io.reactorraft.coordination.internal.store.proto.Result;
 import io.reactorraft.coordination.internal.store.proto.Settings;
@@ -369,8 +370,9 @@ public final class Operations {
      * Changes of keys that begin with {@code prefix}, from the revision {@code from} on; 0: from now on. Completes where it
      * turns out that there is no such revision, so that the client asks again and is told.
      */
-    public static Flux<WatchEvent> watch(Replica replica, ByteString prefix, long from, Object client) {
-        Flux<WatchEvent> events = replica.watches().watch(prefix, from, client);
+    public static Flux<WatchEvent> watch(
+            Replica replica, ByteString prefix, long from, Object client, Watches.Delivery delivery) {
+        Flux<WatchEvent> events = replica.watches().watch(prefix, from, client, delivery);
         if (!isAhead(replica, from)) {
             return events;
         }

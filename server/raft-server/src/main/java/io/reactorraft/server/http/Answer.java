@@ -10,6 +10,7 @@ import io.netty.handler.codec.http.HttpHeaderNames;
 import io.reactorraft.server.api.Json;
 import io.reactorraft.server.api.Problem;
 import io.reactorraft.server.api.ProblemType;
+import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -93,7 +94,7 @@ record Answer(int status, @Nullable String contentType, ByteString body, Map<Cha
     }
 
     private ByteBuf content() {
-        return Unpooled.wrappedBuffer(body.asReadOnlyByteBuffer());
+        return Unpooled.wrappedBuffer(body.asReadOnlyByteBufferList().toArray(ByteBuffer[]::new));
     }
 
     private void writeHeaders(HttpServerResponse response) {

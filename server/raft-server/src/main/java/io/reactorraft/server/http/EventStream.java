@@ -4,11 +4,13 @@ import com.google.protobuf.ByteString;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http.DefaultHttpContent;
 import io.netty.handler.codec.http.HttpHeaderNames;
+import io.reactorraft.coordination.internal.store.Watches;
 import io.reactorraft.server.api.Json;
 import io.reactorraft.server.api.Problem;
 import io.reactorraft.server.api.ProblemType;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +45,9 @@ record EventStream<T>(Flux<T> events, Function<T, ByteString> text, Settings set
     /** Longer than some missed comments, and not for ever: each stream holds a file handle. */
     static final Duration TIMEOUT = Duration.ofMinutes(1);
 
+    /** A full batch of small changes fits one write. */
+    private static final int MAX_WRITE_BYTES = 64 << 10;
+
     private static final ByteString OPENING = ByteString.copyFromUtf8("retry: 1000\n\n");
     private static final ByteString COMMENT = ByteString.copyFromUtf8(":\n\n");
     private static final ByteString DATA = ByteString.copyFromUtf8("data: ");
@@ -57,7 +62,9 @@ record EventStream<T>(Flux<T> events, Function<T, ByteString> text, Settings set
     public Mono<Void> writeTo(HttpServerResponse response, boolean headersOnly) {
         response.status(200);
         response.header(HttpHeaderNames.CONTENT_TYPE, "text/event-stream");
-        response.header(HttpHeaderNames.CACHE_CONTROL, "no-store");
+        response.header(
+                HttpHeaderNames.CACHE_CONTROL,
+                "no-store, no-transform"); // or a proxy that compresses holds events back
         response.header("X-Content-Type-Options", "nosniff");
         response.header("X-Accel-Buffering", "no");
         if (headersOnly) {
@@ -70,24 +77,45 @@ record EventStream<T>(Flux<T> events, Function<T, ByteString> text, Settings set
                 .takeUntilOther(settings.ending());
     }
 
-    /** With comments between the events, until the events end. Each is one write, so none gets into another. */
+    /** With comments between the events, until the events end. */
     private Mono<Void> writeEvents(HttpServerResponse response) {
         Scheduler loop = eventLoop(response);
         Sinks.Empty<Void> over = Sinks.empty();
+        AtomicBoolean isInEvent = new AtomicBoolean();
+        // On the loop, like the slices of an event, so that nothing gets between two slices.
+        Function<ByteString, Mono<Void>> betweenEvents =
+                frame -> Mono.defer(() -> isInEvent.get() ? Mono.<Void>empty() : write(response, frame))
+                        .subscribeOn(loop);
         Mono<Void> written = events.concatMap(
                         event -> Mono.fromSupplier(() -> text.apply(event))
                                 .subscribeOn(loop)
-                                .flatMap(frame -> write(response, frame)),
+                                .flatMap(frame -> writeEvent(response, frame, isInEvent)),
                         0)
                 .then()
-                .onErrorResume(EventStream::isStale, why -> write(response, noLeader((Problem) why)))
+                .onErrorResume(EventStream::isStale, why -> betweenEvents.apply(noLeader((Problem) why)))
                 .doFinally(signal -> over.tryEmitEmpty());
         Mono<Void> comments = Flux.interval(settings.keepAlive())
                 .onBackpressureDrop()
-                .concatMap(tick -> write(response, COMMENT), 0)
+                .concatMap(tick -> betweenEvents.apply(COMMENT), 0)
                 .takeUntilOther(over.asMono())
                 .then();
         return Mono.when(written, comments);
+    }
+
+    /** Netty copies what it is given. So a large event goes in slices, and a client that does not read retains only one slice. */
+    private static Mono<Void> writeEvent(HttpServerResponse response, ByteString frame, AtomicBoolean isInEvent) {
+        if (frame.size() <= MAX_WRITE_BYTES) {
+            return write(response, frame);
+        }
+        isInEvent.set(true);
+        return Flux.range(0, Math.ceilDiv(frame.size(), Watches.SLICE_BYTES))
+                .map(slice -> slice * Watches.SLICE_BYTES)
+                .concatMap(
+                        from -> write(
+                                response, frame.substring(from, Math.min(frame.size(), from + Watches.SLICE_BYTES))),
+                        0)
+                .doOnComplete(() -> isInEvent.set(false))
+                .then();
     }
 
     private static boolean isStale(Throwable error) {

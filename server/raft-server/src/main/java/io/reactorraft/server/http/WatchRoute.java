@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.reactorraft.coordination.internal.store.Change;
 import io.reactorraft.coordination.internal.store.WatchEvent;
+import io.reactorraft.coordination.internal.store.Watches;
 import io.reactorraft.server.access.Role;
 import io.reactorraft.server.api.Documents;
 import io.reactorraft.server.api.Json;
@@ -39,8 +40,8 @@ record WatchRoute(RequestGate gate, EventStream.Settings streams) {
         Long last = lastEventId(exchange);
         long from = last != null ? last + 1 : asked != null ? asked : 0;
         Object client = exchange.client();
-        Flux<WatchEvent> events =
-                gate.openedForAWatch().flatMapMany(replica -> Operations.watch(replica, prefix, from, client));
+        Flux<WatchEvent> events = gate.openedForAWatch()
+                .flatMapMany(replica -> Operations.watch(replica, prefix, from, client, Watches.Delivery.SLICED));
         Reply stream = new EventStream<>(events, WatchRoute::event, streams);
         Replica replica = gate.running();
         // 200 at once, recovered or not: a browser gives up on a stream that answers anything else. 410 is meant to.

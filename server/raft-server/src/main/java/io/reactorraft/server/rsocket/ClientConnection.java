@@ -64,6 +64,9 @@ final class ClientConnection implements DuplexConnection {
     private static final QuietLog LOG = new QuietLog(LoggerFactory.getLogger(ClientConnection.class), System::nanoTime);
     private static final int LENGTH_BYTES = 3;
 
+    /** While watchers wait for memory, a client for which much waits has only this part of the usual time to take some of it. */
+    private static final int PATIENCE_WHEN_WANTED = 10;
+
     private final Connection connection;
     private final DuplexConnection frames;
     private final UnfinishedRequests unfinished;
@@ -87,7 +90,7 @@ final class ClientConnection implements DuplexConnection {
         connection.addHandlerLast(new Reads());
         connection.addHandlerLast(new RSocketLengthCodec(maxFrameBytes));
         connection.addHandlerLast(new IdleStateHandler(0, patience.toMillis(), 0, TimeUnit.MILLISECONDS));
-        connection.addHandlerLast(new Writes());
+        connection.addHandlerLast(new Writes(patience.dividedBy(PATIENCE_WHEN_WANTED)));
         this.frames = new TcpDuplexConnection("server", connection);
         ScheduledFuture<?> polls = connection
                 .channel()
@@ -258,7 +261,30 @@ final class ClientConnection implements DuplexConnection {
     /** Counts what the socket has taken. */
     private final class Writes extends ChannelDuplexHandler {
 
+        private final Duration patienceWhenWanted;
         private boolean stalled;
+        private long completed;
+        private boolean isWatched;
+
+        Writes(Duration patienceWhenWanted) {
+            this.patienceWhenWanted = patienceWhenWanted;
+        }
+
+        /** Polls only while much waits, so an idle connection costs no timer. */
+        @SuppressWarnings("FutureReturnValueIgnored") // it ends by itself, since nothing waits for a closed connection
+        private void watchWhileBusy(ChannelHandlerContext context) {
+            isWatched = waitingBytes.bytes() >= BUSY_BYTES;
+            if (isWatched) {
+                long before = completed;
+                Runnable poll = () -> {
+                    if (completed == before && clients.isWanted()) {
+                        cutOff("it does not read, and watchers need the memory");
+                    }
+                    watchWhileBusy(context);
+                };
+                context.executor().schedule(poll, patienceWhenWanted.toMillis(), TimeUnit.MILLISECONDS);
+            }
+        }
 
         @Override
         @SuppressWarnings("FutureReturnValueIgnored") // the promise is told
@@ -267,6 +293,7 @@ final class ClientConnection implements DuplexConnection {
             ChannelPromise written = context.newPromise(); // the one of Reactor Netty takes no listeners
             written.addListener(done -> {
                 stalled = false;
+                completed++;
                 waitingBytes.add(-bytes);
                 if (waitingBytes.bytes() < BUSY_BYTES / 2) {
                     release();
@@ -278,6 +305,9 @@ final class ClientConnection implements DuplexConnection {
                 }
             });
             context.write(message, written);
+            if (!isWatched) {
+                watchWhileBusy(context);
+            }
         }
 
         @Override

@@ -3,6 +3,7 @@ package io.reactorraft.server.rsocket;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 import io.reactorraft.coordination.internal.store.WatchEvent;
+import io.reactorraft.coordination.internal.store.Watches;
 import io.reactorraft.server.access.Reach;
 import io.reactorraft.server.access.Role;
 import io.reactorraft.server.api.ConnectionLimit;
@@ -50,7 +51,7 @@ record WatchRoute(RequestGate gate, Routes.Client client) {
         Object address = ConnectionLimit.client(client.connection().remoteAddress());
         Flux<WatchEvent> events = gate.openedForAWatch()
                 .flatMapMany(replica -> Operations.checkWatch(replica, from, address)
-                        .thenMany(Operations.watch(replica, prefix, from, address)));
+                        .thenMany(Operations.watch(replica, prefix, from, address, Watches.Delivery.COPIED)));
         return client.connection().paced(events, event -> payloads(event, request.format(), batch));
     }
 

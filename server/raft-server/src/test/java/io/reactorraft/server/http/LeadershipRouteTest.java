@@ -63,7 +63,7 @@ class LeadershipRouteTest {
             HttpClientResponse head = head(http, "text/event-stream");
             assertThat(head.status().code()).as("leader or not").isEqualTo(200);
             assertThat(head.responseHeaders().get("content-type")).isEqualTo("text/event-stream");
-            assertThat(head.responseHeaders().get("cache-control")).isEqualTo("no-store");
+            assertThat(head.responseHeaders().get("cache-control")).isEqualTo("no-store, no-transform");
             assertThat(head.responseHeaders().get("x-accel-buffering")).isEqualTo("no");
             assertThat(head.responseHeaders().get("content-encoding")).isNull();
         }

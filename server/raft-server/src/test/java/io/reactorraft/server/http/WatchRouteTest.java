@@ -11,6 +11,7 @@ import io.reactorraft.server.api.Problem;
 import io.reactorraft.server.http.HttpFixture.Response;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.Tag;
@@ -171,6 +172,25 @@ class WatchRouteTest {
     }
 
     @Test
+    void aLargeEventArrivesWholeAlthoughItIsSentInSlices() {
+        try (HttpFixture http = new HttpFixture().running()) {
+            String large = "0123456".repeat(100_000);
+            String encoded = Base64.getEncoder().encodeToString(large.getBytes(StandardCharsets.UTF_8));
+            for (int n = 0; n < 3; n++) {
+                http.put("/v1/kv/large", large);
+            }
+
+            StepVerifier.create(lines(http, "/v1/watch?from=1")
+                            .filter(line -> line.startsWith("data: "))
+                            .map(line -> line.contains('"' + encoded + '"') && line.endsWith("}"))
+                            .take(3))
+                    .expectNext(true, true, true)
+                    .expectComplete()
+                    .verify(SOON);
+        }
+    }
+
+    @Test
     void aBatchIsARowOfOrdinaryEvents() {
         try (HttpFixture http = new HttpFixture().running()) {
             http.put("/v1/kv/a", "1");
@@ -188,7 +208,9 @@ class WatchRouteTest {
     void whereThereIsNoPlaceTheAnswerSaysSo() {
         try (HttpFixture http = new HttpFixture().running()) {
             for (int n = 0; n < Watches.MAX_WATCHERS; n++) {
-                http.watches.watch(ByteString.EMPTY, 0, n % 2).subscribe();
+                http.watches
+                        .watch(ByteString.EMPTY, 0, n % 2, Watches.Delivery.COPIED)
+                        .subscribe();
             }
             Response refused = http.get("/v1/watch");
             refused.isProblem(503, "overloaded", "no");

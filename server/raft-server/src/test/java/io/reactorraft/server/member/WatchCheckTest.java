@@ -34,7 +34,9 @@ class WatchCheckTest {
     }
 
     private CompletableFuture<Void> watch() {
-        return watches.watch(ByteString.EMPTY, 0, this).then().toFuture();
+        return watches.watch(ByteString.EMPTY, 0, this, Watches.Delivery.COPIED)
+                .then()
+                .toFuture();
     }
 
     private void pass(int seconds) {

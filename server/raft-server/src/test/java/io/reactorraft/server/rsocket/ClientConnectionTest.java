@@ -3,6 +3,10 @@ package io.reactorraft.server.rsocket;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.netty.buffer.Unpooled;
 import io.reactorraft.coordination.internal.store.ClientBytes;
 import java.io.IOException;
@@ -11,6 +15,7 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 import reactor.netty.DisposableServer;
@@ -81,6 +86,30 @@ class ClientConnectionTest {
             stalled.fill();
             stalled.server.onClose().onErrorComplete().block(SOON);
             assertThat(clients.taken()).isZero();
+        }
+    }
+
+    @Test
+    void aClientThatDoesNotReadGivesWayToWaitingWatchers() throws IOException {
+        ClientBytes clients = new ClientBytes(128 * MIB);
+        clients.setWanted(true);
+        Duration patience = Duration.ofSeconds(10);
+        Logger log = (Logger) LoggerFactory.getLogger(ClientConnection.class);
+        ListAppender<ILoggingEvent> said = new ListAppender<>();
+        said.start();
+        log.addAppender(said);
+        log.setLevel(Level.WARN);
+        try (Pair idle = new Pair(patience, clients);
+                Pair stalled = new Pair(patience, clients)) {
+            stalled.fill();
+
+            stalled.server.onClose().onErrorComplete().block(SOON);
+
+            assertThat(idle.server.isDisposed()).isFalse();
+            assertThat(said.list).anyMatch(line -> line.getFormattedMessage().contains("watchers need the memory"));
+        } finally {
+            log.detachAppender(said);
+            log.setLevel(null);
         }
     }
 

@@ -17,6 +17,7 @@ public final class ClientBytes {
 
     private final long limit;
     private final AtomicLong taken = new AtomicLong();
+    private volatile boolean wanted;
 
     /** Creates a counter with this limit in bytes. */
     public ClientBytes(long limit) {
@@ -35,6 +36,15 @@ public final class ClientBytes {
 
     public long taken() {
         return taken.get();
+    }
+
+    /** Whether watchers wait for memory, so that a client which holds much of it and does not read is in their way. */
+    public boolean isWanted() {
+        return wanted;
+    }
+
+    public void setWanted(boolean watchersWait) {
+        wanted = watchersWait;
     }
 
     public boolean isFull() {

@@ -1,6 +1,7 @@
 package io.reactorraft.coordination.internal.store;
 
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -45,7 +46,8 @@ final class EncodedChanges {
                 clear();
             }
             bytes.addAndGet(weight);
-            known.put(id, encoded);
+            // The loser of a race drops its copy, or its client would retain bytes that nobody counts.
+            encoded = Objects.requireNonNullElse(known.putIfAbsent(id, encoded), encoded);
         }
         return encoded;
     }

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.Iterator;
@@ -222,14 +223,14 @@ public final class SortedTree {
     }
 
     private static Node node(Node at, @Nullable Node left, @Nullable Node right) {
-        return new Node(at.packed, at.keyLength, left, right);
+        return at.over(left, right);
     }
 
     /**
      * An entry over two subtrees. Most entries of a large store are small, so the key, the revision and the value share one array:
      * beside the bytes of key and value, the two objects take at most the 64 bytes that {@link Versioned#weight} counts.
      */
-    static final class Node {
+    static sealed class Node {
         /** Set in the revision if a lifetime stands between the revision and the value. */
         private static final long HAS_LIFETIME = Long.MIN_VALUE;
 
@@ -249,19 +250,37 @@ public final class SortedTree {
 
         /** An entry that belongs to no tree yet. Copies key and value. */
         static Node of(ByteString key, Versioned value) {
+            return value.value().size() > LargeNode.PIECE_BYTES
+                    ? new LargeNode(pack(key, value, ByteString.EMPTY), key.size(), inPieces(value.value()), null, null)
+                    : new Node(pack(key, value, value.value()), key.size(), null, null);
+        }
+
+        private static byte[] pack(ByteString key, Versioned value, ByteString content) {
             Lifetime lifetime = value.lifetime();
-            ByteBuffer packed = ByteBuffer.allocate(key.size()
-                    + Long.BYTES
-                    + (lifetime == null ? 0 : Lifetime.BYTES)
-                    + value.value().size());
+            ByteBuffer packed = ByteBuffer.allocate(
+                    key.size() + Long.BYTES + (lifetime == null ? 0 : Lifetime.BYTES) + content.size());
             key.copyTo(packed);
             if (lifetime == null) {
                 packed.putLong(value.revision());
             } else {
                 lifetime.writeTo(packed.putLong(value.revision() | HAS_LIFETIME));
             }
-            value.value().copyTo(packed);
-            return new Node(packed.array(), key.size(), null, null);
+            content.copyTo(packed);
+            return packed.array();
+        }
+
+        private static ByteString inPieces(ByteString value) {
+            List<ByteString> pieces = new ArrayList<>();
+            for (int from = 0; from < value.size(); from += LargeNode.PIECE_BYTES) {
+                ByteString piece = value.substring(from, Math.min(value.size(), from + LargeNode.PIECE_BYTES));
+                pieces.add(UnsafeByteOperations.unsafeWrap(piece.toByteArray()));
+            }
+            return ByteString.copyFrom(pieces);
+        }
+
+        /** This entry over other subtrees. */
+        Node over(@Nullable Node newLeft, @Nullable Node newRight) {
+            return new Node(packed, keyLength, newLeft, newRight);
         }
 
         /** Shares the bytes of this entry. */
@@ -282,12 +301,13 @@ public final class SortedTree {
 
         /** This entry without its subtrees. */
         Node alone() {
-            return new Node(packed, keyLength, null, null);
+            return over(null, null);
         }
 
         /** Whether the other node, which has the same key, has the same revision and value. */
         boolean hasSameEntry(Node other) {
-            return Arrays.equals(packed, other.packed);
+            return Arrays.equals(packed, other.packed)
+                    && (!(this instanceof LargeNode || other instanceof LargeNode) || value().equals(other.value()));
         }
 
         /** The hash of this entry alone. Reads all of its value. */
@@ -309,6 +329,33 @@ public final class SortedTree {
         /** Below 0 if the key, the first bytes of {@code bytes}, comes before this one; 0 if it is this one. */
         private int orderOf(byte[] bytes, int length) {
             return Arrays.compareUnsigned(bytes, 0, length, packed, 0, keyLength);
+        }
+    }
+
+    /**
+     * An entry whose value is kept in pieces. The G1 collector gives whole regions to a large array, so one array for 1 MiB would take
+     * 2 MiB, and the heap would hold only half of the quota.
+     */
+    private static final class LargeNode extends Node {
+        /** A region has at least 1 MiB, so pieces of this size leave at most 3% of it unused. */
+        static final int PIECE_BYTES = 32 << 10;
+
+        private final ByteString pieces;
+
+        LargeNode(byte[] packed, int keyLength, ByteString pieces, @Nullable Node left, @Nullable Node right) {
+            super(packed, keyLength, left, right);
+            this.pieces = pieces;
+        }
+
+        @Override
+        Node over(@Nullable Node newLeft, @Nullable Node newRight) {
+            return new LargeNode(super.packed, super.keyLength, pieces, newLeft, newRight);
+        }
+
+        @Override
+        Versioned value() {
+            Versioned empty = super.value();
+            return new Versioned(pieces, empty.revision(), empty.lifetime());
         }
     }
 

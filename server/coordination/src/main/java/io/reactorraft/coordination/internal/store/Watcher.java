@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.FluxSink;
 
 /**
@@ -27,6 +28,13 @@ final class Watcher {
     private final ByteString prefix;
     private final FluxSink<WatchEvent> sink;
     private final ClientBytes.Share unread;
+
+    /** Null if the client's connection copies a large event as a whole. */
+    private final @Nullable LargeEvents largeEvents;
+
+    /** The large event that the client has not read yet. */
+    private LargeEvents.@Nullable Held held;
+
     private List<WatchEvent.Changed> batch = new ArrayList<>();
     private long batchBytes;
     private long next;
@@ -42,8 +50,14 @@ final class Watcher {
     private int sweepsBehindHistory;
 
     /** Creates a watcher for the changes from the revision {@code next} on. */
-    Watcher(ByteString prefix, long next, FluxSink<WatchEvent> sink, ClientBytes.Share unread) {
+    Watcher(
+            ByteString prefix,
+            long next,
+            FluxSink<WatchEvent> sink,
+            ClientBytes.Share unread,
+            @Nullable LargeEvents largeEvents) {
         this.unread = unread;
+        this.largeEvents = largeEvents;
         this.prefix = prefix;
         this.next = next;
         this.sink = sink;
@@ -110,7 +124,7 @@ final class Watcher {
         } else if (batchBytes + bytes > Math.min(MAX_BATCH_BYTES, room / COPIES)) {
             return false;
         }
-        if (!unread.takeForEvent(COPIES * bytes)) {
+        if (!reserve(change, bytes)) {
             return false;
         }
         batch.add(new WatchEvent.Changed(change, change.isFollowedUnder(prefix)));
@@ -120,6 +134,24 @@ final class Watcher {
         return true;
     }
 
+    private boolean reserve(Change change, long bytes) {
+        if (largeEvents == null || bytes <= MAX_BATCH_BYTES) {
+            return unread.takeForEvent(COPIES * bytes);
+        }
+        held = largeEvents.hold(change, COPIES * bytes); // such a change is alone in its batch
+        if (held != null && !unread.takeForEvent(Watches.SLICE_BYTES)) {
+            releaseLargeEvent();
+        }
+        return held != null;
+    }
+
+    void releaseLargeEvent() {
+        if (held != null) {
+            held.release();
+            held = null;
+        }
+    }
+
     boolean hasBatch() {
         return !batch.isEmpty();
     }
@@ -127,7 +159,7 @@ final class Watcher {
     /** Emits the collected changes, if there are any. */
     void emitBatch(EncodedChanges shared) {
         if (hasBatch()) {
-            WatchEvent full = new WatchEvent.Batch(batch, shared);
+            WatchEvent full = new WatchEvent.Batch(batch, held == null ? shared : held.encoded());
             batch = new ArrayList<>();
             batchBytes = 0;
             sink.next(full);
@@ -137,8 +169,9 @@ final class Watcher {
 
     /** Releases the memory of the emitted events if the client has read them, which it shows by asking for more. */
     void releaseIfRead() {
-        if (hasDemand()) {
+        if (hasDemand() && !hasBatch()) {
             unread.clear();
+            releaseLargeEvent();
             sweepsSinceTold = 0;
             sweepsBehindHistory = 0;
         }

@@ -5,7 +5,6 @@ import io.reactorraft.RaftException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -64,13 +63,25 @@ public final class Watches {
     /** One task handles at most this many changes, so that the worker's other tasks get their turn. */
     private static final int TURN = 1_000;
 
+    /** With {@link Delivery#SLICED}, the connection copies at most so much of a large event at a time. */
+    public static final int SLICE_BYTES = 16 << 10;
+
+    /** How a client's connection sends a large event, which decides how much memory the event retains for that client. */
+    public enum Delivery {
+        /** The connection copies the whole event. */
+        COPIED,
+        /** The connection sends slices of the array that all watchers share, and waits for the socket after each slice. */
+        SLICED
+    }
+
     private final History history;
     private final Backlog backlog;
     private final EncodedChanges encoded = new EncodedChanges();
     private final Scheduler.Worker worker;
     private final PrefixIndex live = new PrefixIndex();
     private final Set<Watcher> watchers = new HashSet<>();
-    private final Set<Watcher> waitingForRoom = new LinkedHashSet<>();
+    private final WaitingWatchers waitingForRoom = new WaitingWatchers();
+    private final LargeEvents largeEvents;
     private final Map<Object, Integer> byClient = new ConcurrentHashMap<>();
     private final ClientBytes clients;
     private final AtomicInteger count = new AtomicInteger();
@@ -90,6 +101,7 @@ public final class Watches {
     /** Serves watches of the store on one worker of {@code scheduler}, until {@link #close} is called. */
     public Watches(KeyValueStore store, Scheduler scheduler, ClientBytes clients) {
         this.clients = clients;
+        this.largeEvents = new LargeEvents(clients);
         this.history = store.history();
         this.backlog = new Backlog(Math.min(Backlog.MAX_BYTES, clients.limit()));
         history.dropInto(backlog);
@@ -148,8 +160,8 @@ public final class Watches {
      *
      * @param client an object that is equal for all watches of one client
      */
-    public Flux<WatchEvent> watch(ByteString prefix, long from, Object client) {
-        return Flux.create(sink -> enter(prefix, from, client, sink), FluxSink.OverflowStrategy.ERROR);
+    public Flux<WatchEvent> watch(ByteString prefix, long from, Object client, Delivery delivery) {
+        return Flux.create(sink -> enter(prefix, from, client, delivery, sink), FluxSink.OverflowStrategy.ERROR);
     }
 
     /** Fails with {@link RaftException.Overloaded} if the client can have no further watch. Any thread. */
@@ -170,7 +182,7 @@ public final class Watches {
         byClient.computeIfPresent(client, (same, open) -> open == 1 ? null : Integer.valueOf(open - 1));
     }
 
-    private void enter(ByteString prefix, long from, Object client, FluxSink<WatchEvent> sink) {
+    private void enter(ByteString prefix, long from, Object client, Delivery delivery, FluxSink<WatchEvent> sink) {
         try {
             requireRoom(count.incrementAndGet(), byClient.merge(client, 1, Integer::sum));
         } catch (RaftException.Overloaded full) {
@@ -181,7 +193,8 @@ public final class Watches {
         backlog.expectWatcher();
         long settled = history.settled();
         long next = from != 0 ? from : settled == History.LOADING ? Watcher.FROM_NOW_ON : settled + 1;
-        Watcher watcher = new Watcher(prefix, next, sink, clients.share());
+        Watcher watcher =
+                new Watcher(prefix, next, sink, clients.share(), delivery == Delivery.SLICED ? largeEvents : null);
         if (from != 0 && !reaches(from)) {
             watcher.cut(); // the backlog must not show a new watch what a compaction has removed
         }
@@ -195,6 +208,7 @@ public final class Watches {
             leave(client);
             watcher.close();
             post(() -> {
+                watcher.releaseLargeEvent();
                 watchers.remove(watcher);
                 waitingForRoom.remove(watcher);
                 live.remove(watcher);
@@ -212,7 +226,7 @@ public final class Watches {
     private void drainWaiting() {
         boolean hasRoom = true;
         while (hasRoom && !waitingForRoom.isEmpty()) {
-            hasRoom = drain(waitingForRoom.iterator().next());
+            hasRoom = drain(waitingForRoom.first());
         }
     }
 
@@ -387,6 +401,7 @@ public final class Watches {
             encoded.clear(); // or a quiet store would keep deleted values here
         }
         drainWaiting(); // requests may have made room
+        clients.setWanted(!waitingForRoom.isEmpty());
         for (Watcher watcher : List.copyOf(watchers)) {
             if (!waitingForRoom.isEmpty() && watcher.sweepUnread(SWEEPS_AFTER_CUT)) {
                 continue;

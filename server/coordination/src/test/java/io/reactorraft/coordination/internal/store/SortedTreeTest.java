@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Random;
+import java.util.SplittableRandom;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -125,5 +126,22 @@ class SortedTreeTest {
         List<String> entries = new ArrayList<>();
         map.forEach((key, value) -> entries.add(Arrays.toString(key) + "=" + value));
         return entries;
+    }
+
+    @Test
+    void aValueInPiecesIsTheSameValueAndIsCompared() {
+        byte[] bytes = new byte[100_000];
+        new SplittableRandom(1).nextBytes(bytes);
+        ByteString key = ByteString.copyFromUtf8("large");
+        Versioned value = new Versioned(ByteString.copyFrom(bytes), 7);
+        bytes[bytes.length - 1]++;
+        SortedTree.Node entry = SortedTree.Node.of(key, value);
+
+        assertThat(entry.alone().value()).isEqualTo(value);
+        assertThat(entry.hash()).isEqualTo(Versioned.hash(key, 7, value.valueHash()));
+        assertThat(entry.hasSameEntry(SortedTree.Node.of(key, entry.value()))).isTrue();
+        assertThat(List.of(ByteString.copyFrom(bytes), ByteString.EMPTY))
+                .map(other -> SortedTree.Node.of(key, new Versioned(other, 7)))
+                .noneMatch(other -> other.hasSameEntry(entry) || entry.hasSameEntry(other));
     }
 }

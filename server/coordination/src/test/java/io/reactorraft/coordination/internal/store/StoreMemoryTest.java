@@ -13,6 +13,8 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The quota counts what entries take in memory, however small they are. */
 @Tag("slow")
@@ -26,12 +28,30 @@ class StoreMemoryTest {
     @Test
     void aStoreOfSmallEntriesIsFullBeforeItsHeapIs() throws IOException, InterruptedException {
         long heap = StoreSettings.heapBytes(QUOTA, StoreSettings.AT_FIRST.getHistory()) + BESIDE_THE_STORE;
+
+        assertFills(QUOTA, 2, "-Xmx" + heap);
+    }
+
+    /** G1 gives whole regions of 1 MiB to an array of more than half a region. */
+    @ParameterizedTest
+    @ValueSource(ints = {513 << 10, 1 << 20})
+    void aStoreOfLargeValuesIsFullBeforeAHeapOfG1Is(int valueBytes) throws IOException, InterruptedException {
+        long heap = StoreSettings.heapBytes(4 * QUOTA, StoreSettings.AT_FIRST.getHistory()) + BESIDE_THE_STORE;
+
+        assertFills(4 * QUOTA, valueBytes, "-Xmx" + heap, "-XX:-UseSerialGC", "-XX:+UseG1GC");
+    }
+
+    private static void assertFills(long quota, int valueBytes, String... flags)
+            throws IOException, InterruptedException {
         Process process = new ProcessBuilder(Java.quick()
-                        .with("-Xmx" + heap, "-XX:+ExitOnOutOfMemoryError")
+                        .with(flags)
+                        .with("-XX:+ExitOnOutOfMemoryError", "-Dquota=" + quota, "-DvalueBytes=" + valueBytes)
                         .running(Fills.class))
                 .redirectErrorStream(true)
                 .start();
+
         String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+
         assertThat(process.waitFor()).as(said).isZero();
         assertThat(said).contains("OVER_QUOTA");
     }
@@ -49,11 +69,12 @@ class StoreMemoryTest {
 
         public static void main(String[] arguments) {
             Fills fills = new Fills();
-            fills.apply(Commands.set(
-                    SettingsChange.newBuilder().setQuotaBytes(QUOTA).build()));
+            fills.apply(Commands.set(SettingsChange.newBuilder()
+                    .setQuotaBytes(Long.getLong("quota"))
+                    .build()));
             Result.Outcome outcome = Result.Outcome.DONE;
             while (outcome == Result.Outcome.DONE) {
-                ByteString value = ByteString.copyFromUtf8("on");
+                ByteString value = ByteString.copyFrom(new byte[Integer.getInteger("valueBytes")]);
                 outcome = fills.apply(Commands.put(Key.of("lamp/" + fills.index), value, Commands.always()));
             }
             System.out.println(outcome + " after " + fills.index);

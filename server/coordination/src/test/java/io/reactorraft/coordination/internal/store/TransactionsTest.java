@@ -139,7 +139,7 @@ class TransactionsTest {
 
             Watches watches =
                     new Watches(fresh.restored().store, VirtualTimeScheduler.create(), ClientBytes.ofProcess());
-            watches.watch(bytes(prefix), 1, "client")
+            watches.watch(bytes(prefix), 1, "client", Watches.Delivery.COPIED)
                     .ofType(WatchEvent.Batch.class)
                     .flatMapIterable(WatchEvent.Batch::changes)
                     .subscribe(event -> more.add(event.more()));

@@ -46,7 +46,12 @@ class WatchesTest {
         }
 
         Client watch(long from) {
-            watches.watch(ByteString.copyFromUtf8(prefix), from, prefix).subscribe(this);
+            return watch(from, Watches.Delivery.COPIED);
+        }
+
+        Client watch(long from, Watches.Delivery delivery) {
+            watches.watch(ByteString.copyFromUtf8(prefix), from, prefix, delivery)
+                    .subscribe(this);
             return this;
         }
 
@@ -276,7 +281,7 @@ class WatchesTest {
 
     private List<Integer> encodedSizes(String prefix, WatchEvent.Encoding encoding) {
         List<Integer> sizes = new ArrayList<>();
-        watches.watch(StoreFixture.bytes(prefix), 1, prefix)
+        watches.watch(StoreFixture.bytes(prefix), 1, prefix, Watches.Delivery.COPIED)
                 .ofType(WatchEvent.Batch.class)
                 .flatMapIterable(batch -> batch.encoded(encoding))
                 .subscribe(bytes -> sizes.add(bytes.length));
@@ -293,7 +298,7 @@ class WatchesTest {
         for (int n = 0; n < Watches.MAX_WATCHERS; n++) {
             clients.add(new Client("own/" + n).watch(0));
         }
-        StepVerifier.create(watches.watch(ByteString.EMPTY, 0, "another"))
+        StepVerifier.create(watches.watch(ByteString.EMPTY, 0, "another", Watches.Delivery.COPIED))
                 .expectError(RaftException.Overloaded.class)
                 .verify(Duration.ofSeconds(60));
         clients.get(0).cancel();
@@ -306,9 +311,10 @@ class WatchesTest {
     @Test
     void oneClientCannotTakeAllPlaces() {
         for (int n = 0; n < Watches.MAX_OF_CLIENT; n++) {
-            watches.watch(ByteString.EMPTY, 0, "greedy").subscribe();
+            watches.watch(ByteString.EMPTY, 0, "greedy", Watches.Delivery.COPIED)
+                    .subscribe();
         }
-        StepVerifier.create(watches.watch(ByteString.EMPTY, 0, "greedy"))
+        StepVerifier.create(watches.watch(ByteString.EMPTY, 0, "greedy", Watches.Delivery.COPIED))
                 .expectErrorSatisfies(
                         refused -> assertThat(refused).hasMessageContaining(Watches.MAX_OF_CLIENT + " watches of this"))
                 .verify(Duration.ofSeconds(60));
@@ -335,6 +341,44 @@ class WatchesTest {
         assertThat(clients).allSatisfy(client -> assertThat(client.told).containsExactly(1L));
         assertThat(clients.get(0).failure).isNull();
         assertThat(clients.get(1).failure).isInstanceOf(TimeoutException.class);
+    }
+
+    @Test
+    void aLargeEventThatIsSentInSlicesCountsOnceUntilItsLastWatcherIsDone() {
+        List<Client> frozen = new ArrayList<>();
+        for (int n = 0; n < 80; n++) {
+            frozen.add(new Client("large").watch(0, Watches.Delivery.SLICED).ask(2));
+        }
+        Client prompt = new Client("other").watch(0, Watches.Delivery.SLICED).ask(Long.MAX_VALUE);
+
+        state.put("large", "x".repeat(1 << 20));
+        state.put("other", "x".repeat(1 << 20));
+        state.put("other", "x".repeat(1 << 20));
+
+        assertThat(frozen).allSatisfy(client -> assertThat(client.told).containsExactly(1L));
+        assertThat(prompt.told).containsExactly(2L, 3L);
+        frozen.subList(1, 40).forEach(Client::cancel);
+        frozen.subList(40, 80).forEach(client -> client.ask(1));
+        assertThat(room.taken()).isBetween(3L << 20, 4L << 20);
+        frozen.getFirst().cancel();
+        assertThat(room.taken()).isZero();
+    }
+
+    @Test
+    void prefixesTakeTurnsWhileMemoryIsShort() {
+        for (int n = 0; n < 80; n++) {
+            new Client("large").watch(0).ask(2);
+        }
+        Client prompt = new Client("other").watch(0).ask(Long.MAX_VALUE);
+        state.put("large", "x".repeat(1 << 20));
+        time.advanceTimeBy(Watches.SWEEP);
+        state.put("other", "x".repeat(1 << 20));
+        time.advanceTimeBy(Watches.SWEEP);
+        assertThat(room.isWanted()).isTrue();
+
+        time.advanceTimeBy(Watches.SWEEP.multipliedBy(Watches.SWEEPS_AFTER_CUT));
+
+        assertThat(prompt.told).containsExactly(2L);
     }
 
     @Test
