@@ -37,6 +37,12 @@ public final class ConnectionLimit {
     /** And no less than this, which is twice what a quiet member has open. */
     private static final int MIN_OWN_FILES = 64;
 
+    /** The heap that an open connection with a watch takes. */
+    private static final long CONNECTION_BYTES = 9 << 10;
+
+    /** Connections may take a quarter of the heap. */
+    private static final int HEAP_TO_CONNECTIONS = 4;
+
     private static final Duration BETWEEN_WARNINGS = Duration.ofMinutes(1);
 
     private final int limit;
@@ -65,11 +71,23 @@ public final class ConnectionLimit {
         this.refusal = refusal;
     }
 
-    /** As many as this process has file handles for. */
+    /** As many as this process has file handles and heap for. */
     public static ConnectionLimit ofProcess() {
-        return ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system
-                ? ofFiles(system.getMaxFileDescriptorCount())
-                : ofFiles(Long.MAX_VALUE);
+        long files = ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system
+                ? system.getMaxFileDescriptorCount()
+                : Long.MAX_VALUE;
+        return of(files, Runtime.getRuntime().maxMemory());
+    }
+
+    static ConnectionLimit of(long maxFiles, long heapBytes) {
+        ConnectionLimit ofFiles = ofFiles(maxFiles);
+        long fitting = heapBytes / HEAP_TO_CONNECTIONS / CONNECTION_BYTES;
+        return fitting >= ofFiles.limit
+                ? ofFiles
+                : new ConnectionLimit(
+                        (int) fitting,
+                        fitting + " connections of clients are open, as many as the heap of " + (heapBytes >> 20)
+                                + "MiB allows: start Java with a larger -Xmx, or ask another member");
     }
 
     /** As many as leave enough of {@code maxFiles} open files for the member itself. */

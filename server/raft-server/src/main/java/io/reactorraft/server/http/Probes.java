@@ -87,19 +87,20 @@ final class Probes {
         checks.put("log", gate.recovered() ? null : "is being recovered");
         checks.put("open", gate.closed());
         checks.put("leader", leader(gate));
-        if (hasOtherState(gate.running())) {
-            checks.put("state", "differs from the cluster's, so this member has halted");
+        Replica replica = gate.running();
+        List<Alarm> alarms =
+                replica == null ? List.of() : replica.node().status().alarms();
+        for (Alarm alarm : alarms) {
+            // Probes need no token, so they do not show the alarm's message.
+            switch (alarm.kind()) {
+                case APPLIER_HALTED -> checks.put("state", "takes no further changes, because this member has halted");
+                case SLOW_APPLY -> checks.putIfAbsent("state", "has not answered for a long time");
+                case DISK_FULL -> checks.put("disk", "is full, here or on too many other members");
+                case DISK_STALLED -> checks.put("disk", "does not answer");
+                default -> {}
+            }
         }
         return checks;
-    }
-
-    /** Other halts may hit all members at once, and leave the readiness alone. */
-    private static boolean hasOtherState(@Nullable Replica replica) {
-        return replica != null
-                && replica.node().status().alarms().stream()
-                        .map(Alarm::kind)
-                        .toList()
-                        .containsAll(List.of(Alarm.Kind.OUTCOME_DIFFERS, Alarm.Kind.APPLIER_HALTED));
     }
 
     private static @Nullable String leader(RequestGate gate) {

@@ -1,5 +1,6 @@
 package io.reactorraft.server.member;
 
+import io.reactorraft.Alarm;
 import io.reactorraft.Consistency;
 import io.reactorraft.Ending;
 import io.reactorraft.Leadership;
@@ -225,6 +226,15 @@ public final class Server {
     /** How the node ended, or as an error what ended it; requests are refused from then on. Only once started. */
     public Mono<Ending> closed() {
         return Mono.defer(() -> started().closed()).doOnTerminate(() -> gate.close("the node has ended"));
+    }
+
+    /** Whether the state machine has halted with an {@link OutOfMemoryError}. Only a restart ends such a halt. */
+    public boolean hasHaltedForMemory() {
+        RaftNode<Command, Result> created = node.get();
+        return created != null
+                && created.status().alarms().stream()
+                        .anyMatch(alarm -> alarm.kind() == Alarm.Kind.APPLIER_HALTED
+                                && alarm.message().contains(OutOfMemoryError.class.getName()));
     }
 
     private RaftNode<Command, Result> started() {

@@ -756,7 +756,8 @@ paths:
       tags: [member]
       operationId: getReadiness
       summary: Ask whether the member can serve
-      description: It succeeds once the log is read back, and the member has caught up with a leader.
+      description: It succeeds once the log is read back, and the member has caught up with a leader. It fails while the member has
+        halted or is stuck, and while its disk is full or does not answer.
       security: []
       parameters:
         - $ref: '#/components/parameters/Exclude'
@@ -775,7 +776,7 @@ paths:
         - name: check
           in: path
           required: true
-          description: The checks are `log`, `open` and `leader`, and `state` while the member has halted with another state.
+          description: The checks are `log`, `open` and `leader`, and also `state` and `disk` while they fail.
           schema: {type: string}
       responses:
         '200': {$ref: '#/components/responses/Checks'}
@@ -1083,7 +1084,6 @@ components:
         revision: {type: integer, format: int64}
         term: {type: integer, format: int64}
         index: {type: integer, format: int64}
-        warnings: {$ref: '#/components/schemas/Warnings'}
     Warnings:
       type: array
       description: What the caller may not have meant, for people. The change was made all the same.
@@ -1457,6 +1457,7 @@ components:
         commitIndex: {type: integer, format: int64}
         appliedIndex: {type: integer, format: int64}
         lastIndex: {type: integer, format: int64}
+        lastTerm: {type: integer, format: int64, description: "The term of the entry at lastIndex."}
         firstIndex: {type: integer, format: int64}
         revision: {type: integer, format: int64}
         compactedRevision: {type: integer, format: int64}

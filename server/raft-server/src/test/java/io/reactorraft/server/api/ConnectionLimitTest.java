@@ -31,6 +31,15 @@ class ConnectionLimitTest {
                 .contains(connections < 12_000 ? "ulimit" : "");
     }
 
+    @ParameterizedTest
+    @CsvSource({"20000, 256, 7281, -Xmx", "20000, 512, 12000, a member takes", "1024, 256, 752, ulimit"})
+    void connectionsTakeAQuarterOfTheHeapAtMost(long files, long mebibytes, int connections, String advice) {
+        ConnectionLimit limit = ConnectionLimit.of(files, mebibytes << 20);
+
+        assertThat(limit.limit()).isEqualTo(connections);
+        assertThat(limit.refusal(Place.SPARE)).contains(advice);
+    }
+
     @Test
     void someMoreAreToldAndTheRestIsClosed() {
         ConnectionLimit limit = new ConnectionLimit(2, "full");

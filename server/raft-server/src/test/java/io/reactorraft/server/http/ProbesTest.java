@@ -8,6 +8,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ProbesTest {
@@ -69,20 +70,19 @@ class ProbesTest {
         assertThat(http.get("/readyz").status()).isEqualTo(200);
     }
 
-    @Test
-    void onlyAMemberThatHasHaltedWithAnotherStateIsNotReady() {
-        Alarm halted = new Alarm(Alarm.Kind.APPLIER_HALTED, "halted");
-        Alarm differs = new Alarm(Alarm.Kind.OUTCOME_DIFFERS, "differs");
+    @ParameterizedTest
+    @CsvSource({"APPLIER_HALTED, state", "SLOW_APPLY, state", "DISK_FULL, disk", "DISK_STALLED, disk"})
+    void aMemberThatCannotServeIsNotReady(Alarm.Kind kind, String check) {
+        Alarm harmless = new Alarm(Alarm.Kind.OUTCOME_DIFFERS, "differs");
         http.running();
-        http.node.alarms(halted);
-        assertThat(http.get("/readyz").status()).isEqualTo(200);
-        http.node.alarms(differs);
+        http.node.alarms(harmless);
         assertThat(http.get("/readyz").status()).isEqualTo(200);
 
-        http.node.alarms(halted, differs);
+        http.node.alarms(harmless, new Alarm(kind, "confidential"));
 
-        assertThat(http.get("/readyz").status()).isEqualTo(503);
-        assertThat(http.get("/readyz").body()).contains("[-]state differs from the cluster's");
+        HttpFixture.Response ready = http.get("/readyz?exclude=leader");
+        assertThat(ready.status()).isEqualTo(503);
+        assertThat(ready.body()).contains("[-]" + check).doesNotContain("confidential");
     }
 
     @Test

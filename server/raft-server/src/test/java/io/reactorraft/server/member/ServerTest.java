@@ -3,10 +3,12 @@ package io.reactorraft.server.member;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.reactorraft.Alarm;
 import io.reactorraft.Ending;
 import io.reactorraft.Member;
 import io.reactorraft.RaftException;
 import io.reactorraft.coordination.internal.store.KeyValueStore;
+import io.reactorraft.internal.apply.ApplierHalt;
 import io.reactorraft.spi.StartRefusedException;
 import io.reactorraft.spi.internal.HostPort;
 import java.io.IOException;
@@ -83,6 +85,24 @@ class ServerTest {
 
         assertThat(stream).contains("event: no-leader");
         server.stop().block(SOON);
+    }
+
+    @Test
+    void aHaltForLackOfMemoryIsToldFromOtherHalts() {
+        Server server = FakeServers.around(node);
+        assertThat(server.hasHaltedForMemory()).isFalse();
+        server.start().block(SOON);
+
+        node.alarms(haltedBy(new IllegalStateException("a bug")));
+        assertThat(server.hasHaltedForMemory()).isFalse();
+        node.alarms(haltedBy(new OutOfMemoryError("Java heap space")));
+        assertThat(server.hasHaltedForMemory()).isTrue();
+        server.stop().block(SOON);
+    }
+
+    private static Alarm haltedBy(Throwable cause) {
+        return new Alarm(
+                Alarm.Kind.APPLIER_HALTED, new ApplierHalt("n1", 9, "", cause, ApplierHalt.Write.NEW).message());
     }
 
     @Test

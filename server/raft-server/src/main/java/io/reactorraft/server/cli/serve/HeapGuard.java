@@ -9,12 +9,19 @@ import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import reactor.core.scheduler.Schedulers;
 
 /**
- * Ends a process that has no heap left. Otherwise the collector takes all its time, so that it answers nobody and does not end
- * either, and no supervisor starts it again.
+ * Ends a process that has no heap left, so that a supervisor starts it again. Otherwise the collector takes all its time, or the process
+ * lives on without the thread or the state machine that ran out of memory. Only a flag of the JVM does the same, and {@code java -jar}
+ * lacks that flag.
  */
 final class HeapGuard {
+
+    private static final Logger LOG = LoggerFactory.getLogger(HeapGuard.class);
 
     /** The time between two checks of the heap. */
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
@@ -47,18 +54,34 @@ final class HeapGuard {
         lastPausesMillis = readings.pausesMillis();
     }
 
-    /** Starts a thread that polls the heap, and that ends the process if necessary. */
-    static void start() {
+    /**
+     * Starts a thread that polls the heap, and that ends the process if necessary.
+     *
+     * @param hasRunOut whether the member has caught an {@link OutOfMemoryError} from which it does not recover
+     */
+    static void start(BooleanSupplier hasRunOut) {
         long heap = Runtime.getRuntime().maxMemory() >> 20;
         // Made now, for later there may be no room for it.
         byte[] lastWords = ("raft-server serve: the heap of " + heap
                         + "MiB is full: start Java with a larger -Xmx, or lower the quota\n")
                 .getBytes(StandardCharsets.UTF_8);
+        Thread.setDefaultUncaughtExceptionHandler((failed, error) -> {
+            if (isOfHeap(error)) {
+                end(lastWords);
+            }
+            LOG.error("The thread {} has failed", failed.getName(), error);
+        });
+        // Reactor gives its threads a handler of its own, which logs the error.
+        Schedulers.onHandleError((_, error) -> {
+            if (isOfHeap(error)) {
+                end(lastWords);
+            }
+        });
         Thread thread = new Thread(
                 () -> {
                     try {
                         HeapGuard guard = new HeapGuard(new OfProcess());
-                        while (!guard.isHeapFull()) {
+                        while (!guard.isHeapFull() && !hasRunOut.getAsBoolean()) {
                             Thread.sleep(POLL_INTERVAL.toMillis());
                         }
                         end(lastWords);
@@ -83,6 +106,13 @@ final class HeapGuard {
         lastNanos = nanos;
         lastPausesMillis = pausesMillis;
         return busyNanos >= TIMEOUT.toNanos();
+    }
+
+    /** The JVM throws the same error if it cannot start a thread, or has no direct memory. A larger heap would not help then. */
+    private static boolean isOfHeap(Throwable error) {
+        return error instanceof OutOfMemoryError
+                && error.getMessage() instanceof String why
+                && (why.startsWith("Java heap space") || why.startsWith("GC overhead"));
     }
 
     private static void end(byte[] lastWords) {

@@ -82,12 +82,13 @@ public final class ServeCommand extends Subcommand implements Callable<Integer> 
         if (config.sync() == ServerConfig.Sync.NONE) {
             LOG.warn("--sync none: acknowledged writes may be lost where this machine loses power");
         }
-        HeapGuard.start();
+
         Sinks.Empty<Void> asked = Sinks.empty();
         StopGuard guard = StopGuard.start(asked::tryEmitEmpty, root.err);
         Signals.handle(guard::stop, () -> LOG.info("SIGHUP is ignored: SIGTERM stops this member"));
         MemberFile started = MemberFile.of(config.id(), config.clusterId(), config.initialCluster());
         Server server = new Server(config, RaftVersion.number());
+        HeapGuard.start(server::hasHaltedForMemory);
         return guard.exitCode(run(server, () -> started.write(config.dataDir()), asked.asMono()));
     }
 

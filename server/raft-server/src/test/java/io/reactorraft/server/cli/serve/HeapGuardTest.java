@@ -11,6 +11,9 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import reactor.core.scheduler.Schedulers;
 
 class HeapGuardTest {
 
@@ -72,7 +75,7 @@ class HeapGuardTest {
         private Fills() {}
 
         public static void main(String[] arguments) throws InterruptedException {
-            HeapGuard.start();
+            HeapGuard.start(() -> false);
             List<byte[]> kept = new ArrayList<>();
             while (true) {
                 try {
@@ -82,6 +85,35 @@ class HeapGuardTest {
                 }
             }
         }
+    }
+
+    /** Its heap is quiet after the error. */
+    static final class RunsOutOnce {
+        private RunsOutOnce() {}
+
+        public static void main(String[] arguments) throws InterruptedException {
+            HeapGuard.start(() -> arguments[0].equals("caught"));
+            Runnable tooMuch = () -> System.out.println(new byte[1 << 30].length);
+            switch (arguments[0]) {
+                case "thread" -> new Thread(tooMuch).start();
+                case "scheduler" -> Schedulers.single().createWorker().schedule(tooMuch);
+                default -> {}
+            }
+            Thread.currentThread().join(60_000);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"caught", "thread", "scheduler"})
+    void aProcessEndsAfterOneErrorAlthoughItsHeapIsQuiet(String where) throws IOException, InterruptedException {
+        List<String> command = new ArrayList<>(Java.quick().with("-Xmx32m").running(RunsOutOnce.class));
+        command.add(where);
+        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+
+        String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+
+        assertThat(process.waitFor()).as(said).isEqualTo(ExitCode.REFUSED);
+        assertThat(said).contains("the heap of", "is full");
     }
 
     @Tag("campaign")
