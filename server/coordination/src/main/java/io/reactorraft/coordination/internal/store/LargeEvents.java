@@ -1,7 +1,6 @@
 package io.reactorraft.coordination.internal.store;
 
 import java.util.IdentityHashMap;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class LargeEvents {
     private final ClientBytes clients;
-    private final Map<Change, Held> held = new IdentityHashMap<>();
+    private final IdentityHashMap<Change, Held> held = new IdentityHashMap<>();
 
     LargeEvents(ClientBytes clients) {
         this.clients = clients;

@@ -110,9 +110,11 @@ final class HeapGuard {
 
     /** The JVM throws the same error if it cannot start a thread, or has no direct memory. A larger heap would not help then. */
     private static boolean isOfHeap(Throwable error) {
-        return error instanceof OutOfMemoryError
-                && error.getMessage() instanceof String why
-                && (why.startsWith("Java heap space") || why.startsWith("GC overhead"));
+        if (!(error instanceof OutOfMemoryError)) {
+            return false;
+        }
+        String why = String.valueOf(error.getMessage());
+        return why.startsWith("Java heap space") || why.startsWith("GC overhead");
     }
 
     private static void end(byte[] lastWords) {
