@@ -451,9 +451,9 @@ public final class RawNode {
         return log.lastIndex();
     }
 
-    /** The term of the entry at {@link #lastIndex}. */
+    /** The term of the entry at {@link #lastIndex}, or 0 if the log does not know it. */
     public long lastTerm() {
-        return log.lastTerm();
+        return Math.max(0, log.term(log.lastIndex()));
     }
 
     /** The highest index known to be committed. */

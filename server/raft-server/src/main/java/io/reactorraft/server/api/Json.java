@@ -33,6 +33,9 @@ public final class Json {
     /** The largest transaction has about 20,000 tokens. A token of one byte may take 50 bytes in a tree, so bytes alone are no limit. */
     static final int MAX_REQUEST_TOKENS = 25_000;
 
+    /** A node of a tree, its place in its parent, and its part of the command that is made from it. */
+    private static final long NODE_BYTES = 128;
+
     /** What the parser of a client's request enforces, before a tree has grown large. */
     public static final StreamReadConstraints REQUEST_LIMITS = StreamReadConstraints.builder()
             .maxNestingDepth(MAX_REQUEST_DEPTH)
@@ -68,6 +71,15 @@ public final class Json {
     /** As {@link #parse(byte[])}, but throws a {@link StreamConstraintsException} beyond the {@link #REQUEST_LIMITS}. */
     public static JsonNode parseRequest(byte[] bytes) throws IOException {
         return parse(OF_REQUESTS, bytes);
+    }
+
+    /** Estimates the heap that a parsed request retains, beside the bytes of its texts. */
+    public static long treeBytes(JsonNode tree) {
+        long bytes = NODE_BYTES;
+        for (JsonNode child : tree) {
+            bytes += treeBytes(child);
+        }
+        return bytes;
     }
 
     /** The refusal of a request that could not be parsed in this format. */

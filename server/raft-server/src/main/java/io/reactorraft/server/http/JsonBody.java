@@ -23,7 +23,9 @@ final class JsonBody {
         requireJson(exchange);
         return Body.read(exchange, what, maxBytes).map(body -> {
             try {
-                return Json.parseRequest(body.toByteArray());
+                JsonNode tree = Json.parseRequest(body.toByteArray());
+                exchange.take(Json.treeBytes(tree));
+                return tree;
             } catch (IOException garbled) {
                 throw Json.refusal("body", "JSON", garbled);
             }

@@ -36,7 +36,9 @@ final class Request extends Fields {
         }
         byte[] data = call.data();
         DataFormat written = isJson(data) ? DataFormat.JSON : format;
-        return new Request(data(data, written), written, call.permit());
+        JsonNode tree = data(data, written);
+        call.retain(Json.treeBytes(tree));
+        return new Request(tree, written, call.permit());
     }
 
     /** A request in JSON is accepted on every connection. No document in CBOR begins with this character. */

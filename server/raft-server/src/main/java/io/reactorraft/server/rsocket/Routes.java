@@ -1,5 +1,6 @@
 package io.reactorraft.server.rsocket;
 
+import io.reactorraft.coordination.internal.store.ClientBytes;
 import io.netty.buffer.ByteBufUtil;
 import io.reactorraft.server.access.Permit;
 import io.reactorraft.server.access.Reach;
@@ -35,6 +36,7 @@ final class Routes implements RSocket {
     private final Map<String, Route> routes = new LinkedHashMap<>();
     private final Publisher<?> ending;
     private final Client client;
+    private final ClientBytes clients;
 
     /** A client's connection, the formats of its data and metadata, and its permissions. */
     record Client(ClientConnection connection, DataFormat data, MetadataFormat metadata, ClientAccess access) {}
@@ -49,6 +51,7 @@ final class Routes implements RSocket {
             Client client) {
         this.ending = ending;
         this.client = client;
+        this.clients = gate.clients();
         add(new ClusterRoutes(gate, version, client).routes());
         add(new KeyRoutes(gate, timeout, client).routes());
         add(new CoordinationRoutes(gate, timeout, client, streams).routes());
@@ -59,7 +62,7 @@ final class Routes implements RSocket {
     }
 
     /** Reads and releases the payload. Its data is not looked at unless there is such a route, and the client may use it. */
-    private Call admit(Payload payload) {
+    private Call admit(Payload payload, ClientBytes.Share memory) {
         try {
             if (!payload.hasMetadata()) {
                 throw Problem.invalid("route", "the request has no metadata, and so no route");
@@ -76,7 +79,9 @@ final class Routes implements RSocket {
                         "there is no route '" + SettingText.excerpt(metadata.route(), MAX_SHOWN) + "': "
                                 + String.join(", ", routes.keySet()));
             }
-            return new Call(route, metadata, permit, ByteBufUtil.getBytes(payload.data()));
+            Call call = new Call(route, metadata, permit, ByteBufUtil.getBytes(payload.data()), memory);
+            call.retain(call.data().length);
+            return call;
         } finally {
             payload.release();
         }
@@ -84,8 +89,8 @@ final class Routes implements RSocket {
 
     @Override
     public Mono<Payload> requestResponse(Payload payload) {
-        return Mono.defer(() -> {
-                    Call call = admit(payload);
+        return Mono.using(clients::share, memory -> {
+ Call call = admit(payload, memory);
                     if (!(call.route() instanceof Route.Single route)) {
                         throw Problem.invalid("route", "is a request-stream");
                     }
@@ -100,8 +105,8 @@ final class Routes implements RSocket {
 
     @Override
     public Flux<Payload> requestStream(Payload payload) {
-        return Flux.defer(() -> {
-                    Call call = admit(payload);
+        return Flux.using(clients::share, memory -> {
+ Call call = admit(payload, memory);
                     if (!(call.route() instanceof Route.Stream route)) {
                         throw Problem.invalid("route", "is a request-response");
                     }

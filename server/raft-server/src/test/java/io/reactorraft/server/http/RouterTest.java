@@ -273,6 +273,16 @@ class RouterTest {
     }
 
     @Test
+    void theElementsOfADocumentCountBesideItsBytes() throws IOException {
+        try (HttpFixture small = new HttpFixture(new ClientBytes(5_000)).running()) {
+            String body = "{\"then\":[" + "{},".repeat(100) + "{}]}";
+
+            small.send("POST", "/v1/transactions", body, "Content-Type", "application/json")
+                    .isProblem(503, "overloaded", "no");
+        }
+    }
+
+    @Test
     void aChangeThatWasMadeIsNotDeniedForWantOfRoom() throws IOException {
         try (HttpFixture small = new HttpFixture(new ClientBytes(1000)).running()) {
             assertThat(small.put("/v1/kv/a", "x".repeat(1000)).status()).isEqualTo(200);

@@ -1,5 +1,8 @@
 package io.reactorraft.server.rsocket;
 
+import java.util.stream.IntStream;
+import java.util.stream.Collectors;
+import io.reactorraft.coordination.internal.store.ClientBytes;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -313,6 +316,33 @@ class RSocketApiTest {
                 .then(face::endStreams)
                 .expectComplete()
                 .verify(SOON);
+    }
+
+    @Test
+    void aRequestCountsItsBytesAndElementsUntilItEnds() {
+        String steps = IntStream.range(0, 500)
+                .mapToObj(n -> "{\"delete\":\"" + n + "\"}")
+                .collect(Collectors.joining(",", "{\"then\":[", "]}"));
+        try (ClientBytes.Share others = gate.clients().share()) {
+            others.add(gate.clients().limit() - 30_000);
+
+            StepVerifier.create(client.requestResponse(payload("kv.transaction", steps)))
+                    .expectErrorSatisfies(error -> assertThat(error).hasMessageContaining("there is no room"))
+                    .verify(SOON);
+            others.add(29_500);
+            assertThat(ask("kv.put", "{\"key\":\"a\",\"value\":\"MQ==\"}").has("revision"))
+                    .as("a small request gets through")
+                    .isTrue();
+        }
+
+        assertThat(ask("kv.transaction", steps).has("revision")).isTrue();
+        StepVerifier.create(client.requestStream(payload("watch", "{}" + " ".repeat(40_000))))
+                .expectNextCount(1)
+                .then(() -> assertThat(gate.clients().taken()).isGreaterThan(40_000))
+                .then(face::endStreams)
+                .expectComplete()
+                .verify(SOON);
+        assertThat(gate.clients().taken()).isLessThan(1_000);
     }
 
     @Test
