@@ -1,7 +1,7 @@
 package io.reactorraft.server.rsocket;
 
-import io.reactorraft.coordination.internal.store.ClientBytes;
 import io.netty.buffer.ByteBufUtil;
+import io.reactorraft.coordination.internal.store.ClientBytes;
 import io.reactorraft.server.access.Permit;
 import io.reactorraft.server.access.Reach;
 import io.reactorraft.server.access.Role;
@@ -90,7 +90,7 @@ final class Routes implements RSocket {
     @Override
     public Mono<Payload> requestResponse(Payload payload) {
         return Mono.using(clients::share, memory -> {
- Call call = admit(payload, memory);
+                    Call call = admit(payload, memory);
                     if (!(call.route() instanceof Route.Single route)) {
                         throw Problem.invalid("route", "is a request-stream");
                     }
@@ -106,7 +106,7 @@ final class Routes implements RSocket {
     @Override
     public Flux<Payload> requestStream(Payload payload) {
         return Flux.using(clients::share, memory -> {
- Call call = admit(payload, memory);
+                    Call call = admit(payload, memory);
                     if (!(call.route() instanceof Route.Stream route)) {
                         throw Problem.invalid("route", "is a request-response");
                     }

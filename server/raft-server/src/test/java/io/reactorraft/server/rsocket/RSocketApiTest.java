@@ -1,8 +1,5 @@
 package io.reactorraft.server.rsocket;
 
-import java.util.stream.IntStream;
-import java.util.stream.Collectors;
-import io.reactorraft.coordination.internal.store.ClientBytes;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -14,6 +11,7 @@ import io.netty.buffer.CompositeByteBuf;
 import io.netty.buffer.Unpooled;
 import io.reactorraft.RaftException;
 import io.reactorraft.Role;
+import io.reactorraft.coordination.internal.store.ClientBytes;
 import io.reactorraft.coordination.internal.store.KeyValueStore;
 import io.reactorraft.coordination.internal.store.Watches;
 import io.reactorraft.server.access.Access;
@@ -41,6 +39,8 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
