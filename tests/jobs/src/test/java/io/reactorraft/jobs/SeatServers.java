@@ -102,6 +102,7 @@ final class SeatServers implements AutoCloseable {
                         "--server.port=" + port,
                         "--spring.reactor.netty.shutdown-quiet-period=0s", // saves 2 s at each stop
                         "--management.endpoints.web.exposure.include=health,raft",
+                        "--management.endpoint.raft.access=unrestricted",
                         "--" + Hall.LIMIT + "=" + limit);
         command.addAll(membership(place));
         String log = "start-%02d-place-%d-%s.log".formatted(started.size(), place, release.getSimpleName());

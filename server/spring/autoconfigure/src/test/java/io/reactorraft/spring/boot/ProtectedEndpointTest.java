@@ -104,6 +104,7 @@ class ProtectedEndpointTest {
                         "spring.security.user.password=secret",
                         "spring.security.user.roles=OPERATOR",
                         "management.endpoints.web.exposure.include=health,raft",
+                        "management.endpoint.raft.access=unrestricted",
                         EXCLUDE,
                         "spring.main.banner-mode=off")
                 .run(more);

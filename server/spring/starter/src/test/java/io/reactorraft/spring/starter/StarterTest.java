@@ -46,7 +46,6 @@ class StarterTest {
     void start() throws IOException {
         application = new SpringApplicationBuilder(SumApplication.class)
                 .run(
-                        "--reactor-raft.jobs.memory=true",
                         "--reactor-raft.id=n1",
                         "--reactor-raft.members=n1=127.0.0.1:" + FreePorts.one(),
                         "--reactor-raft.data-dir=" + directory.resolve("n1"),
@@ -57,6 +56,7 @@ class StarterTest {
                         "--spring.lifecycle.timeout-per-shutdown-phase=5m",
                         "--management.endpoint.health.show-details=always",
                         "--management.endpoints.web.exposure.include=health,raft,metrics",
+                        "--management.endpoint.raft.access=unrestricted",
                         "--spring.main.banner-mode=off");
         application.getBean(RaftNode.class).ready().block(SOON);
     }

@@ -14,8 +14,8 @@ import org.springframework.core.type.AnnotatedTypeMetadata;
 import org.springframework.util.ClassUtils;
 
 /**
- * The access to an actuator endpoint that the properties allow. The endpoints have defaults of their own, so they
- * ask here.
+ * The access to an actuator endpoint that the properties allow. Our endpoints are read-only by default, unlike most of
+ * Spring Boot's, so that exposing all endpoints lets nobody change the group.
  *
  * @param id of the endpoint
  */
@@ -33,20 +33,20 @@ public record EndpointAccess(String id, Level level) {
     }
 
     public static EndpointAccess ofRaft(Environment environment) {
-        return of("raft", Level.UNRESTRICTED, environment);
+        return of("raft", environment);
     }
 
     public static EndpointAccess ofJobs(Environment environment) {
-        return of("raftjobs", Level.READ_ONLY, environment);
+        return of("raftjobs", environment);
     }
 
-    private static EndpointAccess of(String id, Level byDefault, Environment environment) {
+    private static EndpointAccess of(String id, Environment environment) {
         Binder properties = Binder.get(environment);
         Level ofAll = read(
                 properties,
                 "management.endpoints.access.default",
                 "management.endpoints.enabled-by-default",
-                byDefault);
+                Level.READ_ONLY);
         Level own = read(
                 properties, "management.endpoint." + id + ".access", "management.endpoint." + id + ".enabled", ofAll);
         Level most = properties
@@ -72,7 +72,7 @@ public record EndpointAccess(String id, Level level) {
     public WebEndpointResponse<Map<String, Object>> refusal() {
         return EndpointAnswers.refusal(
                 WebEndpointResponse.STATUS_NOT_FOUND,
-                "the endpoint is read-only: see management.endpoint." + id + ".access");
+                "the endpoint is read-only: set management.endpoint." + id + ".access=unrestricted");
     }
 
     /** For an endpoint that is exposed. {@code writes} says what its callers can do. */

@@ -78,7 +78,9 @@ class ActuatorTest {
     @Test
     void theEndpointShowsTheNodeAndActs() {
         member.run(context -> assertThat(context).doesNotHaveBean(RaftEndpoint.class));
-        member.withPropertyValues("management.endpoints.web.exposure.include=raft")
+        member.withPropertyValues(
+                        "management.endpoint.raft.access=UNRESTRICTED",
+                        "management.endpoints.web.exposure.include=raft")
                 .run(context -> {
                     RaftEndpoint endpoint = context.getBean(RaftEndpoint.class);
                     Soon.until(

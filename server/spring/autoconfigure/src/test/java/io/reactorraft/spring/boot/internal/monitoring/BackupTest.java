@@ -50,6 +50,7 @@ class BackupTest {
                         RaftEndpointAutoConfiguration.class))
                 .withBean(Total.class)
                 .withPropertyValues(
+                        "management.endpoint.raft.access=UNRESTRICTED",
                         "management.endpoints.web.exposure.include=raft",
                         "reactor-raft.backup.directory=" + directory.resolve("backups"));
     }

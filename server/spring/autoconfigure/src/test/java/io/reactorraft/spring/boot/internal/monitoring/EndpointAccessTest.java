@@ -7,6 +7,7 @@ import io.reactorraft.spring.boot.RaftJobsActuatorAutoConfiguration;
 import io.reactorraft.spring.boot.RaftJobsAutoConfiguration;
 import io.reactorraft.spring.boot.TestMember;
 import io.reactorraft.spring.boot.internal.monitoring.EndpointAccess.Level;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -37,9 +38,10 @@ class EndpointAccessTest {
 
     @ParameterizedTest
     @CsvSource({
-        "other=true, UNRESTRICTED, READ_ONLY",
+        "other=true, READ_ONLY, READ_ONLY",
+        "endpoint.raft.access=unrestricted, UNRESTRICTED, READ_ONLY",
         "endpoint.raft.access=read_only, READ_ONLY, READ_ONLY",
-        "endpoint.raftjobs.access=Unrestricted, UNRESTRICTED, UNRESTRICTED",
+        "endpoint.raftjobs.access=Unrestricted, READ_ONLY, UNRESTRICTED",
         "endpoints.access.default=none, NONE, NONE",
         "endpoints.access.max-permitted=read-only, READ_ONLY, READ_ONLY",
         "endpoint.raft.enabled=false, NONE, READ_ONLY"
@@ -61,8 +63,23 @@ class EndpointAccessTest {
     }
 
     @Test
+    void exposingAllEndpointsLetsNobodyChangeTheGroup() {
+        exposed("other=true").run(context -> {
+            RaftEndpoint endpoint = context.getBean(RaftEndpoint.class);
+            assertThat(endpoint.status()).containsKey("members");
+            assertThat(List.of(
+                            endpoint.act("snapshot", null),
+                            endpoint.act("remove", "n2", null),
+                            endpoint.act("add", "n4", "host4:7001", null)))
+                    .allSatisfy(answer -> assertThat(answer.getBody())
+                            .asString()
+                            .contains("set management.endpoint.raft.access=unrestricted"));
+        });
+    }
+
+    @Test
     void withSpringSecurityThereIsNoWarning(CapturedOutput log) {
-        exposed("other=true")
+        exposed("endpoint.raft.access=unrestricted")
                 .withBean(
                         SecurityWebFilterChain.class,
                         () -> ServerHttpSecurity.http().build())

@@ -40,6 +40,7 @@ class EndpointMembershipTest {
                         "reactor-raft.members=n1=127.0.0.1:%d,n2=127.0.0.1:%d,n3=127.0.0.1:%d"
                                 .formatted(ports.toArray()),
                         "reactor-raft.data-dir=" + directory.resolve(folder),
+                        "management.endpoint.raft.access=UNRESTRICTED",
                         "management.endpoints.web.exposure.include=raft");
     }
 
