@@ -123,18 +123,6 @@ public final class Campaign implements HeldLeadership.Feed {
         isMovable = true;
     }
 
-    /**
-     * Drops the results that the run of a job emits after the loss of this leadership. The loss ends the run's nested
-     * calls, possibly before the coordination cancels the run, so such a result may stand for half of the work.
-     */
-    public <T> Flux<T> guardRun(Flux<T> work) {
-        return Flux.defer(() -> {
-            Optional<Grant> atStart = election.grant();
-            return work.takeWhile(
-                    result -> atStart.isPresent() && election.grant().equals(atStart));
-        });
-    }
-
     private Tenure pinned(Grant grant) {
         Sinks.Empty<Void> lost = Sinks.empty();
         Disposable pin = election.whileLeader(same -> Flux.never().doOnCancel(lost::tryEmitEmpty))

@@ -47,18 +47,15 @@ public record RaftTerms(
      * the end of that session cancels the run. Work that continues after the run needs the lease again.
      *
      * <p>A run that starts while this instance does not lead is not cancelled, because its firing is claimed, and no
-     * other instance would run it. Its results are dropped, because its nested calls are skipped.
+     * other instance would run it. Its nested calls are skipped.
      */
     public <T> Flux<T> guardRun(Flux<T> work) {
         return Flux.defer(() -> {
             AtomicBoolean isOpen = new AtomicBoolean(true);
             Tenure tenure = present(isOpen::get);
             return tenure == null
-                    ? work.filter(result -> false)
+                    ? work
                     : tenure.guard(work, threads)
-                            // Nested calls are skipped as soon as the status shows the loss, which may be before its
-                            // signal. A result after that moment may stand for half of the work.
-                            .takeWhile(result -> tenure.lasts())
                             .doFinally(signal -> isOpen.set(false))
                             .contextWrite(context -> context.put(Run.class, new Run(tenure, isOpen)));
         });

@@ -76,7 +76,7 @@ final class LeaderApplication {
             campaign.outrank(random.nextBoolean());
         } else {
             campaign.shareWithJobs();
-            instance.schedule(Job.of(name, SCHEDULE).inTurns(ledger::newTurn), firing -> run(campaign, ledger));
+            instance.schedule(Job.of(name, SCHEDULE).inTurns(ledger::newTurn), firing -> run(ledger));
             instance.delay(Duration.ofSeconds(1))
                     .then(campaign.leaveToJob())
                     .subscribe(null, error -> violation.accept(error.toString()));
@@ -93,14 +93,14 @@ final class LeaderApplication {
                 .hasElements()
                 .doOnNext(isDone -> {
                     group.require(isDone || !leads || status.term() != term, "a run is cancelled within its term");
-                    group.require(leads || !isDone, "a run succeeds although it began without the leadership");
                 });
     }
 
-    private Mono<?> run(Campaign campaign, CallLedger ledger) {
-        return campaign.guardRun(ledger.recorded(Kind.RUN, busy()).thenMany(Flux.just(true)))
-                .hasElements()
-                .doOnNext(isDone -> ledger.require(isDone || hasFaults, "a run loses its result without a fault"));
+    private Mono<?> run(CallLedger ledger) {
+        return ledger.recorded(Kind.RUN, busy())
+                .doOnComplete(() -> ledger.require(
+                        ledger.held().isHeld() || hasFaults, "a run loses its leadership without a fault"))
+                .then();
     }
 
     private Mono<Long> busy() {

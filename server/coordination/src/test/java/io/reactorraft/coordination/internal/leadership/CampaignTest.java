@@ -80,7 +80,7 @@ class CampaignTest {
     }
 
     @Test
-    void aRunHasNoResultIfTheLossHasEndedItsNestedCall() {
+    void theLossEndsANestedCallOfARunAndSkipsTheNext() {
         Led election = new Led();
         HeldLeadership group = new HeldLeadership(HeldLeadership.Feed.NONE, LeaderThreads.shared(), Mono.empty());
         Campaign leadership = new Campaign("feed", election, () -> "n1", group, LeaderThreads.shared());
@@ -88,14 +88,14 @@ class CampaignTest {
         Flux<String> nested =
                 Objects.requireNonNull(leadership.held().beginPublisher(Context.empty(), false, Flux::never));
 
-        StepVerifier.create(leadership.guardRun(nested.startWith("begun").concatWithValues("done")))
+        StepVerifier.create(nested.startWith("begun"))
                 .expectNext("begun")
                 .then(() -> election.isRevoked = true)
                 .then(election.lost::tryEmitEmpty)
                 .expectComplete()
                 .verify(Duration.ofMinutes(1));
-        StepVerifier.create(leadership.guardRun(Flux.just("begun after the loss")))
-                .verifyComplete();
+        assertThat(leadership.held().beginPublisher(Context.empty(), false, Flux::never))
+                .isNull();
     }
 
     @Test

@@ -47,7 +47,7 @@ class HeldLeadershipTest {
     }
 
     @Test
-    void aRunHasNoResultIfItsNestedCallWasSkippedBeforeTheLossWasSignalled() {
+    void aNestedCallOfARunIsSkippedBeforeTheLossIsSignalled() {
         AtomicReference<Leadership> status = new AtomicReference<>(LEADING);
         RaftTerms terms = new RaftTerms(() -> true, status::get, Flux.never(), threads);
         Flux<String> run = Flux.deferContextual(context -> {
@@ -57,16 +57,22 @@ class HeldLeadershipTest {
             return Flux.just("done");
         });
 
-        StepVerifier.create(terms.guardRun(run)).expectComplete().verify(Duration.ofMinutes(1));
+        StepVerifier.create(terms.guardRun(run))
+                .expectNext("done")
+                .expectComplete()
+                .verify(Duration.ofMinutes(1));
     }
 
     @Test
-    void aRunThatStartsAfterTheLossDoesItsWorkButHasNoResult() {
+    void aRunThatStartsAfterTheLossDoesItsWork() {
         Leadership following = new Leadership("default", 2, Role.FOLLOWER, "n2");
         RaftTerms terms = new RaftTerms(() -> false, () -> following, Flux.never(), threads);
         PublisherProbe<String> work = PublisherProbe.of(Flux.just("done"));
 
-        StepVerifier.create(terms.guardRun(work.flux())).expectComplete().verify(Duration.ofMinutes(1));
+        StepVerifier.create(terms.guardRun(work.flux()))
+                .expectNext("done")
+                .expectComplete()
+                .verify(Duration.ofMinutes(1));
         work.assertWasSubscribed();
         work.assertWasNotCancelled();
     }

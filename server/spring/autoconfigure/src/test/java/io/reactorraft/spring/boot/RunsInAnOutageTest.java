@@ -12,13 +12,18 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.context.ApplicationContext;
+import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.scheduling.annotation.Scheduled;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
+import reactor.core.scheduler.Schedulers;
 
 /** What becomes of an open run when the group's lease lapses, and when the session is lost. */
 class RunsInAnOutageTest {
@@ -32,6 +37,11 @@ class RunsInAnOutageTest {
         @LeaderOnly
         Mono<Void> step(Mono<Void> work) {
             return work;
+        }
+
+        @LeaderOnly
+        void run(Runnable work) {
+            work.run();
         }
     }
 
@@ -83,6 +93,95 @@ class RunsInAnOutageTest {
             assertThat(outcomeOf(context, "export.run")).isEqualTo(JobStatus.Outcome.BROKEN_OFF);
             assertThat(isComplete).isFalse();
         });
+    }
+
+    /** The ways in which a job can call another guarded method after the lease has expired. */
+    enum Nested {
+        METHOD,
+        PUBLISHER,
+        PUBLISHER_ON_ANOTHER_THREAD,
+        CANCELLED_PUBLISHER,
+        NONE
+    }
+
+    class Batch {
+        private final Steps steps;
+        private final Nested nested;
+
+        Batch(Steps steps, Nested nested) {
+            this.steps = steps;
+            this.nested = nested;
+        }
+
+        @LeaderOnly
+        @Scheduled(fixedDelay = 1, timeUnit = TimeUnit.DAYS)
+        void run() {
+            steps.run(() -> {});
+            steps.step(Mono.empty()).block();
+            if (nested == Nested.CANCELLED_PUBLISHER) {
+                steps.step(Mono.<Void>never().doOnRequest(all -> begun.complete(null)))
+                        .block();
+                return;
+            }
+            begun.complete(null);
+            mayEnd.asMono().block();
+            switch (nested) {
+                case METHOD -> steps.run(() -> {});
+                case PUBLISHER -> steps.step(Mono.empty()).block();
+                case PUBLISHER_ON_ANOTHER_THREAD ->
+                    steps.step(Mono.empty()).subscribeOn(Schedulers.parallel()).block();
+                default -> {}
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aVoidJobIsAbortedIfANestedCallWasSkippedOrCancelled(Nested nested) {
+        assertThat(outcomeAfterTheLease(Batch.class, steps -> new Batch(steps, nested)))
+                .isEqualTo(nested == Nested.NONE ? JobStatus.Outcome.SUCCEEDED : JobStatus.Outcome.BROKEN_OFF);
+    }
+
+    class Feed {
+        private final Steps steps;
+
+        Feed(Steps steps) {
+            this.steps = steps;
+        }
+
+        @LeaderOnly
+        @Scheduled(fixedDelay = 1, timeUnit = TimeUnit.DAYS)
+        Mono<Void> run() {
+            return Mono.fromRunnable(() -> {
+                        begun.complete(null);
+                        mayEnd.asMono().block();
+                        steps.run(() -> {});
+                    })
+                    .subscribeOn(Schedulers.boundedElastic())
+                    .then();
+        }
+    }
+
+    @Test
+    void aPublisherIsAbortedIfAVoidMethodWasSkippedOnAnotherThread() {
+        assertThat(outcomeAfterTheLease(Feed.class, Feed::new)).isEqualTo(JobStatus.Outcome.BROKEN_OFF);
+    }
+
+    private <J> JobStatus.Outcome outcomeAfterTheLease(Class<J> type, Function<Steps, J> job) {
+        CompletableFuture<JobStatus.Outcome> outcome = new CompletableFuture<>();
+        leadership.lead(1);
+        JobApplication.withMemory()
+                .withBean(RaftLeadership.class, () -> leadership)
+                .withBean(Steps.class)
+                .withInitializer(context -> ((GenericApplicationContext) context)
+                        .registerBean("job", type, () -> job.apply(context.getBean(Steps.class))))
+                .run(context -> {
+                    assertThat(begun).succeedsWithin(Soon.LIMIT);
+                    leadership.loseLease();
+                    mayEnd.tryEmitEmpty();
+                    outcome.complete(outcomeOf(context, "job.run"));
+                });
+        return outcome.join();
     }
 
     class Invoices {

@@ -69,8 +69,8 @@ public final class RememberedJobs {
      * Starts no job yet.
      *
      * @param remembers asks the group whether it remembers jobs, and never gives a stale false
-     * @param othersMayNotClaim whether other instances may have the memory switched off, as in the rollout that
-     *     switches it on
+     * @param othersMayNotClaim whether other instances may have the memory switched off, as fixed members of
+     *     release 0.7 have by default
      */
     public RememberedJobs(
             RunningJobs jobs,
@@ -161,8 +161,7 @@ public final class RememberedJobs {
             return new JobWork.Blocking(method.task().getRunnable());
         }
         Flux<?> call = JobWork.logged(id, reactive.call());
-        return new JobWork.Reactive(
-                JobWork.within(campaign == null ? guards.terms()::guardRun : campaign::guardRun, call));
+        return new JobWork.Reactive(campaign == null ? JobWork.within(guards.terms()::guardRun, call) : call);
     }
 
     /**

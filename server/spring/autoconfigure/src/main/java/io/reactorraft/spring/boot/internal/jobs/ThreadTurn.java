@@ -161,12 +161,12 @@ final class ThreadTurn implements JobTurn {
         try {
             if (work instanceof JobWork.Blocking blocking) {
                 run.call(Executors.callable(blocking.task()));
-                outcome.complete(outcomeOf(null));
+                outcome.complete(outcomeOf(run, null));
             } else if (work instanceof JobWork.Reactive reactive) {
                 subscribe(run, reactive.publisher());
             }
         } catch (Throwable thrown) {
-            outcome.complete(outcomeOf(thrown));
+            outcome.complete(outcomeOf(run, thrown));
             ReflectionUtils.rethrowRuntimeException(thrown);
         } finally {
             leaveWork();
@@ -188,18 +188,21 @@ final class ThreadTurn implements JobTurn {
                         ThreadFiring.within(run.firing(), publisher))
                 .doOnSubscribe(source -> subscription.update(source::cancel))
                 .contextWrite(Context.of(ClaimedRun.class, run));
-        tasks.run(() -> work.subscribe(
-                nothing -> {},
-                error -> outcome.complete(Optional.of(orBrokenOff(error))),
-                () -> outcome.complete(outcomeOf(null))));
+        tasks.start(
+                run::enter,
+                () -> work.subscribe(
+                        nothing -> {},
+                        error -> outcome.complete(Optional.of(orBrokenOff(error))),
+                        () -> outcome.complete(outcomeOf(run, null))));
     }
 
     /**
      * Returns the outcome of work that has just ended on this thread. Work that a shutdown has interrupted is broken
-     * off even if it returned normally, since it may have swallowed the interrupt.
+     * off even if it returned normally, since it may have swallowed the interrupt. So is work that returned normally
+     * after a nested call was skipped.
      */
-    private Optional<Throwable> outcomeOf(@Nullable Throwable thrown) {
-        if (place.interruptions.haveHitThisThread()) {
+    private Optional<Throwable> outcomeOf(ClaimedRun run, @Nullable Throwable thrown) {
+        if (place.interruptions.haveHitThisThread() || (thrown == null && run.isAborted())) {
             return Optional.of(new CancellationException());
         }
         return Optional.ofNullable(thrown)

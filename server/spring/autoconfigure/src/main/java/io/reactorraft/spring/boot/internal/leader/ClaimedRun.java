@@ -6,45 +6,79 @@ import io.reactorraft.spring.boot.internal.runs.ThreadFiring;
 import io.reactorraft.spring.boot.internal.runs.ThreadLocals;
 import java.lang.reflect.Method;
 import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
-import reactor.util.context.ContextView;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Marks a call as the run of a firing that this instance has claimed, so that {@link LeaderOnlyInterceptor} lets the
- * call through without checking the leadership. The claim has used the firing up. If the interceptor skipped the
- * method, for instance because a handover has just begun, no instance would run that firing.
+ * The run of a firing that this instance has claimed, as {@link LeaderOnlyInterceptor} sees it.
  *
- * <p>{@code ThreadTurn} creates the mark. It is in a thread-local variable while the method is called, and in Reactor's
- * context for a returned publisher.
+ * <ul>
+ *   <li>The call of the job's own method passes without a check of the leadership. The claim has used the firing up. If
+ *       the method were skipped, for instance because a handover has just begun, no instance would run that firing.
+ *   <li>Any other call within the run is guarded as usual. If that call is skipped or cancelled, a part of the work is
+ *       missing although the job sees no error, so the run is aborted.
+ * </ul>
  *
- * @param method the only method that is let through, or null if the job was made at run time
+ * <p>{@code ThreadTurn} creates the run. It is in a thread-local variable while the job works, and in Reactor's context
+ * for a returned publisher. Thread-safe.
  */
-public record ClaimedRun(Firing firing, @Nullable Method method, HeldLeadership calls) {
+public final class ClaimedRun {
+    private static final Logger LOG = LoggerFactory.getLogger(ClaimedRun.class);
     private static final ThreadLocal<ClaimedRun> CURRENT = new ThreadLocal<>();
 
-    /** Returns whether this thread runs a claimed firing of the method. */
-    static boolean isCurrent(Method called) {
-        ClaimedRun run = CURRENT.get();
-        return run != null && run.isOf(called);
+    private final Firing firing;
+    private final @Nullable Method method;
+    private final HeldLeadership calls;
+    private final AtomicBoolean isAborted = new AtomicBoolean();
+
+    /** @param method the only method that is let through, or null if the job was made at run time */
+    public ClaimedRun(Firing firing, @Nullable Method method, HeldLeadership calls) {
+        this.firing = firing;
+        this.method = method;
+        this.calls = calls;
     }
 
-    /** Returns the claimed run of this method that the context carries, or null. */
-    static @Nullable ClaimedRun in(ContextView context, Method called) {
-        ClaimedRun run = context.getOrDefault(ClaimedRun.class, null);
-        return run != null && run.isOf(called) ? run : null;
+    /** Returns the run for which this thread works, or null. */
+    static @Nullable ClaimedRun current() {
+        return CURRENT.get();
+    }
+
+    public Firing firing() {
+        return firing;
     }
 
     /** Compares the methods loosely, because a proxy around another proxy sees the method of an interface. */
-    private boolean isOf(Method called) {
+    boolean isOf(Method called) {
         return method != null
                 && called.getName().equals(method.getName())
                 && called.getParameterCount() == method.getParameterCount()
                 && called.getDeclaringClass().isAssignableFrom(method.getDeclaringClass());
     }
 
+    /** Notes that a call of the method within this run was skipped or cancelled. The run itself continues. */
+    void abort(Method nested) {
+        if (!isAborted.getAndSet(true)) {
+            LOG.warn(
+                    "The run of the job '{}' cannot succeed, since its call of the @LeaderOnly method {} was skipped or cancelled",
+                    firing.job(),
+                    nested);
+        }
+    }
+
+    public boolean isAborted() {
+        return isAborted.get();
+    }
+
+    /** Makes the calls of this thread count for this run, until the same thread runs the returned action. */
+    public Runnable enter() {
+        return ThreadLocals.enter(CURRENT, this);
+    }
+
     /** Calls the body with this run and its firing set on the current thread. */
     public @Nullable Object call(Callable<@Nullable Object> body) throws Exception {
-        Runnable leaveRun = ThreadLocals.enter(CURRENT, this);
+        Runnable leaveRun = enter();
         Runnable leaveFiring = ThreadFiring.enter(firing);
         try {
             return calls.run(body);

@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
@@ -19,7 +20,8 @@ import reactor.core.publisher.Mono;
 /**
  * Intercepts each call of a {@link LeaderOnly} method in the bean's proxy. If this instance holds the leadership and is
  * not giving it up, the method runs, and {@link HeldLeadership} counts the call so that a handover can wait for it.
- * Otherwise the call returns an empty result. A {@link ClaimedRun} always passes.
+ * Otherwise the call returns an empty result. The method of a {@link ClaimedRun} always passes, and any other call
+ * that is skipped or cancelled aborts the run that has made it.
  *
  * <p>An ordinary method is checked once, on the caller's thread, and runs to its end. A method that returns a publisher
  * is checked at each subscription, and its publisher is cancelled when the leadership is lost.
@@ -45,13 +47,17 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
                     () -> adapter.toPublisher(proceed(((ProxyMethodInvocation) call).invocableClone()));
             return whileLeading(name, method, false, adapter, work);
         }
-        if (ClaimedRun.isCurrent(method)) {
+        ClaimedRun run = ClaimedRun.current();
+        if (run != null && run.isOf(method)) {
             return call.proceed();
         }
         HeldLeadership leadership = guards.of(name);
         Runnable end = leadership.beginCall();
         guards.called(method, end != null);
         if (end == null) {
+            if (run != null) {
+                run.abort(method);
+            }
             return nothing(result);
         }
         Object value = null;
@@ -100,22 +106,33 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
      */
     private Object whileLeading(
             String name, Method method, boolean wasCalled, ReactiveAdapter adapter, Callable<Publisher<?>> work) {
+        ClaimedRun ofCaller = ClaimedRun.current();
         Flux<Object> guarded = Flux.deferContextual(context -> {
-            ClaimedRun run = wasCalled ? null : ClaimedRun.in(context, method);
-            if (run != null) {
-                return publisher(() -> run.call(work::call));
+            ClaimedRun inContext = context.getOrDefault(ClaimedRun.class, null);
+            if (!wasCalled && inContext != null && inContext.isOf(method)) {
+                return publisher(() -> inContext.call(work::call));
             }
+            // A blocking job subscribes without a context, and possibly on another thread.
+            ClaimedRun onThread = ClaimedRun.current();
+            ClaimedRun run = inContext != null ? inContext : onThread != null ? onThread : ofCaller;
+            AtomicBoolean isDone = new AtomicBoolean();
             HeldLeadership leadership = guards.of(name);
             CallListener listener = wasCalled ? (same, runs) -> {} : guards::called;
             Flux<Object> call = leadership.beginPublisher(context, adapter.isMultiValue(), () -> {
                 listener.called(method, true);
-                Flux<Object> called = Flux.from(publisher(() -> leadership.run(work::call)));
+                Flux<Object> called = Flux.from(publisher(() -> leadership.run(work::call)))
+                        .doOnNext(value -> isDone.set(!adapter.isMultiValue()))
+                        .doOnComplete(() -> isDone.set(true));
                 return ObservedCall.reporting(called, method, adapter.isMultiValue(), context);
             });
             if (call == null) {
                 listener.called(method, false);
             }
-            return call == null ? Flux.empty() : call;
+            return (call == null ? Flux.empty() : call).doOnComplete(() -> {
+                if (run != null && !isDone.get()) {
+                    run.abort(method);
+                }
+            });
         });
         return adapter.fromPublisher(adapter.isMultiValue() ? guarded : guarded.singleOrEmpty());
     }

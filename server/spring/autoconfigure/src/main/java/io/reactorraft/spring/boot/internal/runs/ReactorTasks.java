@@ -4,14 +4,15 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import reactor.core.scheduler.Schedulers;
 
 /**
  * Tracks the tasks that the publisher of one job run schedules on Reactor's schedulers. {@code ThreadTurn} needs this
- * for two reasons. First, Reactor throws fatal errors such as {@link OutOfMemoryError} instead of signalling them, so
+ * for three reasons. First, Reactor throws fatal errors such as {@link OutOfMemoryError} instead of signalling them, so
  * the publisher and its run would never end. Second, a cancel does not end a task that blocks, so a cancelled run has
- * to wait for its tasks.
+ * to wait for its tasks. Third, a skipped {@code @LeaderOnly} call in such a task must abort the run.
  *
  * <p>A global hook on Reactor's schedulers wraps every task that a tracked task schedules, and leaves all other tasks
  * unchanged. The class is thread-safe.
@@ -28,6 +29,9 @@ public final class ReactorTasks {
     /** The listener for fatal errors. It is null after {@link #end}. */
     private volatile @Nullable Consumer<Throwable> onFatalError;
 
+    /** Prepares the thread of each task, and returns the action that undoes that. */
+    private volatile Supplier<Runnable> enter = () -> () -> {};
+
     public ReactorTasks(Consumer<Throwable> onFatalError) {
         this.onFatalError = onFatalError;
     }
@@ -38,12 +42,24 @@ public final class ReactorTasks {
         return watch == null || watch.onFatalError == null ? task : () -> watch.run(task);
     }
 
-    /** Runs and tracks the task on this thread. An {@link Error} is reported to the listener, and then rethrown. */
-    public void run(Runnable task) {
+    /**
+     * Runs the first task on this thread.
+     *
+     * @param enterRun marks the thread of each tracked task as working for the run, and returns the action that removes
+     *     the mark
+     */
+    public void start(Supplier<Runnable> enterRun, Runnable first) {
         if (!isHooked) { // only an application whose jobs have publishers gets the hook
             Schedulers.onScheduleHook(ReactorTasks.class.getName(), ReactorTasks::follow);
             isHooked = true;
         }
+        enter = enterRun;
+        run(first);
+    }
+
+    /** Runs and tracks the task on this thread. An {@link Error} is reported to the listener, and then rethrown. */
+    private void run(Runnable task) {
+        Runnable leaveRun = enter.get();
         Runnable leave = ThreadLocals.enter(CURRENT, this);
         CompletableFuture<Void> ended = new CompletableFuture<>();
         running.putIfAbsent(Thread.currentThread(), ended);
@@ -59,6 +75,7 @@ public final class ReactorTasks {
             running.remove(Thread.currentThread(), ended);
             ended.complete(null);
             leave.run();
+            leaveRun.run();
         }
     }
 
