@@ -27,9 +27,9 @@ import java.lang.annotation.Target;
  *
  * <p>With {@code @Scheduled}, the method is a <em>remembered</em> job, whose runs the group records. Each firing
  * (scheduled time) starts at most once, and a firing that was missed while there was no leader runs later.
- * {@code CurrentFiring} provides the scheduled time and a fencing token. A group with fixed members records jobs only
- * with {@code reactor-raft.jobs.memory=true}. If jobs are not recorded, each instance has its own timer, and only the
- * leader's calls do the work.
+ * {@code CurrentFiring} provides the scheduled time and a fencing token. If a {@code @LeaderOnly} call within a run is
+ * skipped or cancelled, the run is recorded as aborted. With {@link #remember} set to false, each instance has its own
+ * timer, and only the leader's calls do the work.
  *
  * <p>A returned publisher is subscribed to only while this instance is the leader, and is cancelled when it loses the leadership. However,
  * if only the group's lease in its discovery database expires, a run of a remembered job continues for as long as this instance's session
@@ -41,8 +41,9 @@ import java.lang.annotation.Target;
  * let that system reject older terms. With a named leadership, pass the fencing token of
  * {@code Coordination.leadership(name).grant()} instead.
  *
- * <p>A call within the same object bypasses Spring's proxy and runs on every instance. If a method cannot be
- * intercepted, for example because it is private, static or final, the application fails to start.
+ * <p>The application fails to start if the annotation cannot work: if the method is private, static or final, if it is
+ * a listener that would acknowledge the messages that it skips, or if an unguarded method of the same object calls it,
+ * which bypasses Spring's proxy.
  */
 @Documented
 @Target({ElementType.METHOD, ElementType.TYPE})
@@ -84,6 +85,9 @@ public @interface LeaderOnly {
      */
     String timeout() default "";
 
-    /** Whether the group records the job's runs. False saves those writes, but a firing may be lost or run twice. */
+    /**
+     * Whether the group records the job's runs. False saves those writes, but a firing may be lost or run twice. A job
+     * that cannot be recorded, such as an {@code @Async} method, must say false.
+     */
     boolean remember() default true;
 }

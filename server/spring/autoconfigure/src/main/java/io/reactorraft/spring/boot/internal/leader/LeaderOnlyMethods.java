@@ -13,8 +13,6 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.aop.support.StaticMethodMatcherPointcut;
 import org.springframework.beans.factory.DisposableBean;
@@ -43,7 +41,7 @@ import reactor.core.publisher.Mono;
  * such a method fails the start, with a message that says what to change. Thread-safe.
  */
 public final class LeaderOnlyMethods extends StaticMethodMatcherPointcut {
-    private static final Logger LOG = LoggerFactory.getLogger(LeaderOnlyMethods.class);
+
     private static final String COROUTINES_BRIDGE = "kotlinx.coroutines.reactor.MonoKt";
     private static final String FLOW = "kotlinx.coroutines.flow.Flow";
 
@@ -59,6 +57,13 @@ public final class LeaderOnlyMethods extends StaticMethodMatcherPointcut {
             "org.springframework.graphql.data.method.annotation.SchemaMapping",
             "org.springframework.boot.actuate.endpoint.annotation.WriteOperation",
             "org.springframework.boot.actuate.endpoint.annotation.DeleteOperation");
+
+    /** The interfaces by which a class listens to Kafka, RabbitMQ or JMS without an annotation. */
+    private static final List<String> LISTENER_INTERFACES = List.of(
+            "org.springframework.kafka.listener.GenericMessageListener",
+            "org.springframework.amqp.core.MessageListener",
+            "org.springframework.jms.listener.SessionAwareMessageListener",
+            "jakarta.jms.MessageListener");
 
     private static final Pattern ROUTE_REQUEST = Pattern.compile("org\\.springframework\\.web\\..*\\.ServerRequest");
 
@@ -122,17 +127,30 @@ public final class LeaderOnlyMethods extends StaticMethodMatcherPointcut {
             return false;
         }
         methods.forEach(method -> check(method, type));
-        // A class that is marked as a whole may call itself, since the call from outside has passed the guard.
-        methods.removeIf(method -> !AnnotatedElementUtils.hasAnnotation(method, LeaderOnly.class));
-        // A call past the proxy may be intended, so it causes only a warning.
-        for (String caller : SelfCalls.in(ClassUtils.getUserClass(type), methods)) {
-            LOG.warn(
-                    "{}.{} calls a @LeaderOnly method of the same object, past its proxy: that call also runs where this"
-                            + " instance does not lead",
-                    type.getName(),
-                    caller);
-        }
+        refuseSelfCalls(type, methods);
         return true;
+    }
+
+    /** On a class, the annotation also covers getters and the like. Only the jobs among its methods must not be called past the proxy. */
+    private static void refuseSelfCalls(Class<?> type, Set<Method> marked) {
+        SelfCalls calls = SelfCalls.of(ClassUtils.getUserClass(type));
+        for (Method method : marked) {
+            if (!AnnotatedElementUtils.hasAnnotation(method, LeaderOnly.class)
+                    && AnnotatedElementUtils.findMergedRepeatableAnnotations(method, Scheduled.class)
+                            .isEmpty()) {
+                continue;
+            }
+            List<Method> equallyGuarded = marked.stream()
+                    .filter(other -> nameFor(other, type).equals(nameFor(method, type)))
+                    .toList();
+            Set<String> callers = calls.callersOf(method, equallyGuarded);
+            if (!callers.isEmpty()) {
+                throw new IllegalStateException(
+                        "The @LeaderOnly method " + method + " is called from " + String.join(" and ", callers)
+                                + " of the same object. Such a call bypasses Spring's proxy, and would run on every instance: give the caller"
+                                + " the same @LeaderOnly, or move the called method to another bean");
+            }
+        }
     }
 
     /** Returns whether the annotation applies. On a class, it applies to the methods that other classes can call. */
@@ -183,12 +201,11 @@ public final class LeaderOnlyMethods extends StaticMethodMatcherPointcut {
                             + ", which the container calls when it makes or ends the bean: listen to LeadershipGranted instead");
         }
         checkResult(method);
-        if (isAnsweredFor(method)) {
-            LOG.warn(
-                    "On an instance that does not lead, the @LeaderOnly method {} does nothing, and its caller takes that for success: a"
-                            + " request gets an empty answer, and a message is acknowledged. Use RaftNode.leaderOnly, which fails there, or"
-                            + " start the listener on LeadershipGranted",
-                    method);
+        if (isAnsweredFor(method, type)) {
+            throw new IllegalStateException(
+                    "@LeaderOnly on " + method + " would acknowledge and drop each message or request that"
+                            + " reaches an instance that does not lead: remove the annotation. Then start the listener on LeadershipGranted"
+                            + " and stop it on LeadershipRevoked, or do the work in RaftNode.leaderOnly, which fails on such an instance");
         }
     }
 
@@ -196,11 +213,19 @@ public final class LeaderOnlyMethods extends StaticMethodMatcherPointcut {
      * Returns whether a framework turns the method's return into a response or an acknowledgement. The handlers of
      * controllers do not count, because their skipped calls get the status 503.
      */
-    private static boolean isAnsweredFor(Method method) {
+    private static boolean isAnsweredFor(Method method, Class<?> type) {
         MergedAnnotations annotations = MergedAnnotations.from(method, SearchStrategy.TYPE_HIERARCHY);
         return HANDLER_ANNOTATIONS.stream().anyMatch(annotations::isPresent)
                 || Stream.of(method.getParameterTypes())
-                        .anyMatch(type -> ROUTE_REQUEST.matcher(type.getName()).matches());
+                        .anyMatch(each -> ROUTE_REQUEST.matcher(each.getName()).matches())
+                || (method.getName().startsWith("onMessage")
+                        && LISTENER_INTERFACES.stream().anyMatch(name -> isA(type, name)));
+    }
+
+    private static boolean isA(Class<?> type, String supertype) {
+        ClassLoader loader = type.getClassLoader();
+        return ClassUtils.isPresent(supertype, loader)
+                && ClassUtils.resolveClassName(supertype, loader).isAssignableFrom(type);
     }
 
     private static void checkResult(Method method) {

@@ -2,87 +2,141 @@ package io.reactorraft.spring.boot.internal.leader;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.lang.classfile.ClassFile;
+import java.lang.classfile.ClassModel;
+import java.lang.classfile.MethodModel;
+import java.lang.invoke.MethodType;
+import java.lang.reflect.AccessFlag;
 import java.lang.reflect.Method;
+import java.util.ArrayDeque;
+import java.util.Collection;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
-import org.springframework.asm.ClassReader;
-import org.springframework.asm.ClassVisitor;
-import org.springframework.asm.MethodVisitor;
-import org.springframework.asm.Opcodes;
-import org.springframework.asm.SpringAsmInfo;
-import org.springframework.asm.Type;
 import org.springframework.util.ClassUtils;
 
 /**
- * Scans the bytecode of a class for calls of a guarded method on {@code this}. Such a call bypasses the proxy and runs
- * on every instance, so {@link LeaderOnlyMethods} warns of it at the start.
+ * The calls that an object makes of its own methods, as the class files of its class and superclasses show them. Such a
+ * call bypasses the proxy, so {@link LeaderOnlyMethods} refuses it if it reaches a guarded method from unguarded code.
  *
- * <p>The scan finds only calls without arguments, such as the calls of jobs, because there the preceding instruction
- * loads the receiver. It leaves private callers out, since they may be a part of guarded work.
+ * <p>Private methods, lambdas and anonymous classes count as a part of the methods that use them. A call through a
+ * variable that holds {@code this} is not found. For one thread.
  */
-final class SelfCalls extends ClassVisitor {
-    private final String type;
-    private final Set<String> guarded;
-    private final Set<String> callers = new TreeSet<>();
+final class SelfCalls {
+    private final Class<?> type;
 
-    private SelfCalls(Class<?> type, Set<Method> guarded) {
-        super(SpringAsmInfo.ASM_VERSION);
-        this.type = Type.getInternalName(type);
-        this.guarded = guarded.stream()
-                .filter(method -> method.getParameterCount() == 0)
-                .map(method -> method.getName() + Type.getMethodDescriptor(method))
-                .collect(Collectors.toSet());
+    /** The instance methods by their class, name and descriptor. */
+    private final Map<ThisFlow.Call, MethodModel> bodies = new HashMap<>();
+
+    /** The methods that are not private or overridden, by their name and descriptor. */
+    private final Map<String, MethodModel> visible = new HashMap<>();
+
+    private final Map<MethodModel, Set<MethodModel>> callees = new HashMap<>();
+
+    private SelfCalls(Class<?> type) {
+        this.type = type;
     }
 
-    /** Returns the names of the methods that make such a call. The result is empty if the class file cannot be read. */
-    static Set<String> in(Class<?> type, Set<Method> guarded) {
-        SelfCalls found = new SelfCalls(type, guarded);
-        try (InputStream compiled = type.getResourceAsStream(ClassUtils.getClassFileName(type))) {
-            if (compiled != null) {
-                new ClassReader(compiled).accept(found, ClassReader.SKIP_FRAMES | ClassReader.SKIP_DEBUG);
+    /** Reads the class files. A class without a readable file, such as a generated class, counts as making no calls. */
+    static SelfCalls of(Class<?> type) {
+        SelfCalls calls = new SelfCalls(type);
+        for (Class<?> each = type; each != null && each != Object.class; each = each.getSuperclass()) {
+            calls.read(each.getName()).ifPresent(calls::add);
+        }
+        calls.bodies.values().forEach(method -> calls.callees.put(method, calls.calledBy(method)));
+        return calls;
+    }
+
+    private Optional<ClassModel> read(String name) {
+        String file = "/" + ClassUtils.convertClassNameToResourcePath(name) + ClassUtils.CLASS_FILE_SUFFIX;
+        try (InputStream compiled = type.getResourceAsStream(file)) {
+            return compiled == null
+                    ? Optional.empty()
+                    : Optional.of(ClassFile.of().parse(compiled.readAllBytes()));
+        } catch (IOException unread) {
+            throw new IllegalStateException("the class file of " + name + " cannot be read", unread);
+        }
+    }
+
+    /** Subclasses come first, so that their methods hide those that they override. */
+    private void add(ClassModel owner) {
+        for (MethodModel method : owner.methods()) {
+            if (!method.flags().has(AccessFlag.STATIC)) {
+                String signature =
+                        method.methodName().stringValue() + method.methodType().stringValue();
+                bodies.put(new ThisFlow.Call(owner.thisClass().asInternalName(), signature, true), method);
+                if (!method.flags().has(AccessFlag.PRIVATE)) {
+                    visible.putIfAbsent(signature, method);
+                }
             }
-        } catch (IOException | IllegalArgumentException unread) {
-            return Set.of(); // a class of a later Java, for instance
         }
-        return found.callers;
     }
 
-    @Override
-    public @Nullable MethodVisitor visitMethod(
-            int access, String name, String descriptor, @Nullable String signature, String @Nullable [] thrown) {
-        boolean isLeftOut = (access & (Opcodes.ACC_PRIVATE | Opcodes.ACC_STATIC)) != 0;
-        return isLeftOut || guarded.contains(name + descriptor) ? null : new Body(name);
-    }
-
-    private final class Body extends MethodVisitor {
-        private final String caller;
-
-        /** Whether the last visited instruction has loaded {@code this}. */
-        private boolean isOnThis;
-
-        Body(String caller) {
-            super(SpringAsmInfo.ASM_VERSION);
-            this.caller = caller;
-        }
-
-        @Override
-        public void visitVarInsn(int opcode, int variable) {
-            isOnThis = opcode == Opcodes.ALOAD && variable == 0;
-        }
-
-        @Override
-        public void visitFieldInsn(int opcode, String owner, String name, String descriptor) {
-            isOnThis = false;
-        }
-
-        @Override
-        public void visitMethodInsn(int opcode, String owner, String name, String descriptor, boolean isInterface) {
-            if (isOnThis && owner.equals(type) && guarded.contains(name + descriptor)) {
-                callers.add(caller);
+    private Set<MethodModel> calledBy(MethodModel method) {
+        Set<MethodModel> called = new HashSet<>();
+        for (ThisFlow.Call call : ThisFlow.callsOf(method, this::read)) {
+            MethodModel exact = bodies.get(new ThisFlow.Call(call.owner(), call.signature(), true));
+            boolean isExact = exact != null && (call.isExact() || exact.flags().has(AccessFlag.PRIVATE));
+            MethodModel target = isExact ? exact : call.isExact() ? null : visible.get(call.signature());
+            if (target != null) {
+                called.add(target);
             }
-            isOnThis = false;
         }
+        return called;
+    }
+
+    /** Returns the names of the methods that reach the target without passing through one of the guarded methods. */
+    Set<String> callersOf(Method target, Collection<Method> guarded) {
+        MethodModel wanted = visible.get(signatureOf(target));
+        Set<MethodModel> guards =
+                guarded.stream().map(each -> visible.get(signatureOf(each))).collect(Collectors.toSet());
+        Set<String> callers = new TreeSet<>();
+        for (MethodModel method : bodies.values()) {
+            if (isEntry(method)
+                    && !guards.contains(method)
+                    && reached(method, guards).contains(wanted)) {
+                String name = method.methodName().stringValue();
+                callers.add(name.equals("<init>") ? "the constructor" : name + "()");
+            }
+        }
+        return callers;
+    }
+
+    /**
+     * Returns whether other objects can start the method. A private method that its class never calls is for Spring to
+     * call. A bridge method only leads to another method, and the proxy treats both alike.
+     */
+    private boolean isEntry(MethodModel method) {
+        if (method.flags().has(AccessFlag.SYNTHETIC)) {
+            return false;
+        }
+        return method.flags().has(AccessFlag.PRIVATE)
+                ? callees.values().stream().noneMatch(called -> called.contains(method))
+                : visible.containsValue(method);
+    }
+
+    private Set<MethodModel> reached(MethodModel start, Set<MethodModel> guards) {
+        Set<MethodModel> reached = new HashSet<>();
+        Deque<MethodModel> next = new ArrayDeque<>(List.of(start));
+        while (!next.isEmpty()) {
+            for (MethodModel called : callees.getOrDefault(next.pop(), Set.of())) {
+                if (reached.add(called) && !guards.contains(called)) {
+                    next.push(called);
+                }
+            }
+        }
+        return reached;
+    }
+
+    private static String signatureOf(Method method) {
+        return method.getName()
+                + MethodType.methodType(method.getReturnType(), method.getParameterTypes())
+                        .descriptorString();
     }
 }

@@ -7,11 +7,12 @@ import io.reactivex.rxjava3.core.Single;
 import io.reactorraft.spring.LeaderOnly;
 import io.reactorraft.spring.boot.SettableLeadership;
 import jakarta.annotation.PostConstruct;
-import java.util.Set;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
 import java.util.concurrent.Flow;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.Collectors;
+import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,6 +28,7 @@ import org.springframework.context.annotation.Lazy;
 import org.springframework.context.annotation.Scope;
 import org.springframework.context.annotation.ScopedProxyMode;
 import org.springframework.core.Ordered;
+import org.springframework.messaging.handler.annotation.MessageMapping;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.config.ScheduledTaskHolder;
@@ -256,18 +258,159 @@ class LeaderOnlyRefusalsTest {
         public void refresh() {}
     }
 
-    private static Set<String> callersIn(Class<?> type) {
-        return SelfCalls.in(
-                type,
-                Stream.of(type.getDeclaredMethods())
-                        .filter(method -> method.isAnnotationPresent(LeaderOnly.class))
-                        .collect(Collectors.toSet()));
+    static class Report {
+        @LeaderOnly
+        public void send(long day, String to) {}
     }
 
-    @Test
-    void aCallPastTheProxyIsFound() {
-        assertThat(callersIn(CallsItself.class)).containsExactly("tick");
-        assertThat(callersIn(CallsItsProxy.class)).isEmpty();
+    static class WithArguments extends Report {
+        private final long[] days = {1, 2};
+        private double share;
+
+        public void tick(int count) {
+            send(
+                    days[count & 1] << 2 > -days.length ? days[0]++ : (long) (share += 0.5),
+                    "ann" + (share < count ? count : new int[1][2].length));
+        }
+    }
+
+    static class InALambda extends Report {
+        public Runnable tick() {
+            return () -> send(1, "ann");
+        }
+    }
+
+    static class ByReference extends Report {
+        public BiConsumer<Long, String> tick() {
+            return this::send;
+        }
+    }
+
+    static class InAnAnonymousClass extends Report {
+        public Runnable tick() {
+            return new Runnable() {
+                @Override
+                public void run() {
+                    send(1, "ann");
+                }
+            };
+        }
+    }
+
+    static class ThroughAPrivateMethod extends Report {
+        public void tick() {
+            step();
+        }
+
+        private void step() {
+            send(1, "ann");
+        }
+    }
+
+    static class UnderAnotherName extends Report {
+        @LeaderOnly("mail")
+        public void tick() {
+            send(1, "ann");
+        }
+    }
+
+    abstract static class Template {
+        public void tick() {
+            step();
+        }
+
+        abstract void step();
+    }
+
+    static class FromASuperclass extends Template {
+        @LeaderOnly
+        @Override
+        void step() {}
+    }
+
+    @LeaderOnly
+    static class JobAtTheStart {
+        @PostConstruct
+        void tick() {
+            refresh();
+        }
+
+        @Scheduled(cron = "@daily")
+        public void refresh() {}
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            classes = {
+                CallsItself.class,
+                WithArguments.class,
+                InALambda.class,
+                ByReference.class,
+                InAnAnonymousClass.class,
+                ThroughAPrivateMethod.class,
+                UnderAnotherName.class,
+                FromASuperclass.class,
+                JobAtTheStart.class
+            })
+    void aCallPastTheProxyIsRefused(Class<?> type) {
+        runner.withUserConfiguration(type)
+                .run(context -> assertThat(context)
+                        .getFailure()
+                        .hasStackTraceContaining("is called from tick() of the same object")
+                        .hasStackTraceContaining("move the called method to another bean"));
+    }
+
+    /** Has {@code this} on the stack below each call, but never as the receiver of an unguarded call. */
+    static class CallsAnother extends Report {
+        private String last = "";
+
+        public void tick(CallsAnother proxy, long day) {
+            last = switch ((int) day) {
+                case 1 -> {
+                    proxy.send(day > 1 ? day++ : day << 1, toString());
+                    yield "one";
+                }
+                default -> proxy.name(this, day, day < 2.5 ? last : "ann" + day);
+            };
+            proxy.send(day, last);
+        }
+
+        @LeaderOnly
+        public String name(Object of, long day, String otherwise) {
+            Stream.of(otherwise).forEach(to -> step(day, to));
+            return otherwise;
+        }
+
+        private void step(long day, String to) {
+            send(day, to);
+        }
+    }
+
+    /** The listeners of Kafka, RabbitMQ and JMS are all declared like this. */
+    @MessageMapping
+    @Retention(RetentionPolicy.RUNTIME)
+    @interface BrokerListener {}
+
+    static class Listens {
+        @LeaderOnly
+        @BrokerListener
+        void receive(String message) {}
+    }
+
+    @LeaderOnly
+    static class ListensInMarkedClass {
+        @BrokerListener
+        void receive(String message) {}
+    }
+
+    @ParameterizedTest
+    @ValueSource(classes = {Listens.class, ListensInMarkedClass.class})
+    void aListenerThatWouldDropMessagesIsRefused(Class<?> type) {
+        runner.withUserConfiguration(type)
+                .run(context -> assertThat(context)
+                        .getFailure()
+                        .hasStackTraceContaining("would acknowledge and drop")
+                        .hasStackTraceContaining("start the listener on LeadershipGranted"));
     }
 
     @LeaderOnly
@@ -303,7 +446,7 @@ class LeaderOnlyRefusalsTest {
 
     @Test
     void callsThatAreGuardedAreNotRefused() {
-        runner.withUserConfiguration(CallsItsProxy.class, MarkedAsAWhole.class)
+        runner.withUserConfiguration(CallsItsProxy.class, CallsAnother.class, MarkedAsAWhole.class)
                 .run(context -> assertThat(context).hasNotFailed());
     }
 

@@ -17,7 +17,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
-import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Configuration;
@@ -278,11 +277,11 @@ class GuardedHandlersTest {
     }
 
     @Test
-    void aHandlerOfAnotherKindIsWarnedOf(CapturedOutput log) {
+    void aHandlerOfAnotherKindIsRefused() {
         TestMember.application()
                 .withBean(Messages.class)
-                .run(context -> assertThat(context).hasNotFailed().doesNotHaveBean(RefusalAdvice.class));
-
-        assertThat(log).contains("Messages.receive() does nothing, and its caller takes that for success");
+                .run(context -> assertThat(context)
+                        .getFailure()
+                        .hasStackTraceContaining("Messages.receive() would acknowledge and drop"));
     }
 }
