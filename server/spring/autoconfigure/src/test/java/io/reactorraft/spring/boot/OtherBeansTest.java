@@ -157,15 +157,8 @@ class OtherBeansTest {
     @ParameterizedTest
     @ValueSource(strings = {"", "false"})
     void withRolesOnlyTheEndpointsOfTheGroupsRoleHearOfTheGroup(String property, CapturedOutput log) {
-        SmartLifecycleRoleController controller = new SmartLifecycleRoleController(List.of(), List.of()) {
-            @Override
-            public void startLifecyclesInRole(String role) {
-                heard.add("endpoints of " + role);
-            }
-        };
-        listening()
+        withEndpoints()
                 .withPropertyValues(WITH_A_ROLE, IntegrationProperties.GROUP_EVENTS + "=" + property)
-                .withBean(SmartLifecycleRoleController.class, () -> controller)
                 .run(context -> Soon.until(
                         "both are granted",
                         () -> heard.containsAll(List.of("feed", "endpoints of feed", "endpoints of default"))));
@@ -184,13 +177,26 @@ class OtherBeansTest {
         assertThat(log).doesNotContain("listeners of OnGrantedEvent");
     }
 
-    @Test
-    void besideAnotherElectionTheEventsOfTheGroupStayWithAWarning(CapturedOutput log) {
-        listening()
-                .withBean("other", Candidate.class, DefaultCandidate::new)
-                .run(context -> Soon.until("the group is heard", () -> heard.contains("default")));
+    /** The endpoints are told instead of the listeners, so they show that the grant has come. */
+    private ApplicationContextRunner withEndpoints() {
+        SmartLifecycleRoleController controller = new SmartLifecycleRoleController(List.of(), List.of()) {
+            @Override
+            public void startLifecyclesInRole(String role) {
+                heard.add("endpoints of " + role);
+            }
+        };
+        return listening().withBean(SmartLifecycleRoleController.class, () -> controller);
+    }
 
-        assertThat(log).contains("hear two elections", "the bean 'other'");
+    @ParameterizedTest
+    @ValueSource(strings = {"", "true"})
+    void besideAnotherElectionListenersHearOfTheGroupOnlyIfTheyAsk(String property) {
+        withEndpoints()
+                .withPropertyValues(IntegrationProperties.GROUP_EVENTS + "=" + property)
+                .withBean("other", Candidate.class, DefaultCandidate::new)
+                .run(context -> Soon.until("the group is granted", () -> heard.contains("endpoints of default")));
+
+        assertThat(heard.contains("default")).isEqualTo(!property.isEmpty());
     }
 
     @Test
@@ -215,14 +221,15 @@ class OtherBeansTest {
 
     @Test
     void anElectionWithoutABeanIsNoticedByItsFirstEvent(CapturedOutput log) {
-        listening().run(context -> {
-            Soon.until("the group is heard", () -> heard.contains("default"));
-            assertThat(log).doesNotContain("hear two elections");
-
+        SettableLeadership leadership = new SettableLeadership();
+        withEndpoints().withBean(RaftLeadership.class, () -> leadership).run(context -> {
             context.publishEvent(new OnGrantedEvent(this, () -> true, "kubernetes"));
+            leadership.lead(1);
+            Soon.until("the group is granted", () -> heard.contains("endpoints of default"));
         });
 
-        assertThat(log).contains("hear two elections", "the role 'kubernetes'");
+        assertThat(heard).contains("kubernetes").doesNotContain("default");
+        assertThat(log).contains("hear the election of the role 'kubernetes'");
     }
 
     /** The executor never runs anything, so only a listener that is called directly hears an event. */

@@ -1,5 +1,6 @@
 package io.reactorraft.spring.boot.internal.integration;
 
+import io.reactorraft.spring.boot.internal.host.FallbackBean;
 import io.reactorraft.spring.boot.internal.host.OrderedEvents;
 import java.util.List;
 import java.util.Objects;
@@ -11,28 +12,38 @@ import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationEvent;
 import org.springframework.context.ApplicationListener;
-import org.springframework.integration.leader.Candidate;
 import org.springframework.integration.leader.Context;
 import org.springframework.integration.leader.event.AbstractLeaderEvent;
 import org.springframework.integration.leader.event.OnGrantedEvent;
 import org.springframework.integration.leader.event.OnRevokedEvent;
 import org.springframework.integration.support.SmartLifecycleRoleController;
-import org.springframework.integration.support.leader.LockRegistryLeaderInitiator;
+import org.springframework.util.ClassUtils;
 
 /**
  * Decides who hears of the group's leadership in the events of Spring Integration. Most listeners do not ask for the role of an event. If
  * they hear two elections, two instances do the leader's work.
  *
- * <p>An application with roles has named its elections, so only the endpoints whose role is the group's id hear of the group. Beside an
- * election of another library, nothing tells which one the listeners are meant for: they hear both, and the log warns. Thread-safe.
+ * <p>An application with roles has named its elections, so only the endpoints whose role is the group's id hear of the group. The same holds
+ * beside another election, which its beans show at the start, or else its first event. Thread-safe.
  */
 public final class GroupAudience implements ApplicationListener<AbstractLeaderEvent>, SmartInitializingSingleton {
     private static final Logger LOG = LoggerFactory.getLogger(GroupAudience.class);
 
+    /** The types of the beans that belong to another election. Most of them are in optional modules. */
+    private static final List<String> ELECTION_BEANS = List.of(
+            "org.springframework.integration.leader.Candidate",
+            "org.springframework.integration.leader.event.LeaderEventPublisher",
+            "org.springframework.integration.support.leader.LockRegistryLeaderInitiator",
+            "org.springframework.integration.zookeeper.leader.LeaderInitiator",
+            "org.springframework.integration.hazelcast.leader.LeaderInitiator");
+
     private final ApplicationContext context;
     private final IntegrationProperties properties;
     private final OrderedEvents listeners;
-    private final AtomicBoolean hasWarned = new AtomicBoolean();
+    private final AtomicBoolean hasOtherElection = new AtomicBoolean();
+
+    /** Whether the listeners have heard the latest grant of the group, and so must hear its end. */
+    private volatile boolean listenersLead;
 
     private volatile List<SmartLifecycleRoleController> endpoints = List.of();
     private volatile List<String> roles = List.of(); // those for which somebody campaigns
@@ -50,31 +61,32 @@ public final class GroupAudience implements ApplicationListener<AbstractLeaderEv
         if (context.getBeanNamesForType(RoleLeaderships.class, true, false).length > 0) {
             roles = properties.roles();
         } else if (!properties.roles().isEmpty()) {
-            LOG.warn(
-                    "Nobody gets the roles {}, since the group lacks the coordination. Set reactor-raft.jobs.memory=true",
-                    properties.roles());
+            LOG.warn("Nobody gets the roles {}, since the application has no Coordination bean", properties.roles());
         }
+        ClassLoader loader = context.getClassLoader();
+        ELECTION_BEANS.stream()
+                .filter(type -> ClassUtils.isPresent(type, loader))
+                .flatMap(type -> FallbackBean.namesOf(ClassUtils.resolveClassName(type, loader), context).stream())
+                .findFirst()
+                .ifPresent(name -> noteOtherElection("the bean '" + name + "'"));
     }
 
     /** Takes an event of the group. The endpoints always hear it, unless a role of the application has the same name. */
     void publish(AbstractLeaderEvent ofGroup) {
-        if (reachesListeners()) {
+        if (ofGroup instanceof OnGrantedEvent) {
+            listenersLead =
+                    Objects.requireNonNullElse(properties.groupEvents(), roles.isEmpty() && !hasOtherElection.get());
+        }
+        if (listenersLead) {
             listeners.publishEvent(ofGroup);
         } else if (!roles.contains(ofGroup.getRole())) {
             endpoints.forEach(controller -> controller.onApplicationEvent(ofGroup));
         }
     }
 
-    private boolean reachesListeners() {
-        return Objects.requireNonNullElse(properties.groupEvents(), roles.isEmpty());
-    }
-
     /** Says at the start what the application should decide. */
     void warnOfDoubts(Context group) {
-        Stream.of(LockRegistryLeaderInitiator.class, Candidate.class)
-                .flatMap(type -> Stream.of(context.getBeanNamesForType(type, true, false)))
-                .findFirst()
-                .ifPresent(name -> warnOfSecondElection("the bean '" + name + "'"));
+
         if (properties.groupEvents() == null && !roles.isEmpty() && hasListenersOfElections(group)) {
             LOG.warn(
                     "The listeners of OnGrantedEvent and OnRevokedEvent hear the roles {}, and not the group's leadership, which is the role"
@@ -101,24 +113,28 @@ public final class GroupAudience implements ApplicationListener<AbstractLeaderEv
     @Override
     public void onApplicationEvent(AbstractLeaderEvent event) {
         if (!(event.getSource() instanceof IntegrationEvents || event.getSource() instanceof RoleLeadership)) {
-            warnOfSecondElection("the role '" + event.getRole() + "'");
+            noteOtherElection("the role '" + event.getRole() + "'");
         }
     }
 
     /** With the property set to true, the application has said that its listeners ask for the role. */
-    private void warnOfSecondElection(String other) {
-        boolean hearsOurs = reachesListeners() || !roles.isEmpty();
-        if (hearsOurs && !Boolean.TRUE.equals(properties.groupEvents()) && !hasWarned.getAndSet(true)) {
+    private void noteOtherElection(String other) {
+        if (hasOtherElection.getAndSet(true) || Boolean.TRUE.equals(properties.groupEvents())) {
+            return;
+        }
+        if (!roles.isEmpty()) {
             LOG.warn(
-                    "The listeners of OnGrantedEvent and OnRevokedEvent hear two elections: that of {}, and that of {}. Unless each"
-                            + " listener asks for the event's role, two instances do the leader's work. {}. If each listener asks, set"
-                            + " {}=true",
-                    roles.isEmpty() ? "the Raft group" : "the roles " + roles,
+                    "The listeners of OnGrantedEvent and OnRevokedEvent hear two elections: that of the roles {}, and that of {}. Unless"
+                            + " each listener asks for the event's role, two instances do the leader's work. Remove one of the elections."
+                            + " If each listener asks, set {}=true",
+                    roles,
                     other,
-                    roles.isEmpty()
-                            ? "Set " + IntegrationProperties.GROUP_EVENTS
-                                    + "=false to keep the group's events from the listeners"
-                            : "Remove one of the elections",
+                    IntegrationProperties.GROUP_EVENTS);
+        } else if (properties.groupEvents() == null) {
+            LOG.warn(
+                    "The listeners of OnGrantedEvent and OnRevokedEvent hear the election of {}, so from now on they do not hear that of the"
+                            + " Raft group. If that is right, set {}=false. If each listener asks for the event's role, set it to true",
+                    other,
                     IntegrationProperties.GROUP_EVENTS);
         }
     }

@@ -11,7 +11,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param roles Spring Integration roles whose endpoints run on only one instance at a time. Each role has its own
  *     leader election.
  * @param groupEvents Whether to publish OnGrantedEvent and OnRevokedEvent for the leadership of the group. By default,
- *     they are published only if no roles are configured.
+ *     they are published only if no roles are configured and the application has no other election.
  */
 @ConfigurationProperties("reactor-raft.integration")
 public record IntegrationProperties(
