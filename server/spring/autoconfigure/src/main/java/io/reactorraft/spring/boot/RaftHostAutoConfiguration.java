@@ -14,7 +14,6 @@ import io.reactorraft.spring.boot.internal.groups.HostLifecycle;
 import io.reactorraft.spring.boot.internal.groups.HostMeters;
 import io.reactorraft.spring.boot.internal.groups.HostRunner;
 import io.reactorraft.spring.boot.internal.groups.NoLeaderOnly;
-import io.reactorraft.spring.boot.internal.host.ContextClosing;
 import io.reactorraft.spring.boot.internal.lifecycle.DestructionOrder;
 import io.reactorraft.spring.boot.internal.lifecycle.NodeShutdown;
 import io.reactorraft.spring.boot.internal.lifecycle.Shutdown;
@@ -41,7 +40,7 @@ import reactor.core.publisher.Flux;
 /** Gives the application's {@link RaftHost} bean the life cycle, health and meters that a node has. */
 @AutoConfiguration(after = {RaftAutoConfiguration.class, RaftClientAutoConfiguration.class})
 @Conditional({OnRaftEnabled.class, OnHostBean.class})
-@Import(PropertyBeans.class)
+@Import({PropertyBeans.class, EventBeans.class})
 public class RaftHostAutoConfiguration {
 
     @Bean
@@ -84,7 +83,7 @@ public class RaftHostAutoConfiguration {
     @Bean
     @Conditional(OnForm.Host.class)
     Shutdown raftShutdown(ConfigurableApplicationContext context) {
-        return new Shutdown(ContextClosing.of(context), RaftConfig.defaults().stopGrace());
+        return new Shutdown(context::isClosed, RaftConfig.defaults().stopGrace());
     }
 
     @Bean

@@ -4,18 +4,18 @@ import io.reactorraft.spring.boot.internal.web.GuardedHandlers;
 import io.reactorraft.spring.boot.internal.web.ProblemAdvice;
 import io.reactorraft.spring.boot.internal.web.ProblemProperties;
 import io.reactorraft.spring.boot.internal.web.RefusalAdvice;
-import io.reactorraft.spring.boot.internal.web.ResponseInContext;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.BeanDefinitionRegistryPostProcessor;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Import;
 import org.springframework.core.env.Environment;
 
 /** The beans for handlers of WebFlux and MVC. With them, a {@code @LeaderOnly} handler answers 503 on an instance that does not lead. */
 @ConditionalOnClass(name = "org.springframework.web.method.HandlerMethod")
 @EnableConfigurationProperties(ProblemProperties.class)
+@Import(EventBeans.class)
 class WebBeans {
     @Bean
     static GuardedHandlers raftGuardedHandlers(ConfigurableListableBeanFactory beans) {
@@ -30,11 +30,5 @@ class WebBeans {
     @Bean
     static BeanDefinitionRegistryPostProcessor raftProblemAdviceIfWanted(Environment environment) {
         return ProblemAdvice.definedIfWanted(environment);
-    }
-
-    @Bean
-    @ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.REACTIVE)
-    static ResponseInContext raftResponseInContext() {
-        return new ResponseInContext();
     }
 }

@@ -2,18 +2,25 @@ package io.reactorraft.spring.web;
 
 import io.reactorraft.Leadership;
 import io.reactorraft.RaftException;
+import io.reactorraft.spring.boot.internal.web.EventStreams;
 import io.reactorraft.stream.GapException;
 import io.reactorraft.stream.Update;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.http.HttpHeaders;
 import org.springframework.http.codec.ServerSentEvent;
 import org.springframework.http.server.reactive.ServerHttpResponse;
+import org.springframework.web.context.request.RequestAttributes;
+import org.springframework.web.context.request.RequestContextHolder;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
+import reactor.util.context.ContextView;
 
 /**
  * Converts a node's stream to server-sent events that work through proxies and resume after restarts. For example:
@@ -34,6 +41,15 @@ public final class RaftEvents {
 
     private static final Duration RECONNECT_DELAY = Duration.ofSeconds(1);
     private static final Pattern CARRIAGE_RETURN = Pattern.compile("\r\n?");
+    private static final Pattern LEADING_BLANK = Pattern.compile("(?md)^ ");
+
+    /** A browser removes one blank after {@code data:}, and Spring writes none before version 7.1. */
+    private static final boolean SPRING_WRITES_BLANK =
+            ServerSentEvent.builder("").build().format().endsWith(" ");
+
+    /** The attribute of a request in which MVC keeps its application context. */
+    private static final String MVC_CONTEXT = "org.springframework.web.servlet.DispatcherServlet.CONTEXT";
+
     private static final Logger LOG = LoggerFactory.getLogger(RaftEvents.class);
 
     private RaftEvents() {}
@@ -46,9 +62,9 @@ public final class RaftEvents {
      *       {@code reset} or {@code next}. A browser sends the last id in the {@code Last-Event-ID} header when it
      *       reconnects.
      *   <li>A comment is sent immediately and then every five seconds, so that proxies do not close an idle stream. In
-     *       WebFlux, the starter also sets the header that stops nginx from buffering the events.
-     *   <li>The stream completes when {@code values} completes or is failed by the node, for example at shutdown. A
-     *       browser then reconnects after one second. An exception from a query is propagated.
+     *       WebFlux, the starter also sets the headers that stop proxies from buffering or compressing the events.
+     *   <li>The stream completes when {@code values} completes or is failed by the node, and before the web server
+     *       stops. A browser then reconnects after one second. An exception from a query is propagated.
      * </ul>
      */
     public static <T> Flux<ServerSentEvent<T>> sse(Flux<T> values) {
@@ -70,9 +86,28 @@ public final class RaftEvents {
                 .transformDeferredContextual((all, context) -> {
                     context.<ServerHttpResponse>getOrEmpty(ServerHttpResponse.class)
                             .filter(response -> !response.isCommitted())
-                            .ifPresent(response -> response.getHeaders().set("X-Accel-Buffering", "no"));
-                    return all;
+                            .ifPresent(response -> preventBuffering(response.getHeaders()));
+                    return all.takeUntilOther(shutdown(context));
                 });
+    }
+
+    /** A proxy that compresses the response holds the events back, and so does nginx by default. */
+    private static void preventBuffering(HttpHeaders headers) {
+        // Spring Security adds its own rules against caching only if there are none.
+        headers.setCacheControl(Objects.requireNonNullElse(headers.getCacheControl(), "no-store") + ", no-transform");
+        headers.set("X-Accel-Buffering", "no");
+    }
+
+    /** Completes before the web server stops. MVC subscribes on the thread of the request. */
+    private static Mono<Void> shutdown(ContextView context) {
+        EventStreams streams = context.getOrDefault(EventStreams.class, null);
+        RequestAttributes request = RequestContextHolder.getRequestAttributes();
+        if (streams == null
+                && request != null
+                && request.getAttribute(MVC_CONTEXT, RequestAttributes.SCOPE_REQUEST) instanceof BeanFactory beans) {
+            streams = beans.getBeanProvider(EventStreams.class).getIfUnique();
+        }
+        return streams == null ? Mono.never() : streams.ended();
     }
 
     /**
@@ -113,6 +148,7 @@ public final class RaftEvents {
 
     /** Spring writes a {@code String} as it is. A browser ends a line at a carriage return, so the rest could forge an event. */
     private static String asData(String text) {
-        return CARRIAGE_RETURN.matcher(text).replaceAll("\n");
+        String lines = CARRIAGE_RETURN.matcher(text).replaceAll("\n");
+        return SPRING_WRITES_BLANK ? lines : LEADING_BLANK.matcher(lines).replaceAll("  ");
     }
 }

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.reactorraft.Leadership;
 import io.reactorraft.RaftException;
 import io.reactorraft.Role;
+import io.reactorraft.spring.boot.internal.web.EventStreams;
 import io.reactorraft.spring.boot.internal.web.ResponseInContext;
 import io.reactorraft.stream.GapException;
 import io.reactorraft.stream.Position;
@@ -16,6 +17,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.springframework.http.codec.ServerSentEvent;
@@ -30,10 +32,11 @@ import reactor.test.StepVerifier;
 /** A browser's stream stays open while it is quiet, and ends in order when the instance cannot keep it current. */
 class RaftEventsTest {
     private static final Duration SOON = Duration.ofSeconds(30);
+    private static final String INDENTED = " total: 5\n  ann: 2\n\nbob:\u2028 3\n";
     private static final Position FIRST = Position.parse("9f3c2a1be07d4c55-7");
 
     private final WebTestClient client = WebTestClient.bindToController(new Events())
-            .webFilter(new ResponseInContext())
+            .webFilter(new ResponseInContext(new EventStreams()))
             .configureClient()
             .responseTimeout(SOON)
             .build();
@@ -52,6 +55,11 @@ class RaftEventsTest {
         @GetMapping("/text")
         Flux<ServerSentEvent<String>> text() {
             return RaftEvents.sse(Flux.just("a\r\rid:forged\r\nb"));
+        }
+
+        @GetMapping("/indented")
+        Flux<ServerSentEvent<String>> indented() {
+            return RaftEvents.sse(Flux.just(INDENTED));
         }
 
         @GetMapping("/other")
@@ -155,7 +163,19 @@ class RaftEventsTest {
     }
 
     @Test
-    void onlyTheseStreamsTellNginxNotToBuffer() {
+    void aBrowserGetsIndentedTextUnchanged() {
+        assertThat(body(client.get().uri("/indented"))
+                        .lines()
+                        .filter(line -> line.startsWith("data:"))
+                        .map(line -> line.replaceFirst("^data: ?", ""))
+                        .collect(Collectors.joining("\n")))
+                .isEqualTo(INDENTED);
+    }
+
+    @Test
+    void onlyTheseStreamsTellProxiesNotToBufferOrCompress() {
+        client.get().uri("/text").exchange().expectHeader().valueEquals("Cache-Control", "no-store, no-transform");
+        client.get().uri("/other").exchange().expectHeader().doesNotExist("Cache-Control");
         client.get().uri("/text").exchange().expectHeader().valueEquals("X-Accel-Buffering", "no");
         client.get().uri("/other").exchange().expectHeader().doesNotExist("X-Accel-Buffering");
     }

@@ -8,19 +8,25 @@ import static org.springframework.test.web.servlet.result.MockMvcResultMatchers.
 
 import io.reactorraft.RaftException;
 import io.reactorraft.spring.LeaderOnly;
+import io.reactorraft.spring.web.RaftEvents;
 import io.reactorraft.testkit.TestRaft;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.SpringBootTest;
+import org.springframework.context.Lifecycle;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
+import org.springframework.http.codec.ServerSentEvent;
+import org.springframework.test.annotation.DirtiesContext;
 import org.springframework.test.web.servlet.MockMvc;
+import org.springframework.test.web.servlet.MvcResult;
 import org.springframework.test.web.servlet.setup.MockMvcBuilders;
 import org.springframework.web.bind.annotation.ExceptionHandler;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.context.WebApplicationContext;
 import org.springframework.web.servlet.config.annotation.EnableWebMvc;
+import reactor.core.publisher.Flux;
 
 /** A guarded handler and a problem response of MVC. */
 @SpringBootTest(properties = "reactor-raft.web.problems=true")
@@ -35,6 +41,11 @@ class MvcHandlerTest {
         @PostMapping("/imports")
         String add() {
             return "done";
+        }
+
+        @PostMapping("/events")
+        Flux<ServerSentEvent<String>> events() {
+            return RaftEvents.sse(Flux.never());
         }
 
         @PostMapping("/seats")
@@ -62,6 +73,19 @@ class MvcHandlerTest {
                         status().isConflict(),
                         content().contentType("application/problem+json"),
                         content().json("{'detail':'the seat is taken'}"));
+    }
+
+    @Test
+    @DirtiesContext
+    void aStreamOfEventsEndsBeforeTheWebServerStops(@Autowired WebApplicationContext context) throws Exception {
+        MvcResult open = MockMvcBuilders.webAppContextSetup(context)
+                .build()
+                .perform(post("/events"))
+                .andReturn();
+
+        context.getBean("raftEventStreams", Lifecycle.class).stop();
+
+        assertThat(open.getAsyncResult(60_000)).as("the error of the stream").isNull();
     }
 
     @Test
