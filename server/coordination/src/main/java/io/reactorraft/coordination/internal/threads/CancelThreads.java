@@ -37,7 +37,7 @@ public final class CancelThreads {
                 TimeUnit.SECONDS,
                 queue,
                 task -> daemon(task, name),
-                (task, full) -> queue.enqueue(task));
+                (task, full) -> queue.put(task));
         return task -> submit(pool, task);
     }
 
@@ -59,11 +59,6 @@ public final class CancelThreads {
         @Override
         public boolean offer(Runnable task) {
             return tryTransfer(task);
-        }
-
-        /** On Java 21.0.2, {@code add} calls {@link #offer} and would drop the task (JDK-8323659). */
-        void enqueue(Runnable task) {
-            super.offer(task);
         }
     }
 }

@@ -3,7 +3,6 @@ package io.reactorraft.spring.boot;
 import io.reactorraft.RaftConfig;
 import io.reactorraft.spring.RaftLeadership;
 import io.reactorraft.spring.boot.internal.form.Runner;
-import io.reactorraft.spring.boot.internal.host.ContextClosing;
 import io.reactorraft.spring.boot.internal.host.Library;
 import io.reactorraft.spring.boot.internal.host.OrderedEvents;
 import io.reactorraft.spring.boot.internal.host.ReplacedDefaults;
@@ -88,7 +87,7 @@ class ApplicationBeans {
 
     @Bean
     Shutdown raftShutdown(ConfigurableApplicationContext context, RaftConfig config) {
-        return new Shutdown(ContextClosing.of(context), config.stopGrace());
+        return new Shutdown(context::isClosed, config.stopGrace());
     }
 
     @Bean

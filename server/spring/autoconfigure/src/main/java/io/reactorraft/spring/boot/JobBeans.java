@@ -1,7 +1,6 @@
 package io.reactorraft.spring.boot;
 
 import io.reactorraft.coordination.Coordination;
-import io.reactorraft.spring.boot.internal.host.ContextClosing;
 import io.reactorraft.spring.boot.internal.jobs.JobListener;
 import io.reactorraft.spring.boot.internal.jobs.JobProperties;
 import io.reactorraft.spring.boot.internal.jobs.JobReadiness;
@@ -52,6 +51,6 @@ class JobBeans {
                 processor == null ? null : processor.guards(),
                 readiness.ready(),
                 properties.threads(),
-                ContextClosing.of(context));
+                context::isClosed);
     }
 }

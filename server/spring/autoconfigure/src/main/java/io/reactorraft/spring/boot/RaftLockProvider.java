@@ -4,7 +4,6 @@ import io.reactorraft.RaftNode;
 import io.reactorraft.SelfManagedGroup;
 import io.reactorraft.coordination.Coordination;
 import io.reactorraft.spring.boot.internal.form.Form;
-import io.reactorraft.spring.boot.internal.host.ContextClosing;
 import io.reactorraft.spring.boot.internal.host.FallbackBean;
 import io.reactorraft.spring.boot.internal.lifecycle.Shutdown;
 import io.reactorraft.spring.boot.internal.node.EarlyStart;
@@ -60,7 +59,7 @@ public final class RaftLockProvider implements ExtensibleLockProvider {
         this.locks = new MapLockProvider(
                 () -> context.getBean(Coordination.class),
                 dataDir(context),
-                shutdown == null ? ContextClosing.of(context) : shutdown::hasBegun,
+                shutdown == null ? context::isClosed : shutdown::hasBegun,
                 early::awaitFirstGroup);
         if (shutdown != null) {
             Duration limit = Binder.get(context.getEnvironment())

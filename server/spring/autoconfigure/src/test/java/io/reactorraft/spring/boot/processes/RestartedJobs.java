@@ -7,7 +7,6 @@ import io.reactorraft.spring.LeadershipGranted;
 import io.reactorraft.spring.boot.RaftAutoConfiguration;
 import io.reactorraft.spring.boot.RaftCoordinationAutoConfiguration;
 import io.reactorraft.spring.boot.RaftShedLockAutoConfiguration;
-import io.reactorraft.spring.boot.internal.host.ContextClosing;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -72,7 +71,7 @@ public class RestartedJobs {
                 Coordination raft,
                 LockProvider locks,
                 @Value("${recorder}") int recorder) {
-            this.isClosing = ContextClosing.of(context);
+            this.isClosing = context::isClosed;
             this.node = node;
             this.raft = raft;
             this.shedLock = new DefaultLockingTaskExecutor(locks);

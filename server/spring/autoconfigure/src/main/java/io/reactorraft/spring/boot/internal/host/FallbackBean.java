@@ -2,13 +2,11 @@ package io.reactorraft.spring.boot.internal.host;
 
 import java.util.List;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.beans.BeanWrapper;
-import org.springframework.beans.BeanWrapperImpl;
 import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.AbstractBeanDefinition;
 import org.springframework.beans.factory.support.BeanDefinitionRegistry;
@@ -39,11 +37,9 @@ public record FallbackBean(
         if (!beans.containsBeanDefinition(name)) {
             return true;
         }
-        BeanWrapper definition =
-                new BeanWrapperImpl(beans.getBeanDefinition(name)); // Spring 6.1 lacks the second property
-        return Stream.of("autowireCandidate", "defaultCandidate")
-                .noneMatch(flag ->
-                        definition.isReadableProperty(flag) && Boolean.FALSE.equals(definition.getPropertyValue(flag)));
+        BeanDefinition definition = beans.getBeanDefinition(name);
+        return definition.isAutowireCandidate()
+                && !(definition instanceof AbstractBeanDefinition known && !known.isDefaultCandidate());
     }
 
     @Override
