@@ -8,7 +8,6 @@ management:
     health:
       probes.enabled: true
       show-details: always
-    raft.access: read-only
   endpoints.web.exposure.include: health,raft,raftjobs
 ---
 # Three fixed members on one machine, each started with its id.
@@ -17,8 +16,6 @@ reactor-raft:
   cluster-id: webflux-leadership
   members: n1=localhost:7001,n2=localhost:7002,n3=localhost:7003
   data-dir: data/${reactor-raft.id}
-  # Fixed members have locks and remember their jobs only with this line.
-  jobs.memory: true
   tags:
     http: http://localhost:${server.port}
 server:

@@ -4,7 +4,6 @@ import io.reactorraft.RaftNode;
 import io.reactorraft.StateMachine;
 import io.reactorraft.coordination.Coordination;
 import io.reactorraft.spring.boot.internal.form.Instance;
-import io.reactorraft.spring.boot.internal.form.OnCoordination;
 import io.reactorraft.spring.boot.internal.leader.NamedLeaderships;
 import io.reactorraft.spring.boot.internal.lifecycle.Shutdown;
 import io.reactorraft.spring.boot.internal.locks.CoordinationCalls;
@@ -21,13 +20,14 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.annotation.Bean;
-import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.core.annotation.Order;
 
-/** Offers locks, leaderships and a shared map, if the application has asked for them: see {@code OnCoordination}. */
+/**
+ * Offers locks, leaderships and a shared map. No property removes their part, and it does not depend on the application's jobs, because a
+ * member without the part could not apply the log of a group that has ever had it.
+ */
 @AutoConfiguration(after = RaftAutoConfiguration.class)
-@Conditional(OnCoordination.class)
 @ConditionalOnBean(Instance.class)
 @EnableConfigurationProperties(CoordinationProperties.class)
 public class RaftCoordinationAutoConfiguration {
@@ -53,6 +53,12 @@ public class RaftCoordinationAutoConfiguration {
     @ConditionalOnMissingBean
     @ConditionalOnBean(NodeRunner.class)
     Coordination raftCoordination(NodeRunner runner, RaftNode<?, ?> node, CoordinationProperties properties) {
+        if (!hasThePart(node)) {
+            throw new IllegalStateException(
+                    "The application's own RaftNode has no coordination part, which locks, named leaderships and"
+                            + " recorded jobs need. Call part(\"coordination\", Coordination.state()) on its builder. If only scheduled"
+                            + " @LeaderOnly methods need the part, and their firings may be lost or run twice, set remember = false on them");
+        }
         return Coordination.of(node, properties.sessionTime());
     }
 

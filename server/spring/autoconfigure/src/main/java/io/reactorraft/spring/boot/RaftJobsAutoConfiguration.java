@@ -9,6 +9,7 @@ import io.reactorraft.spring.boot.internal.form.Form;
 import io.reactorraft.spring.boot.internal.form.Instance;
 import io.reactorraft.spring.boot.internal.form.OnJobMemory;
 import io.reactorraft.spring.boot.internal.form.Runner;
+import io.reactorraft.spring.boot.internal.jobs.RecordableJobs;
 import io.reactorraft.spring.boot.internal.jobs.RememberedJobs;
 import io.reactorraft.spring.boot.internal.jobs.RunningJobs;
 import io.reactorraft.spring.boot.internal.jobs.SchedulingTakeover;
@@ -97,6 +98,12 @@ public class RaftJobsAutoConfiguration {
     @ConditionalOnBean({Instance.class, Coordination.class})
     @Conditional(OnJobMemory.class)
     static class MemoryConfiguration {
+
+        @Bean
+        @Lazy(false)
+        RecordableJobs raftRecordableJobs(ListableBeanFactory beans, LeaderOnlyProcessor leaderOnly) {
+            return new RecordableJobs(beans, leaderOnly);
+        }
 
         /** Lazy, because only an application with {@code @EnableScheduling} and such a method needs it. */
         @Bean(LeaderOnlyProcessor.MEMORY)

@@ -30,7 +30,7 @@ class DisabledTest {
                     RaftShedLockAutoConfiguration.class,
                     RaftJobsAutoConfiguration.class,
                     RaftDisabledAutoConfiguration.class))
-            .withPropertyValues("reactor-raft.enabled=false", "reactor-raft.jobs.memory=true");
+            .withPropertyValues("reactor-raft.enabled=false");
 
     @Test
     void theLeadershipAndTheLocksHoldWithinTheProcess() {

@@ -11,7 +11,6 @@ import io.reactorraft.coordination.Coordination;
 import io.reactorraft.spi.Transport;
 import io.reactorraft.spring.RaftLeadership;
 import io.reactorraft.spring.boot.internal.discovery.DiscoveryProperties;
-import io.reactorraft.spring.boot.internal.form.OnCoordination;
 import io.reactorraft.testkit.internal.fixtures.FreePorts;
 import io.reactorraft.testkit.internal.memory.InMemoryNetwork;
 import java.nio.file.Path;
@@ -22,10 +21,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
-import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
-import org.springframework.core.io.ClassPathResource;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 import reactor.test.StepVerifier;
@@ -208,23 +206,16 @@ class FormPropertiesTest {
                 });
     }
 
-    /** The part would close the way back of an application that has only upgraded its starter. */
-    @Test
-    void fixedMembersGetTheCoordinationOnlyIfTheyAsk() {
-        ApplicationContextRunner onlyTheStarter = application
-                .withClassLoader(new FilteredClassLoader(new ClassPathResource(OnCoordination.MARKER)))
+    /** A member without the part could not apply the log of a group that has had it. */
+    @ParameterizedTest
+    @ValueSource(strings = {"", "false"})
+    void fixedMembersAlwaysHaveTheCoordination(String memory) {
+        application
                 .withPropertyValues(
                         "reactor-raft.id=n1",
                         "reactor-raft.members=n1=127.0.0.1:" + FreePorts.one(),
-                        "reactor-raft.data-dir=" + directory);
-        onlyTheStarter.run(context -> {
-            RaftNode<?, ?> node = context.getBean(RaftNode.class);
-            node.ready().block(Soon.LIMIT);
-            assertThat(context).doesNotHaveBean(Coordination.class);
-            assertThat(node.status().parts()).isEmpty();
-        });
-        onlyTheStarter
-                .withPropertyValues("reactor-raft.jobs.memory=true")
+                        "reactor-raft.data-dir=" + directory,
+                        "reactor-raft.jobs.memory=" + memory)
                 .run(context -> assertThat(context.getBean(Coordination.class)
                                 .lock("stock")
                                 .hold(Mono.just(7))

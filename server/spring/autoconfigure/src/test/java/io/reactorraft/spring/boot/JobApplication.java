@@ -33,8 +33,7 @@ final class JobApplication {
                         RaftJobsActuatorAutoConfiguration.class,
                         PropertyPlaceholderAutoConfiguration.class,
                         TaskSchedulingAutoConfiguration.class))
-                .withUserConfiguration(Scheduling.class)
-                .withPropertyValues("reactor-raft.jobs.memory=true");
+                .withUserConfiguration(Scheduling.class);
     }
 
     static Map<String, JobStatus> jobs(ApplicationContext context) {

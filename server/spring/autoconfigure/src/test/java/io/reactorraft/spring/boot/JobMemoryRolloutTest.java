@@ -68,7 +68,7 @@ class JobMemoryRolloutTest {
         }
     }
 
-    /** This class path declares the coordination, which that of a released application does not. */
+    /** Like a fixed member of release 0.7, which has no coordination by default. */
     @Configuration(proxyBeanMethods = false)
     @EnableScheduling
     @ImportAutoConfiguration({RaftAutoConfiguration.class, RaftJobsAutoConfiguration.class})

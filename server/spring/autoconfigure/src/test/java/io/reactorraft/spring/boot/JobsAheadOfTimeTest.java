@@ -59,14 +59,13 @@ class JobsAheadOfTimeTest {
 
     private static ApplicationContextRunner builtFor(String form, String property) {
         return new ApplicationContextRunner()
-                .withBean(FrozenChoices.class, () -> new FrozenChoices(true, form, !form.equals("FIXED"), false))
+                .withBean(FrozenChoices.class, () -> new FrozenChoices(true, form, true, false))
                 .withPropertyValues("reactor-raft." + property);
     }
 
     @ParameterizedTest
     @CsvSource({
-        "FIXED, discovery.name=orders",
-        "FIXED, jobs.memory=true",
+        "FIXED, jobs.memory=false",
         "FIXED, ssl.bundle=peers",
         "DISCOVERY, members=n1=a:1",
         "DISCOVERY, servers=a:1",
@@ -86,6 +85,9 @@ class JobsAheadOfTimeTest {
                 .withBean(Nightly.class)
                 .run(context -> assertThat(context).hasNotFailed());
         builtFor("FIXED", "discovery.name=orders")
+                .withBean(Nightly.class)
+                .run(context -> assertThat(context).hasNotFailed());
+        builtFor("FIXED", "jobs.memory=false")
                 .withUserConfiguration(JobApplication.Scheduling.class)
                 .run(context -> assertThat(context).hasNotFailed());
     }

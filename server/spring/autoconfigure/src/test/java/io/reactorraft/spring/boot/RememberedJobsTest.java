@@ -105,7 +105,7 @@ class RememberedJobsTest {
         }
 
         @Async
-        @LeaderOnly
+        @LeaderOnly(remember = false)
         @Scheduled(cron = "@yearly")
         void async() {}
 
@@ -197,9 +197,9 @@ class RememberedJobsTest {
     }
 
     @Test
-    void withoutThePropertyAGroupWithFixedMembersRemembersNothingAndCountsSkips() {
+    void withTheMemorySwitchedOffAGroupRemembersNothingAndCountsSkips() {
         JobApplication.withMemory()
-                .withPropertyValues("reactor-raft.jobs.memory=")
+                .withPropertyValues("reactor-raft.jobs.memory=false")
                 .withBean(SuspendingJob.class, this::suspending)
                 .withBean(SimpleMeterRegistry.class)
                 .run(context -> {

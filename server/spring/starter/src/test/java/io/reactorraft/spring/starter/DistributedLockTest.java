@@ -64,7 +64,6 @@ class DistributedLockTest {
         return new SpringApplicationBuilder(Application.class)
                 .web(WebApplicationType.NONE)
                 .run(
-                        "--reactor-raft.jobs.memory=true",
                         "--reactor-raft.id=n1",
                         "--reactor-raft.members=n1=127.0.0.1:" + port,
                         "--reactor-raft.data-dir=" + directory);

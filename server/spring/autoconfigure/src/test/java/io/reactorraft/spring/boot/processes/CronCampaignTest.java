@@ -202,7 +202,6 @@ class CronCampaignTest {
                                 "--reactor-raft.members=n1=127.0.0.1:%d,n2=127.0.0.1:%d,n3=127.0.0.1:%d"
                                         .formatted(ports.get(0), ports.get(1), ports.get(2)),
                                 "--reactor-raft.data-dir=" + directory.resolve(id),
-                                "--reactor-raft.jobs.memory=true",
                                 "--reactor-raft.coordination.session-time=" + SESSION,
                                 "--journal=" + journal().file(),
                                 "--cut=" + cut(id),

@@ -36,7 +36,7 @@ public final class FrozenChoices implements BeanFactoryPostProcessor {
         boolean hasBundle =
                 !environment.getProperty(BundleManagers.BUNDLE, "false").equalsIgnoreCase("false");
 
-        return new FrozenChoices(Form.isEnabled(environment), form.name(), form.remembersJobs(environment), hasBundle);
+        return new FrozenChoices(Form.isEnabled(environment), form.name(), Form.remembersJobs(environment), hasBundle);
     }
 
     @Override
@@ -60,7 +60,7 @@ public final class FrozenChoices implements BeanFactoryPostProcessor {
 
         if (now.remembersJobs != remembersJobs) {
             beans.addBeanPostProcessor(new NoJobs(refusal(
-                    form == Form.FIXED && now.form != form ? propertyOf(now.form, beans) : Form.MEMORY_PROPERTY,
+                    Form.MEMORY_PROPERTY,
                     remembersJobs
                             ? "with the memory of jobs"
                             : "without the memory of jobs, so a firing could be lost or run twice")));

@@ -82,12 +82,9 @@ public enum Form {
                 .orElse(true);
     }
 
-    /**
-     * Returns whether the group remembers jobs. With fixed members, the user has to turn the memory on. The memory adds
-     * the coordination's part to their durable log, and a program without that part cannot apply the log afterwards.
-     */
-    public boolean remembersJobs(Environment environment) {
-        return Binder.get(environment).bind(MEMORY_PROPERTY, Boolean.class).orElse(this != FIXED);
+    /** Whether the group records the runs of scheduled jobs. */
+    public static boolean remembersJobs(Environment environment) {
+        return Binder.get(environment).bind(MEMORY_PROPERTY, Boolean.class).orElse(true);
     }
 
     /** Whether one node belongs to the whole application. */

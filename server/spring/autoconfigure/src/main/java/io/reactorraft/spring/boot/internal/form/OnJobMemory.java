@@ -9,8 +9,7 @@ public final class OnJobMemory extends LateCondition {
 
     @Override
     public ConditionOutcome getMatchOutcome(ConditionContext context, AnnotatedTypeMetadata metadata) {
-        Form form = Form.of(context.getEnvironment(), context.getBeanFactory());
-        boolean remembers = form.remembersJobs(context.getEnvironment());
-        return new ConditionOutcome(remembers, Form.MEMORY_PROPERTY + " is " + remembers + " in the form " + form);
+        boolean remembers = Form.remembersJobs(context.getEnvironment());
+        return new ConditionOutcome(remembers, Form.MEMORY_PROPERTY + " is " + remembers);
     }
 }

@@ -55,9 +55,8 @@ final class JobMemoryProbe {
     boolean isMissing() {
         boolean isMissing = !hasBegun && !ask().blockOptional().orElse(true);
         if (isMissing && wasMissing.compareAndSet(false, true)) {
-            LOG.warn(
-                    "The group remembers no jobs yet, since some members or servers lack the upgrade or reactor-raft.jobs.memory."
-                            + " Until then, a firing that is due while nobody leads is lost");
+            LOG.warn("The group remembers no jobs yet, since some members or servers run an older release."
+                    + " Until all are upgraded, a firing that is due while nobody leads is lost");
         }
         return isMissing;
     }

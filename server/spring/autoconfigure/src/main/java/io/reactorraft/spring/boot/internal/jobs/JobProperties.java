@@ -1,7 +1,6 @@
 package io.reactorraft.spring.boot.internal.jobs;
 
 import java.time.Duration;
-import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
@@ -11,7 +10,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * conditions are evaluated before this bean exists.
  *
  * @param memory Whether the group records the runs of scheduled @LeaderOnly methods, so that each firing runs once.
- *     Defaults to false with fixed members, and to true otherwise.
+ *     False has the effect of remember = false on all of them.
  * @param readyTimeout Maximum time that jobs wait for the application to become ready. With 0s, jobs do not wait for
  *     application runners.
  * @param threads Number of threads on each instance for jobs scheduled through RaftJobs.
@@ -19,7 +18,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  */
 @ConfigurationProperties("reactor-raft.jobs")
 public record JobProperties(
-        @Nullable Boolean memory,
+        @DefaultValue("true") boolean memory,
         @DefaultValue("5m") Duration readyTimeout,
         @DefaultValue("16") int threads,
         @DefaultValue("500") int maxMetered) {

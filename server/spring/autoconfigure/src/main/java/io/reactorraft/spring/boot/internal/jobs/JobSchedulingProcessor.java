@@ -17,8 +17,6 @@ import java.time.ZoneId;
 import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.scheduling.annotation.Scheduled;
@@ -37,8 +35,6 @@ import org.springframework.util.StringValueResolver;
  * memory, and methods without {@code @LeaderOnly}, keep Spring's timer.
  */
 public final class JobSchedulingProcessor extends ScheduledAnnotationBeanPostProcessor {
-
-    private static final Logger LOG = LoggerFactory.getLogger(JobSchedulingProcessor.class);
 
     private final JobRegistrar registrar;
 
@@ -150,19 +146,8 @@ public final class JobSchedulingProcessor extends ScheduledAnnotationBeanPostPro
         if (!marked.annotation().remember() || !all.containsBean(LeaderOnlyProcessor.MEMORY)) {
             return false;
         }
-        boolean hasIdentity = (all.containsBean(beanName) && !all.isPrototype(beanName))
-                || !marked.annotation().jobId().isEmpty();
-        if (hasIdentity && !marked.isAsync()) {
-            return true;
-        }
-        LOG.warn(
-                "The group does not remember the job {}.{}, so a firing may be lost or run twice: {}, or set remember = false",
-                marked.type().getName(),
-                marked.method().getName(),
-                hasIdentity
-                        ? "an @Async method returns before its run has ended. Remove @Async"
-                        : "its bean is a prototype or has no name. Give the job a jobId");
-        return false;
+        RecordableJobs.require(marked, beanName, all);
+        return true;
     }
 
     /** Includes all beans with jobs, because Spring 6 does not recognize a bean whose tasks it got from a proxy. */

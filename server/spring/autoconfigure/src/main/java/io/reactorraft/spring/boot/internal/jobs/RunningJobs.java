@@ -46,7 +46,7 @@ public final class RunningJobs {
     Coordination coordination() {
         if (coordination == null) {
             throw new IllegalStateException(
-                    "a group with fixed members runs such jobs only with reactor-raft.jobs.memory=true");
+                    "jobs need a Coordination bean: do not exclude RaftCoordinationAutoConfiguration");
         }
         return coordination;
     }

@@ -161,8 +161,7 @@ public final class LeaderGuards {
         NamedLeaderships all = library.get(); // before the lock, since it may make beans
         if (all == null) {
             throw new IllegalStateException(
-                    "leaderships with a name need the library reactor-raft-coordination as a part of the group. Set"
-                            + " reactor-raft.jobs.memory=true, or add the library to the dependencies of the application");
+                    "leaderships with a name need a Coordination bean: do not exclude RaftCoordinationAutoConfiguration");
         }
         return addOnce(
                 name, new Campaign(name, all.elections().apply(name), all.instance(), group, LeaderThreads.shared()));

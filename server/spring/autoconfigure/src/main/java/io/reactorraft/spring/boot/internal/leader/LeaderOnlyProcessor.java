@@ -71,6 +71,16 @@ public final class LeaderOnlyProcessor extends AbstractBeanFactoryAwareAdvisingP
                                 .isEmpty());
     }
 
+    /** Returns the methods of the bean that have a schedule in force, and whose runs the group should record. Makes no bean. */
+    public List<MarkedMethod> jobsToRecord(String beanName) {
+        Class<?> type = AutoProxyUtils.determineTargetClass(beans, beanName);
+        return type == null
+                ? List.of()
+                : methods.in(type).stream()
+                        .filter(marked -> marked.whyNotRemembered() == null && isSwitchedOn(marked))
+                        .toList();
+    }
+
     /** Returns the guards that all proxies of this processor share. */
     public LeaderGuards guards() {
         return guards;
@@ -152,7 +162,7 @@ public final class LeaderOnlyProcessor extends AbstractBeanFactoryAwareAdvisingP
         for (MarkedMethod each : marked) {
             String why = each.whyNotRemembered();
             if (why == null && !beans.containsBean(MEMORY)) {
-                why = "the group remembers no jobs. Set reactor-raft.jobs.memory=true";
+                why = "the group remembers no jobs. Remove reactor-raft.jobs.memory=false";
             }
             if (why != null && each.hasJobOptions() && (each.isMarkedItself() || each.recurs() || !hasJobs)) {
                 LOG.warn(

@@ -59,16 +59,13 @@ public record MarkedMethod(Method method, Class<?> type, LeaderOnly annotation) 
         return AnnotatedElementUtils.hasAnnotation(method, LeaderOnly.class);
     }
 
-    /** Returns why even a group with the memory would not remember this method, or null if it would. */
+    /** Returns why this method does not ask the group to record its runs, or null if it does. */
     @Nullable
     String whyNotRemembered() {
         if (!recurs()) {
             return hasSchedule() ? "the method is a one-time task" : "the method has no @Scheduled";
         }
-        if (!annotation.remember()) {
-            return "remember is false";
-        }
-        return isAsync() ? "the method is @Async" : null;
+        return annotation.remember() ? null : "remember is false";
     }
 
     private Set<Scheduled> schedules() {

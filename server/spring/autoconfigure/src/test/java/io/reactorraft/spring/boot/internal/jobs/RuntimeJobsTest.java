@@ -28,8 +28,8 @@ class RuntimeJobsTest {
     }
 
     @Test
-    void withoutACoordinationTheRefusalNamesTheProperty() {
+    void withoutACoordinationTheRefusalNamesTheAutoConfiguration() {
         assertThatThrownBy(() -> with(null).schedule("a", "@daily", () -> {}))
-                .hasMessageContaining("reactor-raft.jobs.memory=true");
+                .hasMessageContaining("RaftCoordinationAutoConfiguration");
     }
 }

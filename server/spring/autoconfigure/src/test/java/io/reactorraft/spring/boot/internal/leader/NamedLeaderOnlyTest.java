@@ -164,14 +164,14 @@ class NamedLeaderOnlyTest {
     static class Later extends Jobs {}
 
     @Test
-    void withoutTheLibraryTheApplicationDoesNotStart() {
+    void withoutTheCoordinationTheApplicationDoesNotStart() {
         for (Class<?> type : new Class<?>[] {Jobs.class, Later.class}) {
             withoutLibrary
                     .withUserConfiguration(type)
                     .run(context -> assertThat(context)
                             .getFailure()
                             .hasMessageContaining("@LeaderOnly(\"invoices\") on ")
-                            .hasMessageContaining("need the library reactor-raft-coordination"));
+                            .hasMessageContaining("need a Coordination bean"));
         }
     }
 
