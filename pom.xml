@@ -37,7 +37,6 @@
     <module>reactor-raft/bom</module>
     <module>server/micrometer</module>
     <module>server/sql</module>
-    <module>server/coordination/marker</module>
     <module>server/coordination</module>
     <module>server/client</module>
     <module>server/raft-server</module>
@@ -239,11 +238,6 @@
       <dependency>
         <groupId>io.reactorraft</groupId>
         <artifactId>reactor-raft-coordination</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.reactorraft</groupId>
-        <artifactId>reactor-raft-coordination-marker</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -60,11 +60,6 @@
       </dependency>
       <dependency>
         <groupId>io.reactorraft</groupId>
-        <artifactId>reactor-raft-coordination-marker</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.reactorraft</groupId>
         <artifactId>reactor-raft-client</artifactId>
         <version>${project.version}</version>
       </dependency>

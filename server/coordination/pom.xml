@@ -30,11 +30,6 @@
       <artifactId>reactor-raft</artifactId>
     </dependency>
     <dependency>
-      <groupId>io.reactorraft</groupId>
-      <artifactId>reactor-raft-coordination-marker</artifactId>
-      <scope>runtime</scope>
-    </dependency>
-    <dependency>
       <groupId>io.projectreactor.tools</groupId>
       <artifactId>blockhound</artifactId>
       <optional>true</optional>

@@ -45,12 +45,6 @@
     <dependency>
       <groupId>io.reactorraft</groupId>
       <artifactId>reactor-raft-coordination</artifactId>
-      <exclusions>
-        <exclusion>
-          <groupId>io.reactorraft</groupId>
-          <artifactId>reactor-raft-coordination-marker</artifactId>
-        </exclusion>
-      </exclusions>
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>
@@ -232,11 +226,6 @@
     <dependency>
       <groupId>io.reactorraft</groupId>
       <artifactId>reactor-raft-testkit</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.reactorraft</groupId>
-      <artifactId>reactor-raft-coordination-marker</artifactId>
       <scope>test</scope>
     </dependency>
     <!-- A group that meets in the database. -->

@@ -42,12 +42,6 @@
     <dependency>
       <groupId>io.reactorraft</groupId>
       <artifactId>reactor-raft-client</artifactId>
-      <exclusions>
-        <exclusion>
-          <groupId>io.reactorraft</groupId>
-          <artifactId>reactor-raft-coordination-marker</artifactId>
-        </exclusion>
-      </exclusions>
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>

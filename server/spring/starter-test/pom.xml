@@ -65,11 +65,6 @@
     </dependency>
     <dependency>
       <groupId>io.reactorraft</groupId>
-      <artifactId>reactor-raft-coordination-marker</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.reactorraft</groupId>
       <artifactId>raft-test-harness</artifactId>
       <scope>test</scope>
     </dependency>

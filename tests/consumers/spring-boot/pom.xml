@@ -83,17 +83,4 @@
       </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <!-- An application that depends on the coordination itself, as it had to before the starter brought the library. -->
-    <profile>
-      <id>declared</id>
-      <dependencies>
-        <dependency>
-          <groupId>io.reactorraft</groupId>
-          <artifactId>reactor-raft-coordination</artifactId>
-        </dependency>
-      </dependencies>
-    </profile>
-  </profiles>
 </project>

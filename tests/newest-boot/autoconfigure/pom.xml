@@ -41,11 +41,6 @@
     </dependency>
     <dependency>
       <groupId>io.reactorraft</groupId>
-      <artifactId>reactor-raft-coordination-marker</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.reactorraft</groupId>
       <artifactId>reactor-raft-testkit</artifactId>
       <scope>test</scope>
     </dependency>
