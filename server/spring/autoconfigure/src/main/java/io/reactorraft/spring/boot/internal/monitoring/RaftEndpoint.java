@@ -80,6 +80,7 @@ public final class RaftEndpoint {
         }
         document.put("firstIndex", status.firstIndex());
         document.put("lastIndex", status.lastIndex());
+        document.put("lastTerm", status.lastTerm());
         document.put("commitIndex", status.commitIndex());
         document.put("appliedIndex", status.appliedIndex());
         document.put("rules", rules(status.rules()));
