@@ -11,6 +11,7 @@ import io.reactorraft.proto.HelloReply;
 import io.reactorraft.proto.HelloReply.Verdict;
 import io.reactorraft.proto.Message;
 import io.reactorraft.proto.MessageType;
+import io.reactorraft.proto.SnapshotMetadata;
 import io.reactorraft.proto.Standing;
 import io.reactorraft.rsocket.internal.frames.Batch;
 import io.reactorraft.rsocket.internal.frames.FrameConnection;
@@ -19,6 +20,8 @@ import io.reactorraft.spi.Transport.Refusal;
 import io.reactorraft.testkit.RecordingReceiver;
 import io.reactorraft.testkit.TransportNode;
 import java.io.IOException;
+import java.lang.ref.WeakReference;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
@@ -27,6 +30,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import reactor.core.Disposable;
+import reactor.core.publisher.Flux;
+import reactor.util.retry.Retry;
 
 class StandingConnectionTest {
     private static final int MESSAGES = 200;
@@ -80,6 +85,36 @@ class StandingConnectionTest {
         }
     }
 
+    @Test
+    void aFinishedSnapshotDoesNotKeepANodeThatHasLeft() {
+        try (Cluster cluster = new Cluster()) {
+            TransportNode a = cluster.start("a");
+            TransportNode b = cluster.start("b");
+            Cluster.introduce(a, b);
+
+            WeakReference<?> left = receiveSnapshotAndLeave(a, b);
+
+            b.await("forgets the node", node -> {
+                System.gc();
+                return left.refersTo(null);
+            });
+        }
+    }
+
+    private static WeakReference<?> receiveSnapshotAndLeave(TransportNode from, TransportNode to) {
+        RecordingReceiver shard = new RecordingReceiver();
+        from.transport().join("shard", new RecordingReceiver());
+        Disposable joined = to.transport().join("shard", shard);
+        SnapshotMetadata snapshot =
+                SnapshotMetadata.newBuilder().setGroupId("shard").setIndex(1).build();
+        from.transport()
+                .sendSnapshot(to.id(), snapshot, Flux.just(1).map(ByteBuffer::allocate))
+                .retryWhen(Retry.fixedDelay(1_000, Duration.ofMillis(50)))
+                .block(Cluster.SOON);
+        joined.dispose();
+        return new WeakReference<>(shard);
+    }
+
     private static Message heartbeat(TransportNode from, TransportNode to, long index) {
         return from.append(to, index).toBuilder()
                 .setType(MessageType.MSG_HEARTBEAT)
@@ -121,6 +156,23 @@ class StandingConnectionTest {
                 b.await("hears the other group", node -> !node.ear().messages().isEmpty());
             }
             assertThat(rejoined.messages()).extracting(Message::getTerm).containsExactly(3L);
+        }
+
+        @Test
+        void theVotesOfADiskThatIsRefusedByNowAreDroppedAtOnce() throws IOException, InterruptedException {
+            rejoin();
+            try (RawPeer a = welcomed(helloOfA(OF_A))) {
+                rejoined.judging(peer -> new Refusal(Verdict.WIPED, "its disk was replaced"));
+                b.transport().peers(SHARD, List.of());
+                CountDownLatch judged = new CountDownLatch(1);
+                ((RSocketTransport) b.transport()).running().change(links -> judged.countDown());
+                assertThat(judged.await(1, TimeUnit.MINUTES)).isTrue();
+
+                a.channel(3, batch(vote(SHARD, 1, OF_A, OF_B), vote(GROUP, 2, DIRECTORY, DIRECTORY)));
+
+                b.await("hears the other group", node -> !node.ear().messages().isEmpty());
+            }
+            assertThat(rejoined.messages()).isEmpty();
         }
 
         private void rejoin() {

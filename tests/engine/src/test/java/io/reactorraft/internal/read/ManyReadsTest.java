@@ -8,6 +8,8 @@ import io.reactorraft.RaftException;
 import io.reactorraft.RaftNode;
 import io.reactorraft.Told;
 import io.reactorraft.VirtualCluster;
+import io.reactorraft.stream.Position;
+import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
@@ -96,5 +98,29 @@ class ManyReadsTest {
         Told<Integer> next = Told.of(node.read(Consistency.STALE, () -> 3));
         cluster.pass(config.requestTimeout());
         assertThat(next.value()).as("it waits for the log, and is answered").isEqualTo(3);
+    }
+
+    /** Compares the work of this thread, which runs all nodes. Quadratic work would take a hundred times as much. */
+    @Test
+    void readsThatWaitForAPositionCostLinearWork() {
+        VirtualCluster cluster = new VirtualCluster(141, 1).started();
+        cpuNanosOfWaitingReads(cluster, 9_000); // loads the classes
+
+        long few = cpuNanosOfWaitingReads(cluster, 9_000);
+
+        assertThat(cpuNanosOfWaitingReads(cluster, 90_000)).isLessThan(50 * few);
+    }
+
+    private static long cpuNanosOfWaitingReads(VirtualCluster cluster, int reads) {
+        RaftNode<String, Long> node = cluster.node("n1");
+        Position now = Told.of(node.readAt(() -> 1)).after(cluster).value().position();
+        AtomicInteger answered = new AtomicInteger();
+        long before = ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
+        for (int i = 0; i < reads; i++) {
+            node.readAt(now.at(now.index() + 1), () -> 1).subscribe(value -> answered.incrementAndGet());
+        }
+        Told.of(node.propose("x")).after(cluster).value();
+        assertThat(answered).hasValue(reads);
+        return ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime() - before;
     }
 }
