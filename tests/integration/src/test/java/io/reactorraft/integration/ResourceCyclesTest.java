@@ -27,6 +27,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -38,6 +39,7 @@ import org.reactivestreams.Publisher;
 import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
 
 /**
@@ -61,6 +63,9 @@ class ResourceCyclesTest {
     private final List<Integer> ports = FreePorts.find(2);
     private final List<RaftHost> hosts = new ArrayList<>();
     private final Meters meters = new Meters();
+
+    /** Not the shared scheduler, which would give its blocked thread to some cycles, too. */
+    private final Scheduler toBeBlocked = Schedulers.newBoundedElastic(1, Integer.MAX_VALUE, "blocked");
 
     @TempDir
     Path directory;
@@ -95,6 +100,7 @@ class ResourceCyclesTest {
     @AfterEach
     void stop() {
         Flux.fromIterable(hosts).flatMap(RaftHost::stop).blockLast(SOON);
+        toBeBlocked.dispose();
     }
 
     @Test
@@ -176,7 +182,7 @@ class ResourceCyclesTest {
     void streamsThatAreCancelledWhileASubscriberBlocksLeaveNothing() {
         RaftNode<Long, Long> node = keep(builder(1, 1))
                 .group("blocked", new Sum())
-                .signalOn(Schedulers.boundedElastic())
+                .signalOn(toBeBlocked)
                 .build();
         ready(node).block(SOON);
         CompletableFuture<Void> blocks = new CompletableFuture<>();
@@ -215,12 +221,10 @@ class ResourceCyclesTest {
     void waitingRequestsTakeNoMoreThanTheLimitOfTheirHost(boolean areReads) {
         int limit = 16 * MIB;
         RaftHost host = keep(builder(2, 2).maxPendingBytes(limit).config(patient()));
-        List<RaftNode<Long, Long>> nodes = Flux.range(0, 10)
-                .map(group -> host.group("waits-" + group, new Sum()).build())
-                .delayUntil(RaftNode::start)
-                .collectList()
-                .blockOptional(SOON)
-                .orElseThrow();
+        List<RaftNode<Long, Long>> nodes = IntStream.range(0, 10)
+                .mapToObj(group -> host.group("waits-" + group, new Sum()).build())
+                .toList();
+        Flux.fromIterable(nodes).flatMap(RaftNode::start).blockLast(SOON);
         AtomicInteger refused = new AtomicInteger();
         long before = LiveObjects.now().bytes();
 
@@ -231,7 +235,7 @@ class ResourceCyclesTest {
         }
 
         RealNodes.await("refusals", () -> refused.get() > 0);
-        RealNodes.await("that they fit", () -> LiveObjects.now().bytes() - before < limit / 5 * 6);
+        RealNodes.await("that they fit", () -> LiveObjects.now().bytes() - before < limit / 5 * 6L);
     }
 
     private static RaftConfig patient() {
