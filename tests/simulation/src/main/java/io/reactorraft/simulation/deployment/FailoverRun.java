@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class FailoverRun {
 
+    private static final int OTHER_HISTORY = -1;
+
     private FailoverRun() {}
 
     /** Runs the seed on the caller's thread. {@code story} is told every step; null: nobody is. */
@@ -22,7 +24,8 @@ public final class FailoverRun {
         StoreScene scene = new StoreScene(world, Setup.withStandby(world));
         FailoverChecks checks = new FailoverChecks(scene);
         scene.sendRequests();
-        switch (Math.floorMod(seed, 12)) {
+        switch (Math.floorMod(seed, 60) == 11 ? OTHER_HISTORY : Math.floorMod(seed, 12)) {
+            case OTHER_HISTORY -> LogRaces.logEndsWithAnotherEntry(begin(scene, 1));
             case 0 -> crashDuringAnOutage(begin(scene, 2));
             case 1 -> crashBesideASlowStore(begin(scene, 2));
             case 2 -> new Failover(begin(scene, 1), checks).afterARestart();

@@ -136,6 +136,25 @@ final class LogRaces {
         return false;
     }
 
+    /** The store comes back from an outage with a log that ends in another history. The leader must add nothing to that log. */
+    static void logEndsWithAnotherEntry(StoreScene scene) {
+        Instance leader = scene.leader();
+        Line written = scene.write();
+        scene.store.fail(SimulatedStore.Fault.REFUSES);
+        write(leader, 0); // its failure makes the leader look for the end of the log again
+        scene.stage.pass(scene.world.between(500, 2_000));
+        scene.records.endLogWithAnotherEntry();
+        String rows = StoredRecords.nameOf(scene.records.latest().getLog(), 0).replaceFirst("0$", "");
+        scene.store.watchConfirmed(row -> {
+            if (row.name().startsWith(rows)) {
+                scene.world.violation("a leader continues a log that ends with an entry which it lacks");
+            }
+        });
+        scene.store.heal();
+        scene.stage.pass(3_000);
+        scene.recoverWith(written);
+    }
+
     private static boolean removeUnnamedRows(Map<String, GroupStore.Versioned> records, StoredLog log) {
         long row = log.getLastRow() + 1;
         while (records.remove(StoredRecords.nameOf(log, row)) != null) {

@@ -191,6 +191,27 @@ final class StoredRecords {
         records.put(name, new GroupStore.Versioned(before.version(), bytes));
     }
 
+    /** Lets the log end with an entry that no member has, as if another voter had continued alone and had written the last row. */
+    void endLogWithAnotherEntry() {
+        StoredLog log = latest().getLog();
+        long last = log.getLastRow();
+        while (records.containsKey(nameOf(log, last + 1))) {
+            last++;
+        }
+        String name = nameOf(log, last);
+        GroupStore.Versioned before = Objects.requireNonNull(records.get(name));
+        LogRow row = parse(LogRow.parser(), before);
+        records.put(
+                name,
+                withBody(
+                        name,
+                        before,
+                        row.toBuilder()
+                                .setLastChecksum(~row.getLastChecksum())
+                                .build()
+                                .toByteArray()));
+    }
+
     /** The next version of the group's record, with the time of the version before it. */
     static GroupStore.Versioned withTimeOf(GroupStore.Versioned before, GroupStore.Versioned next) {
         GroupRecord copied = parse(GroupRecord.parser(), before);
@@ -198,12 +219,15 @@ final class StoredRecords {
         byte[] body = (copied.hasWritten() ? record.setWritten(copied.getWritten()) : record.clearWritten())
                 .build()
                 .toByteArray();
+        return withBody(SimulatedStore.RECORD, next, body);
+    }
+
+    private static GroupStore.Versioned withBody(String name, GroupStore.Versioned record, byte[] body) {
         ByteBuffer bytes = ByteBuffer.allocate(HEAD_BYTES + body.length)
-                .put(next.value().limit(HEAD_BYTES))
+                .put(record.value().limit(HEAD_BYTES))
                 .put(body)
                 .flip();
-        return new GroupStore.Versioned(
-                next.version(), bytes.putInt(Integer.BYTES, checksum(SimulatedStore.RECORD, bytes)));
+        return new GroupStore.Versioned(record.version(), bytes.putInt(Integer.BYTES, checksum(name, bytes)));
     }
 
     private static int checksum(String name, ByteBuffer value) {
