@@ -98,6 +98,7 @@ class RunsInAnOutageTest {
     /** The ways in which a job can call another guarded method after the lease has expired. */
     enum Nested {
         METHOD,
+        METHOD_ON_ANOTHER_THREAD,
         PUBLISHER,
         PUBLISHER_ON_ANOTHER_THREAD,
         CANCELLED_PUBLISHER,
@@ -127,6 +128,8 @@ class RunsInAnOutageTest {
             mayEnd.asMono().block();
             switch (nested) {
                 case METHOD -> steps.run(() -> {});
+                case METHOD_ON_ANOTHER_THREAD ->
+                    CompletableFuture.runAsync(() -> steps.run(() -> {})).join();
                 case PUBLISHER -> steps.step(Mono.empty()).block();
                 case PUBLISHER_ON_ANOTHER_THREAD ->
                     steps.step(Mono.empty()).subscribeOn(Schedulers.parallel()).block();

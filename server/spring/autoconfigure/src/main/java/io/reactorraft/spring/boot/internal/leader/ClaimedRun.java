@@ -19,6 +19,8 @@ import org.slf4j.LoggerFactory;
  *       the method were skipped, for instance because a handover has just begun, no instance would run that firing.
  *   <li>Any other call within the run is guarded as usual. If that call is skipped or cancelled, a part of the work is
  *       missing although the job sees no error, so the run is aborted.
+ *   <li>A call on another thread, such as an event loop, does not show its run. If it is skipped, all runs of its
+ *       leadership are aborted, since none of them can be known to be whole.
  * </ul>
  *
  * <p>{@code ThreadTurn} creates the run. It is in a thread-local variable while the job works, and in Reactor's context
@@ -31,6 +33,7 @@ public final class ClaimedRun {
     private final Firing firing;
     private final @Nullable Method method;
     private final HeldLeadership calls;
+    private final int straySkipsBefore;
     private final AtomicBoolean isAborted = new AtomicBoolean();
 
     /** @param method the only method that is let through, or null if the job was made at run time */
@@ -38,6 +41,7 @@ public final class ClaimedRun {
         this.firing = firing;
         this.method = method;
         this.calls = calls;
+        this.straySkipsBefore = calls.straySkips();
     }
 
     /** Returns the run for which this thread works, or null. */
@@ -68,7 +72,7 @@ public final class ClaimedRun {
     }
 
     public boolean isAborted() {
-        return isAborted.get();
+        return isAborted.get() || calls.straySkips() != straySkipsBefore;
     }
 
     /** Makes the calls of this thread count for this run, until the same thread runs the returned action. */

@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
 import org.springframework.aop.ProxyMethodInvocation;
 import org.springframework.core.ReactiveAdapter;
+import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.scheduling.annotation.Scheduled;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -57,6 +59,9 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
         if (end == null) {
             if (run != null) {
                 run.abort(method);
+            } else if (AnnotatedElementUtils.findMergedRepeatableAnnotations(method, Scheduled.class)
+                    .isEmpty()) {
+                leadership.noteStraySkip(); // a timer's own call belongs to no run
             }
             return nothing(result);
         }

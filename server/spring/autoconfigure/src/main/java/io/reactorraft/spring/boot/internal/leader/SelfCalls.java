@@ -2,6 +2,7 @@ package io.reactorraft.spring.boot.internal.leader;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.lang.classfile.Attributes;
 import java.lang.classfile.ClassFile;
 import java.lang.classfile.ClassModel;
 import java.lang.classfile.MethodModel;
@@ -22,7 +23,7 @@ import java.util.stream.Collectors;
 import org.springframework.util.ClassUtils;
 
 /**
- * The calls that an object makes of its own methods, as the class files of its class and superclasses show them. Such a
+ * The calls that an object makes of its own methods, as the class files of its class and supertypes show them. Such a
  * call bypasses the proxy, so {@link LeaderOnlyMethods} refuses it if it reaches a guarded method from unguarded code.
  *
  * <p>Private methods, lambdas and anonymous classes count as a part of the methods that use them. A call through a
@@ -31,7 +32,7 @@ import org.springframework.util.ClassUtils;
 final class SelfCalls {
     private final Class<?> type;
 
-    /** The instance methods by their class, name and descriptor. */
+    /** The methods that work on the object, by their class, name and descriptor. */
     private final Map<ThisFlow.Call, MethodModel> bodies = new HashMap<>();
 
     /** The methods that are not private or overridden, by their name and descriptor. */
@@ -46,8 +47,17 @@ final class SelfCalls {
     /** Reads the class files. A class without a readable file, such as a generated class, counts as making no calls. */
     static SelfCalls of(Class<?> type) {
         SelfCalls calls = new SelfCalls(type);
+        Deque<Class<?>> interfaces = new ArrayDeque<>();
         for (Class<?> each = type; each != null && each != Object.class; each = each.getSuperclass()) {
             calls.read(each.getName()).ifPresent(calls::add);
+            interfaces.addAll(List.of(each.getInterfaces()));
+        }
+        for (Set<Class<?>> seen = new HashSet<>(); !interfaces.isEmpty(); ) {
+            Class<?> each = interfaces.remove();
+            if (seen.add(each)) {
+                calls.read(each.getName()).ifPresent(calls::add);
+                interfaces.addAll(List.of(each.getInterfaces()));
+            }
         }
         calls.bodies.values().forEach(method -> calls.callees.put(method, calls.calledBy(method)));
         return calls;
@@ -66,16 +76,29 @@ final class SelfCalls {
 
     /** Subclasses come first, so that their methods hide those that they override. */
     private void add(ClassModel owner) {
+        String name = owner.thisClass().asInternalName();
         for (MethodModel method : owner.methods()) {
-            if (!method.flags().has(AccessFlag.STATIC)) {
-                String signature =
-                        method.methodName().stringValue() + method.methodType().stringValue();
-                bodies.put(new ThisFlow.Call(owner.thisClass().asInternalName(), signature, true), method);
-                if (!method.flags().has(AccessFlag.PRIVATE)) {
-                    visible.putIfAbsent(signature, method);
-                }
+            // Kotlin moves the bodies of lambdas and of suspending functions into static methods that take the object
+            // first.
+            boolean isStatic = method.flags().has(AccessFlag.STATIC);
+            boolean takesObject = method.methodType().stringValue().startsWith("(L" + name + ";");
+            if (method.code().isEmpty() || (isStatic && !takesObject)) {
+                continue;
+            }
+            String signature =
+                    method.methodName().stringValue() + method.methodType().stringValue();
+            bodies.put(new ThisFlow.Call(name, signature, true), method);
+            if (!isStatic && !method.flags().has(AccessFlag.PRIVATE) && !onlyPublishes(method, signature)) {
+                visible.putIfAbsent(signature, method);
             }
         }
+    }
+
+    /** Whether the compiler has added the method only to make a method of a package-private superclass public. */
+    private boolean onlyPublishes(MethodModel method, String signature) {
+        return method.flags().has(AccessFlag.BRIDGE)
+                && ThisFlow.callsOf(method, this::read).stream()
+                        .anyMatch(call -> call.isExact() && call.signature().equals(signature));
     }
 
     private Set<MethodModel> calledBy(MethodModel method) {
@@ -110,14 +133,15 @@ final class SelfCalls {
 
     /**
      * Returns whether other objects can start the method. A private method that its class never calls is for Spring to
-     * call. A bridge method only leads to another method, and the proxy treats both alike.
+     * call, if it has an annotation. A bridge method only leads to another method, and the proxy treats both alike.
      */
     private boolean isEntry(MethodModel method) {
         if (method.flags().has(AccessFlag.SYNTHETIC)) {
             return false;
         }
         return method.flags().has(AccessFlag.PRIVATE)
-                ? callees.values().stream().noneMatch(called -> called.contains(method))
+                ? method.findAttribute(Attributes.runtimeVisibleAnnotations()).isPresent()
+                        && callees.values().stream().noneMatch(called -> called.contains(method))
                 : visible.containsValue(method);
     }
 

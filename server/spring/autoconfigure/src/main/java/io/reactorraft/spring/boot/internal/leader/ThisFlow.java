@@ -175,11 +175,13 @@ final class ThisFlow {
         stack.addAll(top - under, List.copyOf(stack.subList(top, stack.size())));
     }
 
+    /** For a static method, the first argument counts as the receiver. */
     private void invoke(InvokeInstruction call) {
         boolean hasReceiver = call.opcode() != Opcode.INVOKESTATIC;
-        if (pass(call.typeSymbol(), hasReceiver ? 1 : 0) && hasReceiver) {
+        if (pass(call.typeSymbol(), hasReceiver ? 1 : 0)) {
             String signature = call.name().stringValue() + call.type().stringValue();
-            calls.add(new Call(call.owner().asInternalName(), signature, call.opcode() == Opcode.INVOKESPECIAL));
+            calls.add(new Call(
+                    call.owner().asInternalName(), signature, !hasReceiver || call.opcode() == Opcode.INVOKESPECIAL));
         }
     }
 

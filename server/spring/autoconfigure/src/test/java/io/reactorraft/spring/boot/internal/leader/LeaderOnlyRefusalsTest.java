@@ -328,6 +328,30 @@ class LeaderOnlyRefusalsTest {
         void step() {}
     }
 
+    /** The compiler adds a bridge for each public method that it inherits. */
+    public static class FromAHiddenSuperclass extends FromASuperclass {}
+
+    interface Ticking {
+        void send(long day, String to);
+
+        default void tick() {
+            send(1, "ann");
+        }
+    }
+
+    static class FromADefaultMethod extends Report implements Ticking {}
+
+    /** Kotlin compiles lambdas and suspending functions like this. */
+    static class ThroughAStaticMethod extends Report {
+        public void tick() {
+            step(this);
+        }
+
+        static void step(ThroughAStaticMethod self) {
+            self.send(1, "ann");
+        }
+    }
+
     @LeaderOnly
     static class JobAtTheStart {
         @PostConstruct
@@ -350,6 +374,9 @@ class LeaderOnlyRefusalsTest {
                 ThroughAPrivateMethod.class,
                 UnderAnotherName.class,
                 FromASuperclass.class,
+                FromAHiddenSuperclass.class,
+                FromADefaultMethod.class,
+                ThroughAStaticMethod.class,
                 JobAtTheStart.class
             })
     void aCallPastTheProxyIsRefused(Class<?> type) {
@@ -379,6 +406,17 @@ class LeaderOnlyRefusalsTest {
         public String name(Object of, long day, String otherwise) {
             Stream.of(otherwise).forEach(to -> step(day, to));
             return otherwise;
+        }
+
+        /** The check does not follow {@code this} through a variable, and must not take the private method for an entry. */
+        @LeaderOnly
+        public void again() {
+            CallsAnother self = this;
+            self.lastStep();
+        }
+
+        private void lastStep() {
+            send(0, last);
         }
 
         private void step(long day, String to) {
