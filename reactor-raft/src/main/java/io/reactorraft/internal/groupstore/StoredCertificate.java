@@ -71,7 +71,8 @@ public final class StoredCertificate {
         return Mono.defer(() -> calls.readAll(List.of(NAME, SharedRecord.NAME)))
                 .doOnNext(rows -> {
                     noteFormat(rows);
-                    handTo(transport); // first, because a missing or damaged certificate must not keep plain text allowed
+                    handTo(transport); // first, because a missing or damaged certificate must not keep plain text
+                    // allowed
                 })
                 .mapNotNull(rows -> rows.get(NAME))
                 .map(row -> RecordEnvelope.open(NAME, row.value()))

@@ -2,6 +2,7 @@ package io.reactorraft.server.access;
 
 import io.reactorraft.rsocket.internal.tls.Reloaded;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -29,10 +30,18 @@ final class TokenFile implements Reloaded.Source<Tokens> {
         this.acceptsCertificates = acceptsCertificates;
     }
 
-    /** Correcting the permissions of a file changes neither its time nor its size. */
+    /** Neither corrected permissions nor the end of a read error change the time or the size of a file. */
     @Override
     public Object version() {
-        return List.of(Reloaded.versionOf(List.of(file)), Files.isReadable(file));
+        return List.of(Reloaded.versionOf(List.of(file)), canBeRead());
+    }
+
+    private boolean canBeRead() {
+        try (InputStream content = Files.newInputStream(file)) {
+            return content.read() >= 0;
+        } catch (IOException unreadable) {
+            return false;
+        }
     }
 
     @Override

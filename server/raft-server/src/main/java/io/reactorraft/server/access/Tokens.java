@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
@@ -44,6 +45,9 @@ public final class Tokens {
     private final List<String> warnings = new ArrayList<>();
     private final List<String> faults = new ArrayList<>();
 
+    /** Removes each client that has two lines, since the second may have been meant to take rights away. */
+    private final List<Runnable> doubled = new ArrayList<>();
+
     @SuppressWarnings("ArrayRecordComponent") // never compared as a record
     private record Entry(byte[] hash, Caller caller) {}
 
@@ -80,6 +84,7 @@ public final class Tokens {
                 notingFault(() -> add(number, LINE.matcher(text).matches() ? text : line.strip()));
             }
         }
+        doubled.forEach(Runnable::run);
     }
 
     private void notingFault(Runnable reading) {
@@ -109,6 +114,7 @@ public final class Tokens {
             }
             requireNoQuotes(number, "the common name", commonName);
             if (certificates.putIfAbsent(commonName, new Caller(name == null ? commonName : name, rights)) != null) {
+                doubled.add(() -> certificates.remove(commonName));
                 throw wrong(number, "the certificate has a line already");
             }
             return;
@@ -124,6 +130,7 @@ public final class Tokens {
             throw wrong(number, "this is the hash of an empty token");
         }
         if (find(hash) != null) {
+            doubled.add(() -> entries.removeIf(entry -> Arrays.equals(entry.hash(), hash)));
             throw wrong(number, "the token has a line already");
         }
         if (shown.length() < SHORTEST_GOOD_TOKEN) {

@@ -87,6 +87,8 @@ final class Probes {
         checks.put("log", gate.recovered() ? null : "is being recovered");
         checks.put("open", gate.closed());
         checks.put("leader", leader(gate));
+        checks.put("state", null);
+        checks.put("disk", null);
         Replica replica = gate.running();
         List<Alarm> alarms =
                 replica == null ? List.of() : replica.node().status().alarms();

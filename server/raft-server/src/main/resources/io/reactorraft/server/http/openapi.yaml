@@ -776,7 +776,7 @@ paths:
         - name: check
           in: path
           required: true
-          description: The checks are `log`, `open` and `leader`, and also `state` and `disk` while they fail.
+          description: The checks are `log`, `open`, `leader`, `state` and `disk`.
           schema: {type: string}
       responses:
         '200': {$ref: '#/components/responses/Checks'}

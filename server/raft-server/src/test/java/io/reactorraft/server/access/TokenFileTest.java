@@ -28,7 +28,7 @@ class TokenFileTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"typo wirte", "revoked write orders/", "revoked write: orders", "kept admin"})
+    @ValueSource(strings = {"typo wirte", "revoked write orders/", "revoked write: orders"})
     void theValidLinesCountBesideABadLine(String bad) throws IOException {
         Files.writeString(file, "kept write shop\n" + bad + "\nadded read\n");
 
@@ -41,6 +41,13 @@ class TokenFileTest {
         Files.writeString(file, content);
 
         assertThat(admittedAfter(2)).isEmpty();
+    }
+
+    @Test
+    void aTokenWithTwoLinesHasTheRightsOfNeither() throws IOException {
+        Files.writeString(file, "kept write shop\nrevoked admin\nrevoked read\nrevoked write\n");
+
+        assertThat(admittedAfter(2)).containsExactly("kept");
     }
 
     @Test

@@ -27,7 +27,8 @@ class ProbesTest {
         HttpFixture.Response ready = http.get("/readyz");
         assertThat(ready.status()).isEqualTo(503);
         assertThat(ready.body())
-                .isEqualTo("[-]log is being recovered\n[+]open ok\n[-]leader the node is not running\n");
+                .isEqualTo(
+                        "[-]log is being recovered\n[+]open ok\n[-]leader the node is not running\n[+]state ok\n[+]disk ok\n");
         assertThat(ready.header("content-type")).isEqualTo("text/plain; charset=utf-8");
     }
 
@@ -51,12 +52,14 @@ class ProbesTest {
     void aMemberIsReadyWhileItKnowsALeader() {
         http.running();
         assertThat(http.get("/readyz").status()).isEqualTo(200);
-        assertThat(http.get("/readyz").body()).isEqualTo("[+]log ok\n[+]open ok\n[+]leader ok\n");
+        assertThat(http.get("/readyz").body())
+                .isEqualTo("[+]log ok\n[+]open ok\n[+]leader ok\n[+]state ok\n[+]disk ok\n");
 
         http.node.leadership(4, Role.CANDIDATE, null);
         HttpFixture.Response without = http.get("/readyz");
         assertThat(without.status()).isEqualTo(503);
-        assertThat(without.body()).isEqualTo("[+]log ok\n[+]open ok\n[-]leader none is known\n");
+        assertThat(without.body())
+                .isEqualTo("[+]log ok\n[+]open ok\n[-]leader none is known\n[+]state ok\n[+]disk ok\n");
     }
 
     /** An update stops the next member as soon as this one is ready. */
@@ -91,7 +94,7 @@ class ProbesTest {
         http.node.leadership(4, Role.CANDIDATE, null);
         HttpFixture.Response ready = http.get("/readyz?exclude=leader");
         assertThat(ready.status()).isEqualTo(200);
-        assertThat(ready.body()).isEqualTo("[+]log ok\n[+]open ok\n[+]leader excluded\n");
+        assertThat(ready.body()).isEqualTo("[+]log ok\n[+]open ok\n[+]leader excluded\n[+]state ok\n[+]disk ok\n");
         assertThat(http.get("/readyz?exclude=log&exclude=leader").status()).isEqualTo(200);
         assertThat(http.get("/readyz?exclude=log,leader").status()).isEqualTo(200);
         assertThat(http.get("/readyz?exclude=log").status()).isEqualTo(503);
@@ -121,7 +124,7 @@ class ProbesTest {
                         .isProblem(404, "not-found", "no")
                         .path("detail")
                         .asText())
-                .isEqualTo("there is no check 'etcd' in /readyz: log, open, leader");
+                .isEqualTo("there is no check 'etcd' in /readyz: log, open, leader, state, disk");
     }
 
     @Test
