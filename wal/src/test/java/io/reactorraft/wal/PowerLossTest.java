@@ -3,11 +3,14 @@ package io.reactorraft.wal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.wal.fixtures.GatedDisk;
+import io.reactorraft.wal.internal.files.Disk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.SplittableRandom;
+import jdk.jfr.Recording;
+import jdk.jfr.consumer.RecordingFile;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import reactor.core.publisher.Mono;
@@ -67,5 +70,32 @@ class PowerLossTest {
             }
         }
         return mixed;
+    }
+
+    /** On macOS only {@code FileChannel.force} flushes the drive's cache. The JDK records each such call as an event. */
+    @Test
+    void eachAppendForcesTheFileWhereAMappingIsNotEnough(@TempDir Path folder) throws IOException {
+        ChronicleLogStore store = Logs.open(folder.resolve("log"), Logs.SMALL, new Disk() {
+            @Override
+            public boolean syncsMappingsDurably() {
+                return false;
+            }
+        });
+        Path events = folder.resolve("events.jfr");
+        try (Recording recording = new Recording()) {
+            recording.enable("jdk.FileForce").withoutThreshold();
+            recording.start();
+            for (int index = 1; index <= 10; index++) {
+                Logs.append(store, Logs.entries(index, index, 10));
+            }
+            recording.dump(events);
+        } finally {
+            Logs.close(store);
+        }
+
+        assertThat(RecordingFile.readAllEvents(events))
+                .map(event -> event.getString("path"))
+                .filteredOn(path -> path.startsWith(folder.toString()) && path.endsWith(".cq4"))
+                .hasSizeGreaterThanOrEqualTo(10);
     }
 }
