@@ -33,14 +33,15 @@ class DiallerTest {
     @ParameterizedTest
     @EnumSource(Purpose.class)
     void asksForASignOfLifeAsOftenAsNobodyElseDoes(Purpose purpose) throws IOException {
-        RSocketTransportConfig config = RSocketTransportConfig.defaults();
+        RSocketTransportConfig config = RSocketTransportConfig.defaults()
+                .withConnectTimeout(SocketPair.SOON)
+                .withHandshakeTimeout(SocketPair.SOON);
         Handshake handshake = new Handshake(TransportNode.identity("near", "127.0.0.1:1"), new Groups());
         try (ServerSocket listener = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             String address = "127.0.0.1:" + listener.getLocalPort();
             listener.setSoTimeout(Math.toIntExact(SocketPair.SOON.toMillis()));
             Disposable dialling = new Dialler(config, loops, handshake, null)
                     .dial(address, "far", purpose, null)
-                    .retry() // a slow machine may take longer than the time limit of a dial
                     .subscribe(session -> {}, error -> {});
             try (Socket accepted = listener.accept()) {
                 ByteBuf setup = firstFrame(accepted);
