@@ -60,7 +60,7 @@
  * <li>{@code internal.frames}: frames and their validation, batches, snapshot chunks, and the queues for messages and requests.
  * <li>{@code internal.network}: event loops, addresses, DNS and file descriptors.
  * <li>{@code internal.standings}: the group statuses in handshakes and probes.
- * <li>{@code internal.tls}: PEM files, and the reasons for a failed TLS handshake.
+ * <li>{@code internal.tls}: PEM files, making certificates, and the reasons for a failed TLS handshake.
  * </ul>
  */
 @NullMarked

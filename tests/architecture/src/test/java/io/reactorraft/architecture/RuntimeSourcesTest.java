@@ -21,7 +21,7 @@ class RuntimeSourcesTest {
     private static final Pattern SHARED = Pattern.compile(
             "io\\.reactorraft\\.(spi\\.internal"
                     + "|coordination\\.internal\\.(store|backend|leadership|serving|placement)"
-                    + "|rsocket\\.internal\\.\\w+\\.(CertificateNames|Credentials|DnsNameService|QuietLog|Reloaded|TlsFailure))\\b");
+                    + "|rsocket\\.internal\\.\\w+\\.(CertificateAuthority|CertificateNames|Credentials|DnsNameService|QuietLog|Reloaded|TlsFailure))\\b");
 
     private static final Path PACKAGE = Path.of("../../reactor-raft/src/main/java/io/reactorraft/internal");
 

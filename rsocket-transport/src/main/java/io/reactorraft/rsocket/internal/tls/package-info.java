@@ -1,5 +1,5 @@
 /**
- * Reads keys and certificates from PEM files, and explains a failed TLS handshake. Start reading at {@code PemFile}.
+ * Reads keys and certificates from PEM files, makes certificates, and explains a failed TLS handshake. Start reading at {@code PemFile}.
  *
  * <p>Files are read on threads that may block. {@code Credentials} uses {@code PemFile} and {@code PrivateKeys}, and the connections use
  * {@code TlsReasons}.
