@@ -64,11 +64,11 @@ final class IncomingSnapshot {
     }
 
     /**
-     * Whether this snapshot keeps its place when the other one comes. A snapshot does not tell its sender's term. But a former leader that
-     * resumes after a pause offers an older state than the current leader, and a transfer that it has abandoned stands still.
+     * Whether this snapshot keeps its place when the other one comes. A snapshot does not tell its sender's term, and a former leader may
+     * offer a higher index than the current one. But a former leader soon abandons its transfer, which then stands still.
      */
     boolean outranks(SnapshotMetadata other, Duration patience, long nowNanos) {
-        return other.getIndex() < index && nowNanos - movedNanos < patience.toNanos();
+        return (!isSaved || other.getIndex() < index) && nowNanos - movedNanos < patience.toNanos();
     }
 
     /** Books the room, or throws. */

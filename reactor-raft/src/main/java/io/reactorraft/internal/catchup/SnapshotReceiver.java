@@ -121,7 +121,7 @@ public final class SnapshotReceiver {
         long now = node.nanoTime();
         if (arrival != null) {
             if (arrival.outranks(sent, node.config().electionTimeout(), now)) {
-                throw new Transport.BusyException("it is receiving a newer snapshot");
+                throw new Transport.BusyException("it is receiving another snapshot");
             }
             displaced.add(arrival);
             leave(arrival);

@@ -95,7 +95,7 @@ public final class MemberLease implements GroupLease {
     /** Attaches the member, just before the member starts. */
     public void begin(LocalNode<?, ?> member) {
         node = member;
-        member.ready().subscribe(nothing -> {}, endedBefore -> {}, store.health()::caughtUp);
+        member.caughtUp().subscribe(nothing -> {}, endedBefore -> {}, store.health()::caughtUp);
     }
 
     private LocalNode<?, ?> member() {

@@ -119,6 +119,11 @@ public final class LocalNode<C, R> extends PartBackedNode<C, R> {
         return node.lifecycle().ready();
     }
 
+    /** Like {@link #ready}, but it outlasts a halt from which a leader's snapshot frees this member. */
+    public Mono<Void> caughtUp() {
+        return node.lifecycle().caughtUp();
+    }
+
     @Override
     public Mono<Void> prepareToStop() {
         return Mono.defer(parts.members()::giveUpVote);

@@ -73,7 +73,7 @@ public final class FaultyGroup implements Group {
 
     @Override
     public Mono<Void> ready() {
-        return group.ready();
+        return Mono.defer(() -> halted ? unreachable() : group.ready());
     }
 
     @Override

@@ -225,7 +225,7 @@ final class Memberships<C, R> implements SelfManagedGroup, MembershipRun.Owner<C
                 (successor, handover) -> HandoverDrains.inside(guards, successor, handover, instance.signals()));
         instance.signals().post(() -> members.set(Optional.of(member)));
         member.leadership().subscribe(this::publish, instance.lifecycle()::fail);
-        member.ready().subscribe(nothing -> {}, endedBefore -> {}, () -> onCaughtUp(membership));
+        member.caughtUp().subscribe(nothing -> {}, endedBefore -> {}, () -> onCaughtUp(membership));
     }
 
     private void publish(Leadership ofMember) {

@@ -365,6 +365,7 @@ class SnapshotReceiverTest {
     @Test
     void aTransferThatLosesItsPlaceIsAborted() {
         CompletableFuture<Void> earlier = begin(received, GIB);
+        time.advanceTimeBy(SOON);
 
         CompletableFuture<Void> later =
                 received.receive(ofStore(10, GIB), Flux.never()).toFuture();
@@ -375,7 +376,7 @@ class SnapshotReceiverTest {
     }
 
     @Test
-    void theOlderSnapshotOfAFormerLeaderDisplacesOnlyATransferThatStandsStill() {
+    void theSnapshotOfAFormerLeaderDisplacesOnlyATransferThatStandsStill() {
         Sinks.Many<ByteBuffer> content = Sinks.many().unicast().onBackpressureBuffer();
         CompletableFuture<Void> current =
                 received.receive(ofStore(10, GIB), content.asFlux()).toFuture();
@@ -383,6 +384,7 @@ class SnapshotReceiverTest {
         content.tryEmitNext(ByteBuffer.allocate(1));
 
         assertBusy(received, GIB);
+        assertThat(received.receive(ofStore(11, GIB), Flux.never()).toFuture()).isCompletedExceptionally();
         assertThat(current).isNotDone();
 
         time.advanceTimeBy(SOON);

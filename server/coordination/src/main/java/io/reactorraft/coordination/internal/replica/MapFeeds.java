@@ -21,7 +21,6 @@ import reactor.core.Disposable;
 import reactor.core.Disposables;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.FluxSink;
-import reactor.core.publisher.Mono;
 
 /** Tells the subscribers of each map or key what this replica applies to it. Signals on the apply thread. */
 final class MapFeeds implements StateListener {
@@ -88,7 +87,7 @@ final class MapFeeds implements StateListener {
                 },
                 FluxSink.OverflowStrategy.ERROR);
         return group.ready()
-                .onErrorResume(neverReady -> Mono.never())
+                .retryWhen(workers.retry()) // a snapshot may still free a replica that has halted
                 .thenMany(updates)
                 .takeUntilOther(group.ended());
     }

@@ -57,9 +57,10 @@ final class Views implements StateListener {
                         1)
                 .onBackpressureLatest();
         return group.ready()
+                .retryWhen(workers.retry()) // a snapshot may still free a replica that has halted
                 .then(group.read(Consistency.LINEARIZABLE, state -> true).onErrorComplete())
                 .thenMany(answers)
-                .onErrorComplete() // the node never became ready
+                .onErrorComplete() // the owner's thread has ended
                 .takeUntilOther(group.ended());
     }
 

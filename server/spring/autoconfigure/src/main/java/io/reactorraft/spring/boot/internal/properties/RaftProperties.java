@@ -21,7 +21,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  *     list of members.
  * @param listen Address on which this node listens, as host:port. Defaults to the node's own address.
  * @param clusterId Name of the cluster. Members reject nodes with a different cluster id. With discovery, defaults to
- *     the DNS name or the application name.
+ *     the DNS name or the application name. With a database, this or the application name is required.
  * @param groupId Name that distinguishes this group from other groups in the cluster.
  * @param join Addresses of members through which this node joins an existing group, each as host:port. Used only if the
  *     data directory is empty and this node is not an initial member.
