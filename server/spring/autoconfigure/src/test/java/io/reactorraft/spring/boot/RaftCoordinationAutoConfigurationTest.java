@@ -197,7 +197,7 @@ class RaftCoordinationAutoConfigurationTest {
                 .run(context -> assertThat(context)
                         .getFailure()
                         .rootCause()
-                        .hasMessageContaining("add one with RaftNodeBuilder.part"));
+                        .hasMessageContaining("Coordination.state()) on its builder"));
     }
 
     @Test
