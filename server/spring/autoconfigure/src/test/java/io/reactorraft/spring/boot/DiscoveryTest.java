@@ -246,7 +246,7 @@ class DiscoveryTest {
         RaftEndpoint endpoint = new RaftEndpoint(
                 first.node,
                 null,
-                EndpointAccess.ofRaft(first.context.getEnvironment()),
+                new EndpointAccess("raft", EndpointAccess.Level.UNRESTRICTED),
                 new BackupProperties(null, null));
         assertThat(endpoint.act("bootstrap-without", "127.0.0.1:1", null).getStatus())
                 .isEqualTo(422);

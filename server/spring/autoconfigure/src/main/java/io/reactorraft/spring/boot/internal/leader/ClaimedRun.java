@@ -19,8 +19,8 @@ import org.slf4j.LoggerFactory;
  *       the method were skipped, for instance because a handover has just begun, no instance would run that firing.
  *   <li>Any other call within the run is guarded as usual. If that call is skipped or cancelled, a part of the work is
  *       missing although the job sees no error, so the run is aborted.
- *   <li>A call on another thread, such as an event loop, does not show its run. If it is skipped, all runs of its
- *       leadership are aborted, since none of them can be known to be whole.
+ *   <li>A call on another thread, such as an event loop, does not show its run. If it is skipped after the loss of
+ *       the leadership, all its runs are aborted. A planned handover does not count, because it lets the runs end.
  * </ul>
  *
  * <p>{@code ThreadTurn} creates the run. It is in a thread-local variable while the job works, and in Reactor's context

@@ -59,9 +59,8 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
         if (end == null) {
             if (run != null) {
                 run.abort(method);
-            } else if (AnnotatedElementUtils.findMergedRepeatableAnnotations(method, Scheduled.class)
-                    .isEmpty()) {
-                leadership.noteStraySkip(); // a timer's own call belongs to no run
+            } else if (!leadership.isHeld() && !isScheduled(method)) {
+                leadership.noteStraySkip();
             }
             return nothing(result);
         }
@@ -79,6 +78,12 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
         ReactiveAdapter hidden = value instanceof Publisher<?> ? LeaderOnlyMethods.adapter(value.getClass()) : null;
         Object publisher = value;
         return hidden == null ? value : whileLeading(name, method, true, hidden, () -> hidden.toPublisher(publisher));
+    }
+
+    /** A timer's own call belongs to no run. */
+    private static boolean isScheduled(Method method) {
+        return !AnnotatedElementUtils.findMergedRepeatableAnnotations(method, Scheduled.class)
+                .isEmpty();
     }
 
     /** Calls the method. Errors and checked exceptions are not wrapped, since the callers expect them as they are. */
