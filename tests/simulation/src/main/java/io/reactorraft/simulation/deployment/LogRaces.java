@@ -144,6 +144,7 @@ final class LogRaces {
         write(leader, 0); // its failure makes the leader look for the end of the log again
         scene.stage.pass(scene.world.between(500, 2_000));
         scene.records.endLogWithAnotherEntry();
+        scene.stage.sourceHasLied(true);
         String rows = StoredRecords.nameOf(scene.records.latest().getLog(), 0).replaceFirst("0$", "");
         scene.store.watchConfirmed(row -> {
             if (row.name().startsWith(rows)) {
