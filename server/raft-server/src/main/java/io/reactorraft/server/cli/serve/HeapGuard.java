@@ -60,33 +60,29 @@ final class HeapGuard {
      * @param hasRunOut whether the member has caught an {@link OutOfMemoryError} from which it does not recover
      */
     static void start(BooleanSupplier hasRunOut) {
-        long heap = Runtime.getRuntime().maxMemory() >> 20;
-        // Made now, for later there may be no room for it.
-        byte[] lastWords = ("raft-server serve: the heap of " + heap
-                        + "MiB is full: start Java with a larger -Xmx, or lower the quota\n")
-                .getBytes(StandardCharsets.UTF_8);
+        Runnable end = prepareEnd();
+        HeapGuard guard = new HeapGuard(new OfProcess());
         Thread.setDefaultUncaughtExceptionHandler((failed, error) -> {
             if (isOfHeap(error)) {
-                end(lastWords);
+                end.run();
             }
             LOG.error("The thread {} has failed", failed.getName(), error);
         });
         // Reactor gives its threads a handler of its own, which logs the error.
         Schedulers.onHandleError((_, error) -> {
             if (isOfHeap(error)) {
-                end(lastWords);
+                end.run();
             }
         });
         Thread thread = new Thread(
                 () -> {
                     try {
-                        HeapGuard guard = new HeapGuard(new OfProcess());
                         while (!guard.isHeapFull() && !hasRunOut.getAsBoolean()) {
                             Thread.sleep(POLL_INTERVAL.toMillis());
                         }
-                        end(lastWords);
+                        end.run();
                     } catch (OutOfMemoryError full) {
-                        end(lastWords);
+                        end.run();
                     } catch (InterruptedException stopped) {
                         Thread.currentThread().interrupt();
                     }
@@ -117,13 +113,23 @@ final class HeapGuard {
         return why.startsWith("Java heap space") || why.startsWith("GC overhead");
     }
 
-    private static void end(byte[] lastWords) {
-        try (FileOutputStream err = new FileOutputStream(FileDescriptor.err)) {
-            err.write(lastWords);
-        } catch (IOException | OutOfMemoryError untold) {
-            Runtime.getRuntime().halt(ExitCode.REFUSED); // nobody can be told
-        }
-        Runtime.getRuntime().halt(ExitCode.REFUSED); // hooks would need memory
+    /** Makes and loads all that the end needs now, for later there may be no room even to load a class. */
+    private static Runnable prepareEnd() {
+        Runtime runtime = Runtime.getRuntime();
+        byte[] lastWords = ("raft-server serve: the heap of " + (runtime.maxMemory() >> 20)
+                        + "MiB is full: start Java with a larger -Xmx, or lower the quota\n")
+                .getBytes(StandardCharsets.UTF_8);
+        FileOutputStream err = new FileOutputStream(FileDescriptor.err);
+        var _ = List.of(OutOfMemoryError.class, IOException.class);
+        runtime.removeShutdownHook(Thread.currentThread()); // removes nothing, but loads the classes that halt() uses
+        return () -> {
+            try {
+                err.write(lastWords);
+            } catch (IOException | OutOfMemoryError untold) {
+                runtime.halt(ExitCode.REFUSED); // nobody can be told
+            }
+            runtime.halt(ExitCode.REFUSED); // hooks would need memory
+        };
     }
 
     private static final class OfProcess implements Readings {

@@ -122,6 +122,9 @@ class HeapGuardTest {
         Process filled = new ProcessBuilder(Java.quick().with("-Xmx32m").running(Fills.class))
                 .redirectErrorStream(true)
                 .start();
+        boolean hasEnded = filled.waitFor(3, TimeUnit.MINUTES);
+        filled.toHandle().destroyForcibly(); // a read of its output could not be interrupted
+        assertThat(hasEnded).as("the process has ended").isTrue();
         String said = new String(filled.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertThat(filled.waitFor()).as(said).isEqualTo(ExitCode.REFUSED);
         assertThat(said).contains("the heap of", "is full", "-Xmx");
