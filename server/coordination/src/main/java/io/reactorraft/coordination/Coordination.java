@@ -5,6 +5,8 @@ import io.reactorraft.RaftNode;
 import io.reactorraft.StateMachine;
 import io.reactorraft.coordination.internal.rules.Limits;
 import io.reactorraft.coordination.internal.state.CoordinationState;
+import io.reactorraft.coordination.table.TableSettings;
+import io.reactorraft.coordination.table.Tables;
 import java.time.Duration;
 import java.util.Set;
 import java.util.function.Function;
@@ -12,7 +14,7 @@ import org.reactivestreams.Publisher;
 import reactor.core.publisher.Flux;
 
 /**
- * Provides locks, named leaderships, jobs and a small shared map to the instances of an application. Their state is
+ * Provides locks, named leaderships, jobs, tables and a small shared map to the instances of an application. Their state is
  * replicated by the Raft group that the instances form. Thread-safe.
  *
  * <pre>{@code
@@ -67,6 +69,15 @@ public interface Coordination {
      * @param prefix identifies the map. All users of a prefix must pass the same codec
      */
     <V> SharedMap<V> map(String prefix, Codec<V> codec);
+
+    /**
+     * Creates the tables of this instance. Create them once, and reuse them. With the Spring Boot starter, inject {@link Tables} instead.
+     *
+     * @throws UnsupportedOperationException if this is a client of servers
+     */
+    default Tables tables(TableSettings settings) {
+        throw new UnsupportedOperationException("this coordination has no tables");
+    }
 
     /** Emits the ids of the running instances as seen by this instance, on subscription and after each change. */
     Flux<Set<String>> instances();

@@ -20,19 +20,27 @@ import io.reactorraft.coordination.internal.replica.ReplicaBackend;
 import io.reactorraft.coordination.internal.rules.Limits;
 import io.reactorraft.coordination.internal.session.LockOwner;
 import io.reactorraft.coordination.internal.state.Queries;
+import io.reactorraft.coordination.internal.table.LocalTables;
+import io.reactorraft.coordination.internal.table.TableHost;
+import io.reactorraft.coordination.internal.table.TableSource;
+import io.reactorraft.coordination.internal.threads.FunctionThreads;
 import io.reactorraft.coordination.internal.threads.Workers;
+import io.reactorraft.coordination.table.TableSettings;
+import io.reactorraft.coordination.table.Tables;
 import java.time.Duration;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Scheduler;
 
 /**
  * The implementation of {@code Coordination} for one process, with its session and the components that send requests.
  */
-final class LocalCoordination implements Coordination, OnBackend {
+final class LocalCoordination implements Coordination, OnBackend, TableSource {
 
     /** The minimum session timeout. With a shorter timeout, a session would not survive a Raft election. */
     static final Duration MIN_SESSION_TIME = Duration.ofSeconds(1);
@@ -46,13 +54,19 @@ final class LocalCoordination implements Coordination, OnBackend {
     private final UpdateQueues updates;
     private final Jobs jobs;
     private final Registrations registrations;
+    private final @Nullable Group group;
 
     /** Creates a coordination that uses a Raft node in this process, rather than remote servers. */
     LocalCoordination(Group group, Workers workers, Duration sessionTime) {
-        this(new ReplicaBackend(group, workers, sessionTime).start(), workers, sessionTime);
+        this(new ReplicaBackend(group, workers, sessionTime).start(), group, workers, sessionTime);
     }
 
     LocalCoordination(Backend backend, Workers workers, Duration sessionTime) {
+        this(backend, null, workers, sessionTime);
+    }
+
+    private LocalCoordination(Backend backend, @Nullable Group group, Workers workers, Duration sessionTime) {
+        this.group = group;
         this.backend = backend;
         this.workers = workers;
         this.owner = new LockOwner(backend, workers, sessionTime, LockOwner.MAX_REQUESTS);
@@ -104,6 +118,25 @@ final class LocalCoordination implements Coordination, OnBackend {
     @Override
     public <V> SharedMap<V> map(String prefix, Codec<V> codec) {
         return new LocalMap<>(prefix, codec, backend.maps(), workers.signals(), encoding, updates, registrations);
+    }
+
+    @Override
+    public Tables tables(TableSettings settings) {
+        return tables(settings, TableHost.NONE);
+    }
+
+    @Override
+    public LocalTables tables(TableSettings settings, TableHost host) {
+        return tables(settings, host, FunctionThreads.start(backend.id()));
+    }
+
+    LocalTables tables(TableSettings settings, TableHost host, Scheduler functions) {
+        if (group == null) {
+            throw new UnsupportedOperationException(
+                    "a client of servers has no tables, because each instance must hold all rows."
+                            + " Make the instances members of a group, with a database or with data directories, or use the shared map");
+        }
+        return new LocalTables(group.tableLog(workers), workers, functions, this::leadership, settings, host).start();
     }
 
     @Override

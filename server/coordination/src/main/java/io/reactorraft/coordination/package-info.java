@@ -1,5 +1,5 @@
 /**
- * Locks, leaderships, jobs and a shared map for the instances of an application, kept by its own Raft group. Begin with
+ * Locks, leaderships, jobs, tables and a shared map for the instances of an application, kept by its own Raft group. Begin with
  * {@link io.reactorraft.coordination.Coordination}.
  *
  * <p>The packages below this one are not for applications. {@code LocalCoordination} puts their parts together.
@@ -13,6 +13,7 @@
  * <li>This package's wiring: {@code Coordination}, {@code LocalCoordination}, and {@code BackendAdmin} for an
  *     operator's requests.
  * <li>{@code internal.serving}: the sessions and locks of a server's HTTP clients.
+ * <li>{@code internal.table}: the transactions, live rows, timers and outbox of the tables.
  * <li>{@code internal.placement}: moving a leadership to an instance that can run its jobs.
  * <li>{@code internal.leadership}: the calls that run under a leadership, their cancel at a loss, and draining.
  * <li>{@code internal.job}: planning and running jobs, and spreading them over the instances.
@@ -21,7 +22,8 @@
  * <li>{@code internal.session}: heartbeats, requests for locks, and cancelling work that has lost its lock.
  * <li>{@code internal.replica}: the local replica as a backend, and the expiry of sessions and keys.
  * <li>{@code internal.threads}: the threads.
- * <li>{@code internal.state}: the state machine, with sessions, locks, fencing tokens, jobs and maps.
+ * <li>{@code internal.state}: the state machine, with sessions, locks, fencing tokens, jobs, maps and rows.
+ * <li>{@code table}: the API of the tables.
  * <li>This package's API: {@code FencedLock}, {@code Election}, {@code SharedMap}, and {@code Job} with its defaults.
  * <li>{@code internal.rules}: the versions of the rules, and the limits of the state.
  * <li>{@code internal.backend}: the access of a process to the state, in its replica or on servers.

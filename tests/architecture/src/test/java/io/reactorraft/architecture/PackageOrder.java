@@ -20,9 +20,9 @@ record PackageOrder(String top, List<String> packages, String wiring, List<Strin
     static final List<PackageOrder> ALL = List.of(
             of(
                     "coordination",
-                    "internal.store internal.backend internal.rules API internal.state internal.threads internal.replica"
+                    "internal.store internal.backend internal.rules API table internal.state internal.threads internal.replica"
                             + " internal.session internal.lock internal.map internal.job internal.leadership internal.serving"
-                            + " internal.placement internal.blockhound",
+                            + " internal.table internal.placement internal.blockhound",
                     "(Local|Remote)?Coordination|BackendAdmin",
                     "internal.placement",
                     "internal.blockhound"),

@@ -5,7 +5,10 @@ import io.reactorraft.StateMachine;
 import io.reactorraft.coordination.internal.replica.PartGroup;
 import io.reactorraft.coordination.internal.rules.Limits;
 import io.reactorraft.coordination.internal.state.CoordinationState;
+import io.reactorraft.coordination.internal.table.TableHost;
 import io.reactorraft.coordination.internal.threads.Workers;
+import io.reactorraft.coordination.table.TableSettings;
+import io.reactorraft.coordination.table.Tables;
 import io.reactorraft.testkit.internal.processes.SimulatedProcess;
 import java.time.Duration;
 
@@ -22,6 +25,11 @@ public final class VirtualCoordination {
     public static Coordination of(RaftNode<?, ?> node, SimulatedProcess process, Duration sessionTime) {
         Workers workers = new Workers(process.newThread(), process.newThread(), process.newThread(), process::nanoTime);
         return new LocalCoordination(new PartGroup(node), workers, sessionTime).start();
+    }
+
+    /** As {@link Coordination#tables}, for a coordination of this class. */
+    public static Tables tables(Coordination coordination, SimulatedProcess process, TableSettings settings) {
+        return ((LocalCoordination) coordination).tables(settings, TableHost.NONE, process.newThread());
     }
 
     /** Returns a new coordination state machine. */

@@ -14,5 +14,6 @@ public final class BlockHoundRules implements BlockHoundIntegration {
     public void applyTo(BlockHound.Builder builder) {
         builder.allowBlockingCallsInside("java.util.concurrent.ScheduledThreadPoolExecutor$DelayedWorkQueue", "poll");
         builder.allowBlockingCallsInside(CancelThreads.class.getName(), "submit");
+        builder.allowBlockingCallsInside(CancelThreads.class.getName() + "$HandOver", "poll");
     }
 }

@@ -8,6 +8,7 @@ import io.reactorraft.RaftPart;
 import io.reactorraft.SelfManagedGroup;
 import io.reactorraft.coordination.internal.state.Commands;
 import io.reactorraft.coordination.internal.state.CoordinationState;
+import io.reactorraft.coordination.internal.threads.Workers;
 import io.reactorraft.coordination.proto.Command;
 import io.reactorraft.coordination.proto.JobCommand;
 import io.reactorraft.coordination.proto.Result;
@@ -28,12 +29,12 @@ public final class PartGroup implements Group {
     /** To a job, a group with the claims of all earlier groups is the only one that there ever was. */
     private static final Duration EVER = Duration.ofDays(365_000);
 
-    private static final Context OWN_WRITE = Context.of(Tracing.BEGINS_NO_TRACE, true);
+    static final Context OWN_WRITE = Context.of(Tracing.BEGINS_NO_TRACE, true);
 
     private static final String OWN_MAPS = "reactor-raft.";
 
     private static final String NO_DURABLE_PLACE =
-            "with discovery by a list, the shared map and paused jobs are lost with the last instance. Use a database, fixed members"
+            "with discovery by a list, tables, the shared map and paused jobs are lost with the last instance. Use a database, fixed members"
                     + " with data directories, or servers. Or accept the loss with stateMayBeLost(), which is"
                     + " reactor-raft.discovery.state-may-be-lost=true in Spring";
 
@@ -104,9 +105,19 @@ public final class PartGroup implements Group {
     @Override
     public Mono<Result> propose(Command command) {
         if (refusesWrites && mustLast(command)) {
-            return Mono.error(() -> new RaftException.Rejected(NO_DURABLE_PLACE));
+            return requireDurable().then(Mono.empty());
         }
         return applyAndStore(command).map(Applied::result).contextWrite(OWN_WRITE);
+    }
+
+    /** Fails if the group would lose the application's data, and the application has not accepted that. */
+    Mono<Void> requireDurable() {
+        return refusesWrites ? Mono.error(() -> new RaftException.Rejected(NO_DURABLE_PLACE)) : Mono.empty();
+    }
+
+    @Override
+    public TableLog tableLog(Workers workers) {
+        return new TableLog(node, this, workers);
     }
 
     /** Whether the application writes to a map, or pauses a job. The coordination fills its own maps again in each group. */

@@ -8,14 +8,14 @@ import java.util.concurrent.atomic.AtomicLong;
 import reactor.core.publisher.FluxSink;
 
 /** Indexes subscribers by topic, so that an event costs nothing for the subscribers of other topics. Thread-safe. */
-final class Topics<K, T> {
+public final class Topics<K, T> {
     private final Map<K, Map<Long, FluxSink<T>>> subscribers = new ConcurrentHashMap<>();
 
     /** Gives subscribers an order, so that a simulation can be repeated. */
     private final AtomicLong count = new AtomicLong();
 
     /** Answers what removes the subscriber again. */
-    Runnable add(K topic, FluxSink<T> sink) {
+    public Runnable add(K topic, FluxSink<T> sink) {
         long number = count.incrementAndGet();
         subscribers.compute(topic, (same, others) -> {
             Map<Long, FluxSink<T>> all = others == null ? new ConcurrentSkipListMap<>() : others;
@@ -28,16 +28,16 @@ final class Topics<K, T> {
         });
     }
 
-    boolean isFollowed(K topic) {
+    public boolean isFollowed(K topic) {
         return subscribers.containsKey(topic);
     }
 
     /** A view. */
-    Set<K> followed() {
+    public Set<K> followed() {
         return subscribers.keySet();
     }
 
-    void tell(K topic, T event) {
+    public void tell(K topic, T event) {
         subscribers.getOrDefault(topic, Map.of()).values().forEach(sink -> sink.next(event));
     }
 }

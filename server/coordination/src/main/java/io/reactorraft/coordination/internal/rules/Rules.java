@@ -37,13 +37,18 @@ public enum Rules {
     FOURTH,
 
     /** Version 5: transactions, and keys that end by themselves, in the shared maps and in the store of a server. */
-    FIFTH;
+    FIFTH,
+
+    /** Version 6: tables. A group takes it with their first command, so it can be rolled back until then. Servers stay at version 5. */
+    SIXTH;
 
     public static final int THIRD_VERSION = 3;
 
     public static final int FOURTH_VERSION = 4;
     public static final int FIFTH_VERSION = 5;
-    public static final int LATEST_VERSION = FIFTH_VERSION;
+    public static final int SIXTH_VERSION = 6;
+
+    public static final int LATEST_VERSION = SIXTH_VERSION;
 
     /** The node applies no entry of a version above {@link #LATEST_VERSION}. */
     public static Rules of(int version) {
@@ -52,7 +57,8 @@ public enum Rules {
             case 2 -> SECOND;
             case THIRD_VERSION -> THIRD;
             case FOURTH_VERSION -> FOURTH;
-            default -> FIFTH;
+            case FIFTH_VERSION -> FIFTH;
+            default -> SIXTH;
         };
     }
 

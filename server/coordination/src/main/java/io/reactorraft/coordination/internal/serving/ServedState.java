@@ -3,6 +3,7 @@ package io.reactorraft.coordination.internal.serving;
 import io.reactorraft.RaftNode;
 import io.reactorraft.StateMachine;
 import io.reactorraft.coordination.internal.replica.PartGroup;
+import io.reactorraft.coordination.internal.rules.Rules;
 import io.reactorraft.coordination.internal.state.CoordinationState;
 import io.reactorraft.coordination.internal.state.StateListener;
 import io.reactorraft.coordination.internal.store.KeyValueStore;
@@ -12,7 +13,7 @@ import io.reactorraft.coordination.proto.Result;
 
 /** The state of the coordination, with what only a server asks of it. */
 public final class ServedState {
-    private final CoordinationState state = new CoordinationState();
+    private final CoordinationState state = new CoordinationState(Rules.FIFTH_VERSION);
 
     /** Lets the transactions of the store depend on locks, and ends its keys with their sessions. Call it before the node starts. */
     public void serve(KeyValueStore served) {

@@ -23,6 +23,8 @@ import io.reactorraft.coordination.proto.Open;
 import io.reactorraft.coordination.proto.Result;
 import io.reactorraft.coordination.proto.Result.Outcome;
 import io.reactorraft.coordination.proto.Result.Reason;
+import io.reactorraft.coordination.proto.TableCommand;
+import io.reactorraft.evolution.VersionedCommands;
 import io.reactorraft.spi.internal.BuiltInMachine;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -39,14 +41,15 @@ import reactor.core.publisher.Mono;
 
 /**
  * The coordination's state machine. It holds the sessions, the holders and waiters of each lock and leadership, the
- * shared map, and the jobs.
+ * shared map, the jobs, and the rows of the tables.
  *
  * <p>Time plays no part in sessions. A session ends by a command, which names the last heartbeat that its proposer knew. If a later one has
  * come, nothing happens.
  *
  * <p>Whoever changes what a command does adds a version to {@link Rules}.
  */
-public final class CoordinationState implements StateMachine<Command, Result>, Claimant, BuiltInMachine {
+public final class CoordinationState
+        implements StateMachine<Command, Result>, VersionedCommands<Command>, Claimant, BuiltInMachine {
     private static final Codec<Command> COMMANDS = MessageCodecs.of(Command.parser());
     private static final Codec<Result> RESULTS = MessageCodecs.of(Result.parser());
 
@@ -61,9 +64,19 @@ public final class CoordinationState implements StateMachine<Command, Result>, C
     private final LockRequests requests = new LockRequests(sessions, this::names, listeners);
     private final Owners owners = new LiveOwners(sessions, locks, leaderships);
     private final MapTable map = new MapTable(fences, host::nextNumber, owners, listeners);
+    private final RowTable rows = new RowTable(host::nextNumber, listeners);
+    private final int latestVersion;
     private final List<StateListener> muted = new ArrayList<>();
-    private long lastGrantIndex;
+    private long awaitedIndex;
     private volatile boolean takesBatches;
+
+    public CoordinationState() {
+        this(Rules.LATEST_VERSION);
+    }
+
+    public CoordinationState(int latestVersion) {
+        this.latestVersion = latestVersion;
+    }
 
     /** Gives the lock tables and the memory of jobs access to the rest of the state. */
     private final class Host implements LockTable.Host, JobMemory.Host {
@@ -91,7 +104,7 @@ public final class CoordinationState implements StateMachine<Command, Result>, C
 
         @Override
         public void granted(Request request, long fence) {
-            lastGrantIndex = index;
+            awaitedIndex = index;
             listeners.forEach(each -> each.granted(request, fence));
         }
 
@@ -171,6 +184,10 @@ public final class CoordinationState implements StateMachine<Command, Result>, C
         return map.keys();
     }
 
+    public RowTable rows() {
+        return rows;
+    }
+
     public Owners owners() {
         return owners;
     }
@@ -181,7 +198,18 @@ public final class CoordinationState implements StateMachine<Command, Result>, C
 
     @Override
     public int version() {
-        return Rules.LATEST_VERSION;
+        return latestVersion;
+    }
+
+    @Override
+    public int wantedVersion() {
+        return Rules.FIFTH_VERSION;
+    }
+
+    /** {@code RulesGate} holds back the commands of earlier versions, because a leader of release 0.7 would not raise the version. */
+    @Override
+    public int versionOf(Command command) {
+        return command.hasTables() ? Rules.SIXTH_VERSION : 1;
     }
 
     /** A new group then needs only a majority to begin. */
@@ -223,8 +251,14 @@ public final class CoordinationState implements StateMachine<Command, Result>, C
             case JOB -> host.rules == Rules.FIRST ? Results.FIRST_RULES : jobs.apply(command.getJob(), host.rules);
             case FREE -> host.rules == Rules.FIRST ? Results.FIRST_RULES : free(command.getFree());
             case BATCH -> takesBatches ? Batches.apply(command.getBatch(), this::apply) : Results.FIRST_RULES;
+            case TABLES -> tables(command.getTables());
             case CHANGE_NOT_SET -> throw Commands.unknown(command);
         };
+    }
+
+    private Result tables(TableCommand command) {
+        awaitedIndex = host.index;
+        return Result.newBuilder().setTables(rows.apply(command, host.millis())).build();
     }
 
     private Result open(Open open) {
@@ -311,17 +345,23 @@ public final class CoordinationState implements StateMachine<Command, Result>, C
         List<Long> ended = List.copyOf(sessions.keySet());
         sessions.clear();
         map.keys().endAllSessions();
+        rows.beginAnew();
         listeners.forEach(each -> ended.forEach(each::ended));
         changed();
     }
 
-    /** Only the map is worth saving: sessions and locks end with their group. */
+    /** Only the map and the tables are worth saving: sessions and locks end with their group. */
     @Override
     public Claims claims() {
         int longest =
                 sessions.values().stream().mapToInt(OwnerSession::millis).max().orElse(0);
         boolean isHeld = locks.requests() + leaderships.requests() > 0;
-        return new Claims(jobClaims.byId(), fences.latest(), Duration.ofMillis(longest), isHeld, map.changes());
+        return new Claims(
+                jobClaims.byId(),
+                fences.latest(),
+                Duration.ofMillis(longest),
+                isHeld,
+                map.changes() + rows.snapshot().revision());
     }
 
     @Override
@@ -341,11 +381,12 @@ public final class CoordinationState implements StateMachine<Command, Result>, C
     public void timeSetBack(Instant time) {
         jobs.timeSetBack(time.toEpochMilli());
         map.keys().timeSetBack(time.toEpochMilli());
+        rows.keys().timeSetBack(time.toEpochMilli());
     }
 
     @Override
     public Flux<ByteBuffer> snapshot() {
-        return Flux.fromIterable(new StateWriter(this).write());
+        return new StateWriter(this).write();
     }
 
     @Override
@@ -368,6 +409,7 @@ public final class CoordinationState implements StateMachine<Command, Result>, C
         jobs.clear();
         takesBatches = false;
         map.clear();
+        rows.restore(0, 0);
     }
 
     /** Locks and jobs need no consent. Writes to the map are refused one by one. */
@@ -376,10 +418,10 @@ public final class CoordinationState implements StateMachine<Command, Result>, C
         return true;
     }
 
-    /** Sessions and locks end with their group, and jobs outlast it as {@link #claims}. So only the map needs the log. */
+    /** Sessions and locks end with their group, and jobs outlast it as {@link #claims}. So only the map and the tables need the log. */
     @Override
     public boolean endsWithGroup(Object command) {
-        return command instanceof Command own && !own.hasKeys() && !own.hasPut();
+        return command instanceof Command own && !own.hasKeys() && !own.hasPut() && !own.hasTables();
     }
 
     @Override
@@ -402,10 +444,10 @@ public final class CoordinationState implements StateMachine<Command, Result>, C
         return false;
     }
 
-    /** A waiter learns of its grant from its own replica. */
+    /** A waiter learns of its grant from its own replica, and the next transaction of an instance runs on its replica. */
     @Override
     public long awaitedIndex() {
-        return lastGrantIndex;
+        return awaitedIndex;
     }
 
     /** Whether the latest entry had rules that know batches. On any thread. */

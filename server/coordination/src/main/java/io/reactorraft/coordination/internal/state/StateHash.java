@@ -31,6 +31,12 @@ final class StateHash {
         }
         digest.add(state.entries().hash() + state.keys().lifetimeHash());
         add(digest, state.jobs());
+        if (state.rows().isUsed()) {
+            RowSnapshot rows = state.rows().snapshot();
+            digest.add(rows.epoch())
+                    .add(rows.revision())
+                    .add(rows.tree().hash() + state.rows().keys().lifetimeHash());
+        }
         return digest.value();
     }
 

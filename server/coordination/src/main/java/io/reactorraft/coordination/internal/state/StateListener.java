@@ -30,6 +30,12 @@ public interface StateListener {
     /** Entries of maps were set or removed together. Each key begins with the prefix of its map. */
     default void entriesChanged(List<Change> changes, SortedTree after) {}
 
+    /** An entry of the tables was applied, even if it has changed no row. */
+    default void rowsChanged(RowUpdate update) {}
+
+    /** The group has begun anew with these rows, so changes that were seen before may be lost. */
+    default void rowsReplaced(RowSnapshot rows) {}
+
     /** The whole state is another one, or the listener has just begun to listen. The state may be older than the group's last answer. */
     default void replaced(CoordinationState state) {}
 

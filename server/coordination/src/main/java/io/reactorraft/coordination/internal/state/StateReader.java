@@ -2,6 +2,7 @@ package io.reactorraft.coordination.internal.state;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.reactorraft.coordination.internal.state.LockTable.Request;
+import io.reactorraft.coordination.internal.store.Lifetime;
 import io.reactorraft.coordination.internal.store.Versioned;
 import io.reactorraft.coordination.proto.SnapshotHeader;
 import io.reactorraft.coordination.proto.SnapshotPart;
@@ -33,11 +34,12 @@ final class StateReader {
             header = part.getHeader();
             if (header.getFormat() < 1 || header.getFormat() > StateWriter.FORMAT) {
                 throw new IllegalStateException("the snapshot has format " + header.getFormat()
-                        + " of the coordination, and this version knows 1 and " + StateWriter.FORMAT
+                        + " of the coordination, and this version knows 1 to " + StateWriter.FORMAT
                         + ": run the version of the other members");
             }
             state.numbers().restore(header.getNumber(), header.getLeaps());
             state.jobs().restore(header.getJobsSince(), header.getJobsBeginAnew());
+            state.rows().restore(header.getRowEpoch(), header.getRowRevision());
         }
         part.getSessionsList().forEach(this::add);
         part.getHoldingsList().forEach(this::add);
@@ -46,6 +48,10 @@ final class StateReader {
                         .restore(stored.getKeyBytes(), new Versioned(stored.getValue(), stored.getRevision())));
         part.getJobsList().forEach(state.jobs()::restore);
         part.getLifetimesList().forEach(state.keys()::restore);
+        for (var row : part.getRowsList()) {
+            Lifetime lifetime = row.hasLifetime() ? Lifetime.of(row.getLifetime()) : null;
+            state.rows().keys().restore(row.getKey(), new Versioned(row.getValue(), row.getRevision(), lifetime));
+        }
         sessions += part.getSessionsCount();
         holdings += part.getHoldingsCount();
         entries += part.getEntriesCount();
@@ -61,6 +67,7 @@ final class StateReader {
         }
         require("jobs", header.getJobs(), state.jobs().all().size());
         require("lifetimes", header.getLifetimes(), state.keys().lifetimeCount());
+        require("rows", header.getRows(), state.rows().keys().tree().size());
     }
 
     private static void require(String what, int announced, int found) {

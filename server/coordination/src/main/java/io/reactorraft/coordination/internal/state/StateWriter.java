@@ -4,7 +4,9 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 import io.reactorraft.coordination.internal.state.LockTable.Holding;
 import io.reactorraft.coordination.internal.state.LockTable.Request;
+import io.reactorraft.coordination.internal.store.SortedTree;
 import io.reactorraft.coordination.internal.store.StoreView;
+import io.reactorraft.coordination.internal.store.Versioned;
 import io.reactorraft.coordination.internal.store.proto.StoredLifetime;
 import io.reactorraft.coordination.proto.Kind;
 import io.reactorraft.coordination.proto.SnapshotHeader;
@@ -16,11 +18,15 @@ import io.reactorraft.coordination.proto.StoredSession;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import reactor.core.publisher.Flux;
 
 /** Writes the state into buffers for a snapshot. {@link StateReader} reads them. On the apply thread. */
 final class StateWriter {
-    /** Format 1 is the same without lifetimes. */
-    static final int FORMAT = 2;
+    /** Format 2 is the same without tables, and format 1 also lacks lifetimes. */
+    static final int FORMAT = 3;
+
+    /** Release 0.7 reads this format. */
+    private static final int FORMAT_WITHOUT_TABLES = 2;
 
     /** A buffer ends after the record that takes it to this size. */
     private static final int BUFFER_BYTES = 64 * 1024;
@@ -34,10 +40,14 @@ final class StateWriter {
         this.state = state;
     }
 
-    List<ByteBuffer> write() {
+    Flux<ByteBuffer> write() {
+        RowSnapshot rows = state.rows().snapshot();
         FenceCounter numbers = state.numbers();
         part.setHeader(SnapshotHeader.newBuilder()
-                .setFormat(FORMAT)
+                .setFormat(state.rows().isUsed() ? FORMAT : FORMAT_WITHOUT_TABLES)
+                .setRows(rows.tree().size())
+                .setRowEpoch(rows.epoch())
+                .setRowRevision(rows.revision())
                 .setLifetimes(state.keys().lifetimeCount())
                 .setNumber(numbers.latest())
                 .setLeaps(numbers.leaps())
@@ -56,7 +66,32 @@ final class StateWriter {
         state.jobs().all().values().forEach(this::add);
         state.keys().captureLifetimes().forEach(this::add);
         flush();
-        return buffers;
+        return Flux.fromIterable(buffers).concatWith(pagesOf(rows.tree()));
+    }
+
+    /** The rows are immutable and may be many, so each page is made when the node asks for it, and not on the apply thread. */
+    private static Flux<ByteBuffer> pagesOf(SortedTree rows) {
+        return Flux.generate(() -> rows.under(ByteString.EMPTY).iterator(), (rest, sink) -> {
+            SnapshotPart.Builder page = SnapshotPart.newBuilder();
+            for (int size = 0; size < BUFFER_BYTES && rest.hasNext(); ) {
+                StoreView.Entry entry = rest.next();
+                Versioned value = entry.value();
+                var row = page.addRowsBuilder()
+                        .setKey(entry.key())
+                        .setValue(value.value())
+                        .setRevision(value.revision());
+                if (value.lifetime() != null) {
+                    row.setLifetime(value.lifetime().stored());
+                }
+                size += entry.key().size() + value.value().size();
+            }
+            if (page.getRowsCount() == 0) {
+                sink.complete();
+            } else {
+                sink.next(ByteBuffer.wrap(page.build().toByteArray()));
+            }
+            return rest;
+        });
     }
 
     private void add(OwnerSession session) {

@@ -10,8 +10,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keys with their values and lifetimes, and all ways in which they change. The server's store has one table, and the shared maps of a
- * group have one. A function of the log alone. Apply thread only, unless a method says otherwise.
+ * Keys with their values and lifetimes, and all ways in which they change. The server's store has one, and so have the shared maps of a
+ * group, and its tables. A function of the log alone. Apply thread only, unless a method says otherwise.
  */
 public final class KeyTable {
     /** In place of the first deadline, if no key has a deadline. */
@@ -49,6 +49,11 @@ public final class KeyTable {
     /** A plain put, which makes the key permanent. With null it deletes the key, which must have a value. */
     public void set(ByteString key, @Nullable ByteString value) {
         make(new Edit(key, value, null), Cause.WRITTEN, Change.LAST);
+    }
+
+    /** A put of a key that ends after this time. */
+    public void setFor(ByteString key, ByteString value, long ttlMillis, long nowMillis) {
+        make(new Edit(key, value, Lifetime.from(nowMillis, ttlMillis)), Cause.WRITTEN, Change.LAST);
     }
 
     /** Makes all steps or none. The result of a success has only the number of deleted keys. */

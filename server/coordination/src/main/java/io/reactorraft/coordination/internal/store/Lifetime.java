@@ -33,14 +33,14 @@ public record Lifetime(long session, long deadlineMillis, long ttlMillis) {
         return new Lifetime(packed.getLong(), packed.getLong(), packed.getLong());
     }
 
-    StoredLifetime.Builder stored() {
+    public StoredLifetime.Builder stored() {
         return StoredLifetime.newBuilder()
                 .setSession(session)
                 .setDeadlineMillis(deadlineMillis)
                 .setTtlMillis(ttlMillis);
     }
 
-    static Lifetime of(StoredLifetime stored) {
+    public static Lifetime of(StoredLifetime stored) {
         return new Lifetime(stored.getSession(), stored.getDeadlineMillis(), stored.getTtlMillis());
     }
 }

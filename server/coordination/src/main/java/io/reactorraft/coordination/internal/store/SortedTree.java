@@ -327,7 +327,7 @@ public final class SortedTree {
         }
 
         /** Below 0 if the key, the first bytes of {@code bytes}, comes before this one; 0 if it is this one. */
-        private int orderOf(byte[] bytes, int length) {
+        int orderOf(byte[] bytes, int length) {
             return Arrays.compareUnsigned(bytes, 0, length, packed, 0, keyLength);
         }
     }

@@ -28,7 +28,12 @@ public record Versioned(
 
     /** Returns the bytes that the entry counts against the quota. */
     long weight(int keyLength) {
-        return OVERHEAD_BYTES + keyLength + value.size() + (lifetime == null ? 0 : LIFETIME_BYTES);
+        return weight(keyLength, value, lifetime != null);
+    }
+
+    /** The same for an entry that is not made yet. */
+    public static long weight(int keyLength, ByteString value, boolean hasLifetime) {
+        return OVERHEAD_BYTES + keyLength + value.size() + (hasLifetime ? LIFETIME_BYTES : 0);
     }
 
     /** The hash of the value alone. Reads all of it. */

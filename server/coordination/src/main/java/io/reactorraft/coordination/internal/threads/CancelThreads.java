@@ -2,8 +2,10 @@ package io.reactorraft.coordination.internal.threads;
 
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedTransferQueue;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
 
@@ -29,15 +31,13 @@ public final class CancelThreads {
 
     /** Creates a pool of this kind. A running task is never interrupted. */
     public static Executor pool(String name, int maxThreads) {
+        return pool(task -> daemon(task, name), maxThreads);
+    }
+
+    static Executor pool(ThreadFactory threads, int maxThreads) {
         HandOver queue = new HandOver();
         Executor pool = new ThreadPoolExecutor(
-                0,
-                maxThreads,
-                IDLE_SECONDS,
-                TimeUnit.SECONDS,
-                queue,
-                task -> daemon(task, name),
-                (task, full) -> queue.put(task));
+                0, maxThreads, IDLE_SECONDS, TimeUnit.SECONDS, queue, threads, (task, full) -> queue.put(task));
         return task -> submit(pool, task);
     }
 
@@ -59,6 +59,13 @@ public final class CancelThreads {
         @Override
         public boolean offer(Runnable task) {
             return tryTransfer(task);
+        }
+
+        /** An idle thread parks here, which {@code BlockHoundRules} allows by this method's name. */
+        @Override
+        @SuppressWarnings("RedundantOverride")
+        public @Nullable Runnable poll(long timeout, TimeUnit unit) throws InterruptedException {
+            return super.poll(timeout, unit);
         }
     }
 }

@@ -9,6 +9,8 @@ import io.reactorraft.coordination.Firing;
 import io.reactorraft.coordination.Job;
 import io.reactorraft.coordination.JobEvent;
 import io.reactorraft.coordination.SharedMap;
+import io.reactorraft.coordination.table.TableSettings;
+import io.reactorraft.coordination.table.Tables;
 import java.util.Set;
 import java.util.function.Function;
 import org.reactivestreams.Publisher;
@@ -37,6 +39,11 @@ public class WatchedCoordination implements Coordination {
     @Override
     public <V> SharedMap<V> map(String prefix, Codec<V> codec) {
         return new WatchedMap<>(coordination.map(prefix, codec), calls);
+    }
+
+    @Override
+    public Tables tables(TableSettings settings) {
+        return coordination.tables(settings);
     }
 
     @Override

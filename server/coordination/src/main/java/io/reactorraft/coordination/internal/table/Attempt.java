@@ -1,0 +1,217 @@
+package io.reactorraft.coordination.internal.table;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
+import io.reactorraft.RaftException;
+import io.reactorraft.coordination.internal.state.RowSnapshot;
+import io.reactorraft.coordination.internal.store.SortedTree;
+import io.reactorraft.coordination.internal.store.StoreView;
+import io.reactorraft.coordination.internal.store.Transactions;
+import io.reactorraft.coordination.internal.store.TreeRange;
+import io.reactorraft.coordination.internal.store.Versioned;
+import io.reactorraft.coordination.proto.RowRead;
+import io.reactorraft.coordination.proto.RowWrite;
+import io.reactorraft.coordination.proto.TableTransaction;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** One run of a function. It notes what the function reads, and holds back what it writes. Only the function's thread may use it. */
+final class Attempt implements RowSource {
+
+    /** Keys and ranges that a transaction may read, and keys that it may write. */
+    static final int MAX_KEYS = 10_000;
+
+    /** Rows in the ranges of a transaction. Every member visits them again, on the thread that also applies heartbeats of sessions. */
+    static final int MAX_LISTED = 100_000;
+
+    /** What a read or a write takes in the log beside its keys and its value, at most. */
+    private static final int FRAME_BYTES = 24;
+
+    private final Batch batch;
+    private final NavigableMap<byte[], RowWrite> writes = new TreeMap<>(Arrays::compareUnsigned);
+    private final NavigableMap<byte[], Optional<ByteString>> seen = new TreeMap<>(Arrays::compareUnsigned);
+    private final List<RowWrite> appended = new ArrayList<>();
+    private final TableTransaction.Builder transaction = TableTransaction.newBuilder();
+    private final BitSet after = new BitSet();
+    private int bytes;
+    private int listed;
+
+    Attempt(Batch batch) {
+        this.batch = batch;
+    }
+
+    @Override
+    public RowSnapshot snapshot() {
+        return batch.snapshot();
+    }
+
+    @Override
+    public Instant now() {
+        return batch.now();
+    }
+
+    @Override
+    public @Nullable ByteString get(byte[] key) {
+        RowWrite own = writes.get(key);
+        return own != null
+                ? valueOf(own)
+                : seen.computeIfAbsent(key, this::readFirst).orElse(null);
+    }
+
+    private Optional<ByteString> readFirst(byte[] key) {
+        Batch.Pending pending = batch.pending().get(key);
+        if (pending != null) {
+            after.set(pending.writer());
+            return Optional.ofNullable(valueOf(pending.write()));
+        }
+        Versioned row = snapshot().tree().get(key);
+        add(RowRead.newBuilder().setKey(wrap(key)).setRevision(row == null ? 0 : row.revision()));
+        return Optional.ofNullable(row).map(Versioned::value);
+    }
+
+    private static @Nullable ByteString valueOf(RowWrite write) {
+        return write.hasValue() ? write.getValue() : null;
+    }
+
+    @Override
+    public List<StoreView.Entry> list(Span span, int limit, boolean descending) {
+        if (limit == 0) {
+            return List.of();
+        }
+        TreeRange range = withWrites(span);
+        if (Math.min(range.count(), limit) > MAX_LISTED - listed) {
+            throw tooLarge("lists more than " + MAX_LISTED + " rows");
+        }
+        List<StoreView.Entry> rows = RowSource.list(range, limit, descending);
+        listed += rows.size();
+        Span read = span;
+        if (rows.size() == limit) {
+            byte[] last = rows.getLast().key().toByteArray();
+            read = descending ? span.from(last) : span.until(Span.next(last));
+        }
+        add(readOf(read).setRevision(read.in(snapshot().tree()).highestRevision()));
+        return rows;
+    }
+
+    @Override
+    public int count(Span span) {
+        add(readOf(span));
+        return withWrites(span).count();
+    }
+
+    private TreeRange withWrites(Span span) {
+        SortedTree tree = batch.treeWithPending();
+        for (RowWrite own : span.in(writes).values()) {
+            tree = Batch.with(tree, own);
+        }
+        return span.in(tree);
+    }
+
+    /** The condition is on the committed rows. What the batch has written in the range counts by its writers. */
+    private RowRead.Builder readOf(Span span) {
+        span.in(batch.pending()).values().forEach(pending -> after.set(pending.writer()));
+        return RowRead.newBuilder()
+                .setKey(wrap(span.from()))
+                .setUntil(wrap(span.until()))
+                .setCount(span.in(snapshot().tree()).count());
+    }
+
+    private void add(RowRead.Builder read) {
+        if (transaction.getReadsCount() == MAX_KEYS) {
+            throw tooLarge("reads more than " + MAX_KEYS + " keys");
+        }
+        grow(FRAME_BYTES + read.getKey().size() + read.getUntil().size());
+        transaction.addReads(read);
+    }
+
+    void put(byte[] key, ByteString value) {
+        write(key, RowWrite.newBuilder().setValue(value));
+    }
+
+    void put(byte[] key, ByteString value, Duration timeToLive) {
+        write(key, RowWrite.newBuilder().setValue(value).setTtlMillis(timeToLive.toMillis()));
+    }
+
+    /** Returns whether the key had a value. */
+    boolean remove(byte[] key) {
+        boolean isPresent = get(key) != null;
+        if (isPresent) {
+            write(key, RowWrite.newBuilder());
+        }
+        return isPresent;
+    }
+
+    /**
+     * The key counts as read. So the latest writer of a key in a batch succeeds only if all earlier writers do, and a reader need only name
+     * the latest.
+     */
+    private void write(byte[] key, RowWrite.Builder builder) {
+        get(key);
+        RowWrite write = builder.setKey(wrap(key)).build();
+        requireRoom(write, writes.get(key));
+        writes.put(key, write);
+    }
+
+    /** Adds a row behind all rows that were appended to this prefix before. No transaction can read it before its commit. */
+    void append(byte[] prefix, ByteString value) {
+        RowWrite write = RowWrite.newBuilder()
+                .setKey(wrap(prefix))
+                .setValue(value)
+                .setAppends(true)
+                .build();
+        requireRoom(write, null);
+        appended.add(write);
+    }
+
+    private void requireRoom(RowWrite write, @Nullable RowWrite replaced) {
+        if (replaced == null && writes.size() + appended.size() == MAX_KEYS) {
+            throw tooLarge("writes more than " + MAX_KEYS + " keys");
+        }
+        grow(sizeOf(write) - (replaced == null ? 0 : sizeOf(replaced)));
+    }
+
+    private static int sizeOf(RowWrite write) {
+        return FRAME_BYTES + write.getKey().size() + write.getValue().size();
+    }
+
+    private void grow(int more) {
+        if (bytes + more > Transactions.MAX_BYTES) {
+            throw tooLarge("has more than " + Transactions.MAX_BYTES + " bytes");
+        }
+        bytes += more;
+    }
+
+    private static RaftException tooLarge(String what) {
+        return new RaftException.Rejected("the transaction " + what + ": split it into several");
+    }
+
+    private static ByteString wrap(byte[] key) {
+        return UnsafeByteOperations.unsafeWrap(key);
+    }
+
+    /** Lets the writes exceed the quota. */
+    void ignoreQuota() {
+        transaction.setIgnoresQuota(true);
+    }
+
+    /** The function has thrown. Its reads stay, since they must be confirmed. */
+    void discardWrites() {
+        writes.clear();
+        appended.clear();
+    }
+
+    TableTransaction build() {
+        for (int i = after.nextSetBit(0); i >= 0; i = after.nextSetBit(i + 1)) {
+            transaction.addAfter(i);
+        }
+        return transaction.addAllWrites(writes.values()).addAllWrites(appended).build();
+    }
+}

@@ -1,0 +1,38 @@
+package io.reactorraft.coordination.internal.table;
+
+import io.reactorraft.Codec;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+
+/** The application's codec for each class. Thread-safe. */
+final class Codecs {
+
+    private final Function<Class<?>, Codec<?>> source;
+    private final Map<Class<?>, Codec<?>> known = new ConcurrentHashMap<>();
+
+    Codecs(Function<Class<?>, Codec<?>> source) {
+        this.source = source;
+    }
+
+    @SuppressWarnings("unchecked") // the source answers for that class
+    <T> Codec<T> of(Class<T> type) {
+        return (Codec<T>) ofAny(type);
+    }
+
+    /** Returns a codec that takes only values of this class. */
+    @SuppressWarnings("unchecked")
+    Codec<Object> ofAny(Class<?> type) {
+        Codec<?> codec = known.get(type);
+        if (codec == null) {
+            codec = source.apply(type); // outside the map's lock, since it may take a while
+            known.putIfAbsent(type, codec);
+        }
+        return (Codec<Object>) codec;
+    }
+
+    /** An enum constant may have a class of its own. */
+    static Class<?> classOf(Object value) {
+        return value instanceof Enum<?> constant ? constant.getDeclaringClass() : value.getClass();
+    }
+}

@@ -1,0 +1,138 @@
+package io.reactorraft.coordination.internal.table;
+
+import io.reactorraft.coordination.proto.KeyColumn;
+import io.reactorraft.coordination.table.ShapeException;
+import java.nio.ByteBuffer;
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.util.Arrays;
+import java.util.List;
+import java.util.UUID;
+
+/**
+ * Encodes the components of keys, so that their bytes sort as their values do. No encoded component is the beginning of another, so keys of
+ * several components sort by the first, and then by the next. Keys are stored, so this form must never change.
+ */
+final class KeyBytes {
+
+    private static final int WIDE = 0x80;
+
+    private KeyBytes() {}
+
+    /**
+     * Writes each character plus one, in one byte or in three, and then a zero. UTF-8 would sort unlike {@link String#compareTo}, and
+     * would give different texts with half a surrogate pair the same key.
+     */
+    static byte[] of(String text) {
+        byte[] bytes = new byte[3 * text.length() + 1];
+        int length = 0;
+        for (int i = 0; i < text.length(); i++) {
+            int code = text.charAt(i) + 1;
+            if (code >= WIDE) {
+                bytes[length++] = (byte) (WIDE | code >> Character.SIZE);
+                bytes[length++] = (byte) (code >> Byte.SIZE);
+            }
+            bytes[length++] = (byte) code;
+        }
+        return Arrays.copyOf(bytes, length + 1);
+    }
+
+    static String readText(ByteBuffer bytes) {
+        StringBuilder text = new StringBuilder();
+        for (int code = bytes.get() & 0xFF; code != 0; code = bytes.get() & 0xFF) {
+            text.append((char) ((code < WIDE ? code : (code - WIDE) << Character.SIZE | bytes.getChar()) - 1));
+        }
+        return text.toString();
+    }
+
+    static byte[] of(long number) {
+        return ByteBuffer.allocate(Long.BYTES).putLong(number ^ Long.MIN_VALUE).array();
+    }
+
+    static long readNumber(ByteBuffer bytes) {
+        return bytes.getLong() ^ Long.MIN_VALUE;
+    }
+
+    /** @param value as {@link #read} returns it, or an enum constant or a smaller integer */
+    static byte[] of(KeyColumn column, Object value) {
+        return switch (column.getType()) {
+            case STRING -> of((String) value);
+            case INTEGER -> of(((Number) value).longValue());
+            case BOOLEAN -> of((Boolean) value ? 1 : 0);
+            case UUID ->
+                concat(of(((UUID) value).getMostSignificantBits()), of(((UUID) value).getLeastSignificantBits()));
+            case INSTANT -> concat(of(((Instant) value).getEpochSecond()), of(((Instant) value).getNano()));
+            case DATE -> of(((LocalDate) value).toEpochDay());
+            case ENUM -> of(ordinal(column, value instanceof Enum<?> constant ? constant.name() : (String) value));
+            case UNRECOGNIZED -> throw unknown();
+        };
+    }
+
+    private static int ordinal(KeyColumn column, String constant) {
+        int ordinal = column.getConstantsList().indexOf(constant);
+        if (ordinal < 0) {
+            throw new IllegalArgumentException("the constants are " + column.getConstantsList());
+        }
+        return ordinal;
+    }
+
+    /** Returns an integer as a {@code Long}, and an enum constant as its name. */
+    static Object read(KeyColumn column, ByteBuffer bytes) {
+        return switch (column.getType()) {
+            case STRING -> readText(bytes);
+            case INTEGER -> readNumber(bytes);
+            case BOOLEAN -> readNumber(bytes) != 0;
+            case UUID -> new UUID(readNumber(bytes), readNumber(bytes));
+            case INSTANT -> Instant.ofEpochSecond(readNumber(bytes), readNumber(bytes));
+            case DATE -> LocalDate.ofEpochDay(readNumber(bytes));
+            case ENUM -> constant(column, (int) readNumber(bytes));
+            case UNRECOGNIZED -> throw unknown();
+        };
+    }
+
+    private static String constant(KeyColumn column, int ordinal) {
+        if (ordinal >= column.getConstantsCount()) {
+            throw new ShapeException("a key has an enum constant that a later release has added", null);
+        }
+        return column.getConstants(ordinal);
+    }
+
+    /** Encodes the text that {@code toString()} gives for what {@link #read} returns. */
+    static byte[] parse(KeyColumn column, String text) {
+        try {
+            return of(
+                    column,
+                    switch (column.getType()) {
+                        case STRING, ENUM -> text;
+                        case INTEGER -> Long.parseLong(text);
+                        case BOOLEAN -> parseBoolean(text);
+                        case UUID -> UUID.fromString(text);
+                        case INSTANT -> Instant.parse(text);
+                        case DATE -> LocalDate.parse(text);
+                        case UNRECOGNIZED -> throw unknown();
+                    });
+        } catch (IllegalArgumentException | DateTimeException unfit) {
+            throw new IllegalArgumentException(
+                    "'" + text + "' does not fit the component " + KeyLayout.describe(List.of(column)) + " of the key",
+                    unfit);
+        }
+    }
+
+    private static boolean parseBoolean(String text) {
+        if (!text.equals("true") && !text.equals("false")) {
+            throw new IllegalArgumentException("neither true nor false");
+        }
+        return text.equals("true");
+    }
+
+    private static ShapeException unknown() {
+        return new ShapeException("the key has a type that a later release of Reactor Raft has added", null);
+    }
+
+    static byte[] concat(byte[] first, byte[] second) {
+        byte[] both = Arrays.copyOf(first, first.length + second.length);
+        System.arraycopy(second, 0, both, first.length, second.length);
+        return both;
+    }
+}

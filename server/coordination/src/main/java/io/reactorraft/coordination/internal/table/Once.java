@@ -1,0 +1,52 @@
+package io.reactorraft.coordination.internal.table;
+
+import com.google.protobuf.ByteString;
+import io.reactorraft.Codec;
+import io.reactorraft.RaftException;
+import io.reactorraft.codec.ExactCodec;
+import io.reactorraft.coordination.internal.store.Digest;
+import io.reactorraft.coordination.proto.StoredOnce;
+import java.time.Duration;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Remembers the result of a request in a row that the request's own transaction writes. Thread-safe. */
+record Once(Codecs codecs, Duration window) {
+
+    private static final int REQUEST_DOMAIN = 201;
+
+    <R> @Nullable R run(
+            Attempt attempt, String key, Object request, Class<R> resultType, Supplier<? extends @Nullable R> first) {
+        byte[] row = Keyspace.ONCE.keyOfId("an idempotency key", key);
+        long hash = hashOf(request);
+        ByteString remembered = attempt.get(row);
+        if (remembered != null) {
+            StoredOnce stored = Stored.parse(StoredOnce.parser(), remembered);
+            if (stored.getRequestHash() != hash) {
+                throw new RaftException.Rejected("the idempotency key was used for another request");
+            }
+            return stored.hasResult()
+                    ? codecs.of(resultType)
+                            .decodeResult(
+                                    stored.getResult().asReadOnlyByteBuffer().slice())
+                    : null;
+        }
+        R result = first.get();
+        StoredOnce.Builder stored = StoredOnce.newBuilder().setRequestHash(hash);
+        if (result != null) {
+            stored.setResult(ByteString.copyFrom(codecs.of(resultType).encode(result)));
+        }
+        attempt.put(row, stored.build().toByteString(), window);
+        return result;
+    }
+
+    /** The bytes of a set or a map may differ between processes, so a codec that can hash a value does so. */
+    private long hashOf(Object request) {
+        Class<?> type = Codecs.classOf(request);
+        Codec<Object> codec = codecs.ofAny(type);
+        ByteString encoded = ByteString.copyFrom(codec.encode(request)); // also refuses a request with hidden parts
+        Digest digest = Digest.of(REQUEST_DOMAIN).add(ByteString.copyFromUtf8(type.getSimpleName()));
+        return (codec instanceof ExactCodec<Object> exact ? digest.add(exact.hash(request)) : digest.add(encoded))
+                .value();
+    }
+}

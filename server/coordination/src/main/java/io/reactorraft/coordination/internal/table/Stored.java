@@ -1,0 +1,42 @@
+package io.reactorraft.coordination.internal.table;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Parser;
+import io.reactorraft.coordination.proto.StoredMessage;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.time.Instant;
+
+/** Reads the messages that the tables keep in their own rows, and notes failures in them. */
+final class Stored {
+
+    private static final Duration FIRST_PAUSE = Duration.ofSeconds(1);
+    private static final Duration MAX_PAUSE = Duration.ofMinutes(1);
+    private static final int MAX_ERROR_CHARS = 256;
+
+    private Stored() {}
+
+    static <T> T parse(Parser<T> parser, ByteString bytes) {
+        try {
+            return parser.parseFrom(bytes);
+        } catch (InvalidProtocolBufferException unreadable) {
+            throw new UncheckedIOException("a row that the tables keep for themselves is damaged", unreadable);
+        }
+    }
+
+    static StoredMessage message(ByteString bytes) {
+        return parse(StoredMessage.parser(), bytes);
+    }
+
+    /** Counts a failure, and sets the time of the next attempt. */
+    static StoredMessage failed(StoredMessage message, Throwable error, Instant now) {
+        String text = error.toString();
+        long pauseMillis = FIRST_PAUSE.toMillis() << Math.min(message.getFailures(), Short.SIZE);
+        return message.toBuilder()
+                .setFailures(message.getFailures() + 1)
+                .setError(text.substring(0, Math.min(text.length(), MAX_ERROR_CHARS)))
+                .setRetryMillis(now.toEpochMilli() + Math.min(pauseMillis, MAX_PAUSE.toMillis()))
+                .build();
+    }
+}

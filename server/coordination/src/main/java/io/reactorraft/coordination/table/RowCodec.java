@@ -1,0 +1,39 @@
+package io.reactorraft.coordination.table;
+
+import io.reactorraft.Codec;
+import java.nio.ByteBuffer;
+import java.util.List;
+
+/**
+ * A codec that describes its class, so that tables can keep rows whole while that class changes from release to release. The starter's
+ * JSON implements it. With a plain {@link Codec}, the codec alone must read and keep what other releases wrote.
+ *
+ * <p>The group records each <em>shape</em> that a table has had, and each row names its shape. {@link #decode} gets the rows of this
+ * shape and of shapes that were recorded earlier. Implementations must be thread-safe.
+ */
+public interface RowCodec<T> extends Codec<T> {
+
+    /** Describes what this codec reads and writes. Equal classes must give equal texts in every process. */
+    String shape();
+
+    /**
+     * Says what would be lost or misread if this codec took over the rows of an earlier shape, with a cure for each. If the list is not
+     * empty, this shape is not recorded, and the table cannot be used.
+     *
+     * @param earlier empty for a plain codec
+     */
+    List<String> lossesFrom(String earlier);
+
+    /** Returns the access to rows whose shape was recorded after this one, as in a rollout or after a rollback. The result is cached. */
+    LaterRows<T> later(String shape);
+
+    /** The rows of one later shape. Both methods throw if they would lose or misread data, with a message that quotes no data. */
+    interface LaterRows<T> {
+
+        /** Decodes a row, and passes over what this release does not know. */
+        T decode(ByteBuffer row);
+
+        /** Encodes a value that replaces the row, and keeps what this release does not know. The result has the later shape. */
+        ByteBuffer rewrite(ByteBuffer row, T value);
+    }
+}
