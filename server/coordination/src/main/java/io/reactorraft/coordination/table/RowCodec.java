@@ -13,6 +13,11 @@ import java.util.List;
  */
 public interface RowCodec<T> extends Codec<T> {
 
+    /** Encodes the request of {@link Tables#once}. Equal values must give equal bytes in every process, also if they contain sets. */
+    default ByteBuffer encodeCanonical(T request) {
+        return encode(request);
+    }
+
     /** Describes what this codec reads and writes. Equal classes must give equal texts in every process. */
     String shape();
 

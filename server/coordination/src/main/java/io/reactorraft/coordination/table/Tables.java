@@ -111,9 +111,9 @@ public interface Tables {
     <T> void onEvent(Class<T> eventType, BiFunction<? super T, String, ? extends Publisher<?>> method);
 
     /**
-     * Compares the classes of all declared rows, timers and events with those that the group has recorded, and records new ones. Call this
+     * Compares the classes of all declared rows, timers and events with those that the group has recorded, and records new ones that can read all rows. Call this
      * before the instance takes requests, as the Spring Boot starter does, so that an unfit release fails at its start. Each use of a table
-     * makes the same comparison.
+     * compares the classes, too.
      */
     Mono<Void> verify();
 

@@ -1,5 +1,7 @@
 package io.reactorraft.spring;
 
+import org.jspecify.annotations.Nullable;
+
 import io.reactorraft.Codec;
 import io.reactorraft.machine.PureMachine;
 import java.lang.reflect.Type;
@@ -39,7 +41,7 @@ import org.springframework.util.function.SingletonSupplier;
  * @param <R> the type of the results
  */
 public abstract class JsonMachine<S, C, R> extends PureMachine<S, C, R> {
-    private static final Supplier<StoredFormat> DEFAULTS = SingletonSupplier.of(JsonMachine::defaults);
+    static final Supplier<StoredFormat> DEFAULTS = SingletonSupplier.of(JsonMachine::defaults);
 
     private final Codec<S> states;
     private final Codec<C> commands;
@@ -98,16 +100,21 @@ public abstract class JsonMachine<S, C, R> extends PureMachine<S, C, R> {
                     Jackson2Format.source(null, false), has3 ? Jackson3Format.source(null, false) : null, true);
         }
         throw new IllegalStateException(
-                "A JsonMachine needs Jackson, which is not on the class path. Add spring-boot-starter-json.");
+                "A JsonMachine or a table needs Jackson, which is not on the class path. Add spring-boot-starter-json.");
     }
 
     /** A state machine has mappers of its own, because their type ids must not change the format of other codecs. */
-    private static Codecs codecsOf(JsonCodecs json) {
+    static @Nullable StoredFormat formatOf(JsonCodecs json) {
         if (json instanceof Jackson3Codecs codecs) {
-            return new StoredFormat(codecs.source(), null, true)::codec;
+            return new StoredFormat(codecs.source(), null, true);
         }
-        if (json instanceof Jackson2Codecs codecs) {
-            return new StoredFormat(codecs.source(), null, true)::codec;
+        return json instanceof Jackson2Codecs codecs ? new StoredFormat(codecs.source(), null, true) : null;
+    }
+
+    private static Codecs codecsOf(JsonCodecs json) {
+        StoredFormat format = formatOf(json);
+        if (format != null) {
+            return format::codec;
         }
         return (type, use) -> use == JsonCodec.Use.STRICT
                 ? json.strict(ParameterizedTypeReference.forType(type))

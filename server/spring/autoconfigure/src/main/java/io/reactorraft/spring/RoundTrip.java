@@ -72,6 +72,11 @@ record RoundTrip<T>(
         return JsonMark.COMPATIBLE.addTo(attempt.requireWhole(false));
     }
 
+    /** Every instance works with the decoded copy of a row, as with that of a command. */
+    byte[] writeRow(T row) {
+        return isAlwaysExact ? exact.binding().write(row) : new Attempt(row, exact, Rule.MESSAGE, false).requireWhole(false);
+    }
+
     private boolean formerReadAlike(Attempt attempt, Rule rule) {
         try {
             for (JsonReader<T> reader : former) {

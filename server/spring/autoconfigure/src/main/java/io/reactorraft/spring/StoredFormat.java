@@ -1,5 +1,7 @@
 package io.reactorraft.spring;
 
+import io.reactorraft.Codec;
+
 import io.reactorraft.spring.internal.json.Dialect;
 import io.reactorraft.spring.internal.json.JsonBinding;
 import io.reactorraft.spring.internal.json.JsonMapping;
@@ -81,18 +83,30 @@ final class StoredFormat {
      * @throws IllegalArgumentException if values of the type cannot come back
      */
     <T> JsonCodec<T> codec(Type type, JsonCodec.Use use) {
+        return new JsonCodec<>(trip(type, use == JsonCodec.Use.STATE), shape(type), exact.main(), use);
+    }
+
+    /** Like {@link #codec}, for the tables. */
+    <T> Codec<T> rowCodec(Class<T> type) {
+        return new JsonRowCodec<>(trip(type, false), shape(type).get(), exact.main());
+    }
+
+    private <T> RoundTrip<T> trip(Type type, boolean isState) {
         JsonTypes types = exact.main().types();
         Type resolved = types.resolve(type);
-        new TypeCheck(types, use == JsonCodec.Use.STATE, source.isChosen()).requireReadable(resolved);
-        RoundTrip<T> trip = new RoundTrip<>(
+        new TypeCheck(types, isState, source.isChosen()).requireReadable(resolved);
+        return new RoundTrip<>(
                 types.classOf(resolved).getSimpleName(),
                 exact.reader(type),
                 former.stream().map(each -> each.<T>reader(type)).toList(),
                 layouts,
                 source.isOwn() && SCALARS.contains(types.classOf(resolved)));
-        Supplier<JsonShape> shape = shapes.computeIfAbsent(
-                resolved, first -> SingletonSupplier.of(() -> JsonShape.of(resolved, types, this::textOf)));
-        return new JsonCodec<>(trip, shape, exact.main(), use);
+    }
+
+    private Supplier<JsonShape> shape(Type type) {
+        JsonTypes types = exact.main().types();
+        return shapes.computeIfAbsent(
+                types.resolve(type), resolved -> SingletonSupplier.of(() -> JsonShape.of(resolved, types, this::textOf)));
     }
 
     private String textOf(Enum<?> constant) {

@@ -140,10 +140,10 @@ public final class LocalTables implements Tables {
     /** Compares first, so that an unfit release records none of its shapes. Then each has a transaction, since shapes can be large. */
     @Override
     public Mono<Void> verify() {
-        Flux<RowType<?>> all = Flux.fromStream(this::types);
         return Mono.defer(() -> isUnused() ? Mono.empty() : access.linearizable())
-                .flatMapMany(rows -> all.doOnNext(type -> type.requireFit(rows)))
-                .thenMany(all)
+                .publishOn(access.workers().cancels()) // reading all rows may take seconds
+.doOnNext(rows -> { types().forEach(type -> type.requireFit(rows)); tables.values().forEach(table -> table.schema().requireReadable(rows)); })
+                .thenMany(Flux.fromStream(this::types))
                 .flatMap(type -> access.transact(attempt -> {
                     attempt.ignoreQuota();
                     type.record(attempt);

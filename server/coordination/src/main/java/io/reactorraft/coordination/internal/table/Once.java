@@ -1,9 +1,10 @@
 package io.reactorraft.coordination.internal.table;
 
+import io.reactorraft.coordination.table.RowCodec;
+
 import com.google.protobuf.ByteString;
 import io.reactorraft.Codec;
 import io.reactorraft.RaftException;
-import io.reactorraft.codec.ExactCodec;
 import io.reactorraft.coordination.internal.store.Digest;
 import io.reactorraft.coordination.proto.StoredOnce;
 import java.time.Duration;
@@ -40,13 +41,12 @@ record Once(Codecs codecs, Duration window) {
         return result;
     }
 
-    /** The bytes of a set or a map may differ between processes, so a codec that can hash a value does so. */
     private long hashOf(Object request) {
         Class<?> type = Codecs.classOf(request);
         Codec<Object> codec = codecs.ofAny(type);
-        ByteString encoded = ByteString.copyFrom(codec.encode(request)); // also refuses a request with hidden parts
-        Digest digest = Digest.of(REQUEST_DOMAIN).add(ByteString.copyFromUtf8(type.getSimpleName()));
-        return (codec instanceof ExactCodec<Object> exact ? digest.add(exact.hash(request)) : digest.add(encoded))
+        return Digest.of(REQUEST_DOMAIN)
+                .add(ByteString.copyFromUtf8(type.getSimpleName()))
+                .add(ByteString.copyFrom(codec instanceof RowCodec<Object> own ? own.encodeCanonical(request) : codec.encode(request)))
                 .value();
     }
 }

@@ -59,7 +59,7 @@ final class RowType<V> {
         return KeyBytes.concat(shapes, KeyBytes.of(id));
     }
 
-    private boolean isRecorded(RowSnapshot rows) {
+    boolean isRecorded(RowSnapshot rows) {
         if (rows.epoch() != 0 && rows.epoch() == recordedInEpoch) {
             return true;
         }

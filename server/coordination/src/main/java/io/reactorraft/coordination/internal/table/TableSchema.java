@@ -83,6 +83,13 @@ final class TableSchema<K, V> {
         return new Row<>(decodeKey(entry.key()), type.decode(rows, entry.value().value()));
     }
 
+    /** Shapes cannot tell what a constructor or a migration refuses. So a new shape must read every row before it is recorded. */
+    void requireReadable(RowSnapshot rows) {
+        if (!type.isRecorded(rows)) {
+            all().in(rows.tree()).ascending().forEach(entry -> decode(rows, entry));
+        }
+    }
+
     void put(Attempt attempt, byte[] key, V row) {
         attempt.put(requireLength(key), type.encode(attempt, row, attempt.get(key)));
     }

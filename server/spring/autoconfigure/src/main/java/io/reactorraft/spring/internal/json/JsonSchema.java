@@ -48,6 +48,9 @@ public final class JsonSchema {
     /** The {@linkplain StoredJson#bare bare} names of properties that are written, and passed over in reading. */
     public static final String COMPUTED = "computed";
 
+    /** The properties that are read or dropped, but no longer written: aliases, and those that the class has removed. */
+    public static final String FORMER = "former";
+
     public static final String REQUIRED = "required";
     public static final String KEEPS_OTHERS = "open";
 
@@ -85,6 +88,16 @@ public final class JsonSchema {
         byte[] json = description.substring(HEADER.length()).getBytes(StandardCharsets.UTF_8);
         return new JsonSchema(
                 (List<?>) Objects.requireNonNull(mapping.bind(Object.class).readTree(json)), mapping, isStrict);
+    }
+
+    /** Returns the node with this number, past those that only stand for another. An empty node takes any value. */
+    Map<?, ?> node(@Nullable Object number) {
+        Map<?, ?> node = number instanceof Integer place && place != ANY ? (Map<?, ?>) nodes.get(place) : Map.of();
+        return node.containsKey(SAME_AS) ? node(node.get(SAME_AS)) : node;
+    }
+
+    boolean hasSets() {
+        return nodes.stream().anyMatch(node -> ((Map<?, ?>) node).containsKey(SET));
     }
 
     public String description() {
@@ -244,17 +257,20 @@ public final class JsonSchema {
         return true;
     }
 
-    private static boolean hasData(Object value) {
+    static boolean hasData(@Nullable Object value) {
+        if (value == null) {
+            return false;
+        }
         return (value instanceof Map<?, ?> || value instanceof List<?>)
                 ? Narrowing.size(value) > 0
                 : !StoredJson.isEmpty(value.toString(), value instanceof String);
     }
 
-    private static Map<?, ?> mapAt(Map<?, ?> node, String key) {
+    static Map<?, ?> mapAt(Map<?, ?> node, String key) {
         return node.get(key) instanceof Map<?, ?> map ? map : Map.of();
     }
 
-    private static List<?> listAt(Map<?, ?> node, String key) {
+    static List<?> listAt(Map<?, ?> node, String key) {
         return node.get(key) instanceof List<?> list ? list : List.of();
     }
 
