@@ -1,0 +1,137 @@
+package io.reactorraft.coordination.internal.table;
+
+import io.reactorraft.coordination.internal.rules.Limits;
+import io.reactorraft.coordination.table.Table;
+import io.reactorraft.coordination.table.TableChange;
+import io.reactorraft.coordination.table.TableSettings;
+import io.reactorraft.coordination.table.Tables;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import reactor.core.Disposable;
+import reactor.core.Disposables;
+import reactor.core.publisher.Flux;
+import reactor.test.StepVerifier;
+import reactor.test.scheduler.VirtualTimeScheduler;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import static io.reactorraft.coordination.internal.table.TestTables.PATIENCE;
+import static io.reactorraft.coordination.internal.table.TestTables.await;
+import static io.reactorraft.coordination.internal.table.TestTables.complete;
+import static io.reactorraft.coordination.internal.table.TestTables.refused;
+import org.junit.jupiter.api.AutoClose;
+
+/** A subscriber gets the rows, and then only what changes in its range. */
+class LiveRowsTest {
+
+    @AutoClose
+    private final TestTables group = new TestTables();
+
+    private final Tables tables = group.tables;
+    private final Table<Integer, Long> numbers = group.numbers;
+
+    record FlagId(String tenant, String name) {}
+
+    private static String brief(TableChange<?, ?> change) {
+        return change.kind() + (change.key() == null ? "" : " " + change.key()) + (change.value() == null ? "" : "=" + change.value());
+    }
+
+    private static <K, V> List<TableChange<K, V>> untilSynced(Flux<TableChange<K, V>> changes) {
+        return await(changes.takeUntil(change -> change.kind() == TableChange.Kind.SYNCED).collectList());
+    }
+
+    @Test
+    void aRangeHearsNothingOfOtherRowsAndGetsAnIdOnlyAfterAWholeTransaction() {
+        Table<FlagId, Long> flags = tables.table("flags", FlagId.class, Long.class);
+        complete(flags.put(new FlagId("a", "x"), 1L));
+        StepVerifier.create(flags.within("a").before("a", "z").changes().map(change -> change.kind()
+                        + (change.key() == null ? "" : " " + change.key().name()) + (change.id() == null ? "" : " with id")))
+                .expectNext("RESET with id", "PUT x", "SYNCED with id")
+                .then(() -> complete(flags.put(new FlagId("ab", "x"), 1L).then(flags.put(new FlagId("a", "z"), 1L))))
+                .then(() -> complete(tables.execute(tx -> {
+                    tx.remove(flags, new FlagId("a", "x"));
+                    tx.put(flags, new FlagId("a", "y"), 2L);
+                })))
+                .expectNext("REMOVE x", "PUT y with id")
+                .then(group::close)
+                .expectComplete()
+                .verify(PATIENCE);
+    }
+
+    @Test
+    void aWatchShowsOneRow() {
+        StepVerifier.create(numbers.watch(255)) // its key ends with the highest byte
+                .expectNext(Optional.empty())
+                .then(() -> complete(numbers.put(254, 1L).then(numbers.put(256, 1L)).then(numbers.put(255, 2L))))
+                .expectNext(Optional.of(2L))
+                .then(() -> complete(numbers.remove(255)))
+                .expectNext(Optional.empty())
+                .thenCancel()
+                .verify(PATIENCE);
+    }
+
+    @Test
+    void aReaderResumesOnAnotherInstanceOrGetsAReset() {
+        Table<Integer, Long> elsewhere = TestTables.numbersOf(group.instance(TableSettings.DEFAULTS));
+        untilSynced(elsewhere.changes());
+        complete(tables.execute(tx -> List.of(1, 2, 3, 4).forEach(key -> tx.put(numbers, key, 0L))));
+        List<TableChange<Integer, Long>> first = untilSynced(numbers.changes(null));
+        String id = Objects.requireNonNull(first.getLast().id());
+        complete(numbers.remove(1).then(numbers.remove(2)).then(numbers.put(2, 5L)).then(numbers.put(3, 6L)));
+
+        assertThat(untilSynced(elsewhere.changes(id))).map(LiveRowsTest::brief).containsExactly("REMOVE 1", "PUT 2=5", "PUT 3=6", "SYNCED");
+        for (String unfit : Arrays.asList(first.getFirst().id(), "", "<script>", "1-1", id + "000", "f".repeat(16) + "-1")) {
+            assertThat(untilSynced(elsewhere.changes(unfit))).map(LiveRowsTest::brief).as(unfit).startsWith("RESET").hasSize(5);
+        }
+
+        for (int round = 0; round < 2; round++) {
+            complete(tables.execute(tx -> IntStream.range(0, RowFeeds.MAX_REMOVALS / 2).forEach(i -> tx.put(numbers, 10 + i, 0L))));
+            complete(tables.execute(tx -> tx.list(numbers.from(10)).forEach(row -> tx.remove(numbers, row.key()))));
+        }
+        assertThat(untilSynced(elsewhere.changes(id))).map(LiveRowsTest::brief).startsWith("RESET");
+    }
+
+    @Test
+    void aSubscriberThatFallsFarBehindGetsAReset() {
+        Table<Integer, String> texts = tables.table("texts", Integer.class, String.class);
+        String large = "x".repeat(Limits.MAX_VALUE_BYTES);
+        int rows = (int) (RowBacklog.MAX_BYTES / large.length()) + 1;
+        StepVerifier.create(texts.changes().map(TableChange::kind), 1)
+                .expectNext(TableChange.Kind.RESET)
+                .then(() -> complete(Flux.range(0, rows).concatMap(key -> texts.put(key, large)).then()))
+                .thenRequest(Long.MAX_VALUE)
+                .expectNext(TableChange.Kind.SYNCED, TableChange.Kind.RESET)
+                .expectNextCount(rows)
+                .expectNext(TableChange.Kind.SYNCED)
+                .thenCancel()
+                .verify(PATIENCE);
+    }
+
+    @Test
+    void aRemoteReaderIsSentAwayByAnInstanceWithoutALeaderOrIfItStalls() {
+        complete(numbers.put(1, 1L));
+        VirtualTimeScheduler time = VirtualTimeScheduler.create();
+        Table<Integer, Long> rows = TestTables.numbersOf(group.instance(TableSettings.DEFAULTS, time));
+        // The timers are set on other threads, so the time moves until they have fired.
+        Disposable.Swap clock = Disposables.swap();
+        Runnable passTime = () -> clock.update(
+                Flux.interval(Duration.ofMillis(10)).subscribe(tick -> time.advanceTimeBy(LiveRows.MAX_WITHOUT_LEADER)));
+        StepVerifier.create(rows.changes(null), 1)
+                .expectNextCount(1)
+                .then(passTime)
+                .expectErrorMessage("the reader has taken no row for 60 s")
+                .verify(PATIENCE);
+        clock.update(Disposables.disposed());
+        StepVerifier.create(rows.changes(null))
+                .expectNextCount(3)
+                .then(group.raft::loseLeadership)
+                .then(passTime)
+                .expectErrorMessage("this instance has had no leader for 10 s")
+                .verify(PATIENCE);
+        clock.dispose();
+    }
+}

@@ -1,0 +1,144 @@
+package io.reactorraft.coordination.internal.table;
+
+import io.reactorraft.Codec;
+import io.reactorraft.coordination.table.Row;
+import io.reactorraft.coordination.table.RowCodec;
+import io.reactorraft.coordination.table.ShapeException;
+import io.reactorraft.coordination.table.Table;
+import io.reactorraft.coordination.table.TableSettings;
+import io.reactorraft.coordination.table.Tables;
+import io.reactorraft.coordination.table.TablesAdmin;
+import java.nio.ByteBuffer;
+import java.time.Instant;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+import static io.reactorraft.coordination.internal.table.TestTables.PATIENCE;
+import static io.reactorraft.coordination.internal.table.TestTables.await;
+import static io.reactorraft.coordination.internal.table.TestTables.complete;
+import static io.reactorraft.coordination.internal.table.TestTables.refused;
+import org.junit.jupiter.api.AutoClose;
+
+/** The group records the shapes of a table in their order, and an operator needs no classes. */
+class ShapesAndAdminTest {
+
+    @AutoClose
+    private final TestTables group = new TestTables();
+
+    /** Stores text. It refuses earlier shapes that its own name does not begin with, and marks what it does with later ones. */
+    private record Shaped(String shape) implements RowCodec<String> {
+        @Override
+        public ByteBuffer encode(String value) {
+            return Codec.utf8().encode(value);
+        }
+
+        @Override
+        public String decode(ByteBuffer bytes) {
+            String text = Codec.utf8().decode(bytes);
+            if (text.equals("unreadable in " + shape)) {
+                throw new IllegalArgumentException("the constructor refuses it");
+            }
+            return text;
+        }
+
+        @Override
+        public List<String> lossesFrom(String earlier) {
+            return shape.startsWith(earlier) ? List.of() : List.of(shape + " loses " + earlier);
+        }
+
+        @Override
+        public LaterRows<String> later(String later) {
+            return new LaterRows<>() {
+                @Override
+                public String decode(ByteBuffer row) {
+                    return Codec.utf8().decode(row) + " of " + later;
+                }
+
+                @Override
+                public ByteBuffer rewrite(ByteBuffer row, String value) {
+                    return encode(value + " over " + Codec.utf8().decode(row));
+                }
+            };
+        }
+    }
+
+    private Tables release(String shape) {
+        Tables tables = group.instance(TableSettings.DEFAULTS.withCodec(String.class, new Shaped(shape)));
+        textsOf(tables);
+        return tables;
+    }
+
+    private static Table<Integer, String> textsOf(Tables tables) {
+        return tables.table("texts", Integer.class, String.class);
+    }
+
+    @Test
+    void anEarlierReleaseKeepsTheShapeOfALaterRow() {
+        Table<Integer, String> first = textsOf(release("a"));
+        Table<Integer, String> second = textsOf(release("ab"));
+        complete(first.put(1, "old"));
+        assertThat(await(second.get(1))).isEqualTo("old");
+        complete(second.put(1, "new").then(first.put(1, "blind")));
+        assertThat(await(second.get(1))).isEqualTo("blind over new");
+        assertThat(await(textsOf(release("a")).get(1))).isEqualTo("blind over new of ab");
+    }
+
+    @Test
+    void anUnfitReleaseCanNeitherStartNorReadNorWrite() {
+        complete(release("a").verify());
+        Tables unfit = release("b");
+        long bytes = group.status().bytes();
+        for (Mono<?> use : List.of(
+                unfit.verify(), textsOf(unfit).get(1), textsOf(unfit).put(1, ""), textsOf(unfit).watch(1).next(), textsOf(unfit).changes().next())) {
+            refused(use, ShapeException.class, "b loses a");
+        }
+        assertThat(group.status().bytes()).isEqualTo(bytes);
+    }
+
+    @Test
+    void aNewShapeMustReadEveryRowAtItsStart() {
+        complete(textsOf(release("a")).put(1, "unreadable in ab"));
+        refused(release("ab").verify(), ShapeException.class, "the constructor refuses it");
+        complete(release("ac").verify());
+    }
+
+    @Test
+    void anotherKeyIsRefusedInsteadOfFindingNothing() {
+        complete(group.numbers.put(1, 1L));
+        refused(
+                group.instance(TableSettings.DEFAULTS).table("numbers", String.class, Long.class).get("1"),
+                ShapeException.class,
+                "The key was (key integer), and is now (key string)");
+        assertThat(await(group.instance(TableSettings.DEFAULTS).table("numbers", Long.class, Long.class).get(1L))).isEqualTo(1);
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> group.tables.table("numbers", Long.class, Long.class))
+                .withMessageContaining("declared with other types");
+    }
+
+    record Visit(String tenant, Instant time) {}
+
+    @Test
+    void anExportImportsAgain() {
+        Table<Visit, String> visits = group.tables.table("visits", Visit.class, String.class);
+        complete(Flux.range(0, 501).flatMap(i -> visits.put(new Visit("a,\"b", Instant.ofEpochSecond(i)), "row " + i)).then());
+        List<Row<Visit, String>> before = await(visits.list().collectList());
+        TablesAdmin withoutClasses = group.instance(TableSettings.DEFAULTS).admin();
+        List<TablesAdmin.StoredRow> exported = await(withoutClasses.export("visits", List.of()).collectList());
+        assertThat(exported.get(1).key()).containsExactly("a,\"b", "1970-01-01T00:00:01Z");
+        assertThat(await(withoutClasses.export("visits", exported.get(499).key()).count())).isEqualTo(2);
+
+        assertThat(await(withoutClasses.remove("visits", exported.getFirst().key()))).isTrue();
+        assertThat(await(withoutClasses.clear("visits"))).isEqualTo(500);
+        refused(withoutClasses.put("visits", exported), IllegalArgumentException.class, "declares no table 'visits'");
+        complete(group.tables.admin().put("visits", exported));
+        assertThat(await(visits.list().collectList())).isEqualTo(before);
+
+        refused(withoutClasses.clear("visit"), IllegalArgumentException.class, "there is no table 'visit'");
+        refused(withoutClasses.remove("visits", List.of("a")), IllegalArgumentException.class, "(tenant string, time instant), got 1");
+        refused(withoutClasses.remove("visits", List.of("a", "noon")), IllegalArgumentException.class, "'noon' does not fit");
+    }
+}
