@@ -18,11 +18,11 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Reads and checks a whole export: ours, etcd's or Consul's. The fields of each object show who wrote it. For one thread. */
+/** Reads and checks a whole export: ours, etcd's, Consul's, or a flat object. The fields of each object show who wrote it. For one thread. */
 final class ExportReader {
 
     private static final String EXPECTED =
-            "what 'raft-server range -o json' prints, or 'etcdctl get -w json', or 'consul kv export'";
+            "what 'raft-server range -o json' prints, or 'etcdctl get -w json', or 'consul kv export', or with --flat an object of texts";
 
     private static final List<String> OF_OUR_KEY = List.of("key", "value", "text", "revision", "expiresAt", "session");
     private static final List<String> OF_ETCD_ANSWER = List.of("header", "kvs", "more", "count");
@@ -66,13 +66,15 @@ final class ExportReader {
     }
 
     private List<ExportedKey> readAll(Instant now) throws IOException {
-        Map<String, Consumer<ObjectNode>> streamed = Map.of("kvs", this::readEtcdKey);
+        Map<String, Consumer<ObjectNode>> streamed = options.isFlat ? Map.of() : Map.of("kvs", this::readEtcdKey);
         for (JsonNode object = input.next(streamed); object != null; object = input.next(streamed)) {
-            if (object.has("kvs") || object.has("header")) {
+            if (options.isFlat) {
+                object.forEachEntry(this::readFlatKey);
+            } else if (object.has("kvs") || object.has("header")) {
                 readEtcdAnswer(object);
             } else if (object.has("mod_revision")) {
                 readEtcdKey(object); // as jq prints '.kvs[]'
-            } else if (object.has("flags")) {
+            } else if (isOfConsul(object)) {
                 readConsulKey(object);
             } else if (object.has("ModifyIndex")) {
                 readConsulKeyOfHttp(object);
@@ -84,7 +86,39 @@ final class ExportReader {
         if (!hasEntries) {
             remarks.addOnTheFile(input.name() + " is empty: it has no keys to import");
         }
+        warnOfJoinedNames();
         return keys;
+    }
+
+    /** A prefix may end anywhere, but mostly a missing slash was forgotten. */
+    private void warnOfJoinedNames() {
+        boolean replacesFolder = options.stripPrefix.isEmpty() || options.stripPrefix.endsWith("/");
+        if (replacesFolder && !options.addPrefix.isEmpty() && !options.addPrefix.endsWith("/") && !keys.isEmpty()) {
+            remarks.addOnTheFile("--add-prefix does not end with a slash, so the keys get names such as '"
+                    + shown(keys.getFirst().key().bytes()) + "'");
+        }
+    }
+
+    /** A number is refused, because 1.10 would not keep its spelling. */
+    private void readFlatKey(String name, JsonNode value) {
+        hasEntries = true;
+        ByteString bytes = Key.encoded(name, "a key");
+        if (!value.isTextual()) {
+            throw input.refused("the value of '" + shown(bytes) + "' is not a text: "
+                    + (value.isContainerNode() ? "--flat takes no nested values" : "put it in quotes"));
+        }
+        addOfAnotherStore(bytes, Key.encoded(value.asText(), "the value of '" + shown(bytes) + "'"));
+    }
+
+    /** Files that were written by hand lack the flags. Their other entries mean the same in our format. */
+    private static boolean isOfConsul(JsonNode entry) {
+        return entry.has("flags") || entry.has("namespace") || entry.has("partition") || isBareFolder(entry);
+    }
+
+    private static boolean isBareFolder(JsonNode entry) {
+        return entry.path("key").asText().endsWith("/")
+                && entry.propertyStream().allMatch(field -> OF_CONSUL_KEY.contains(field.getKey()))
+                && (!entry.hasNonNull("value") || "".equals(entry.path("value").textValue()));
     }
 
     private void readOurKey(JsonNode entry, Instant now) {
@@ -143,7 +177,7 @@ final class ExportReader {
     private void readConsulKey(JsonNode entry) {
         begin(entry, OF_CONSUL_KEY);
         String name = EntryFields.string(entry, "key");
-        ByteString value = entry.path("value").isNull()
+        ByteString value = entry.path("value").isNull() || isBareFolder(entry)
                 ? ByteString.EMPTY
                 : EntryFields.base64(entry, "value", ", as Consul writes it");
         if (!addOfAnotherStore(Key.encoded(name, "a key"), value)) {
@@ -194,12 +228,16 @@ final class ExportReader {
     /** Returns false if the key is left out. */
     private boolean add(
             ByteString name, boolean removesSlash, ByteString value, @Nullable Instant deadline, boolean ofSession) {
+        ByteString moved = moved(name, removesSlash);
         ExportedKey read;
         try {
-            read = new ExportedKey(new Key(removesSlash ? name.substring(1) : name), value, deadline, ofSession);
+            read = new ExportedKey(new Key(moved), value, deadline, ofSession);
         } catch (IllegalArgumentException invalid) {
             if (!options.skipInvalid) {
-                throw input.refused(invalid.getMessage() + ": '" + SettingText.excerpt(readable(name), MAX_SHOWN)
+                throw input.refused(invalid.getMessage() + ": '" + shown(name)
+                        + (options.stripPrefix.isEmpty() && options.addPrefix.isEmpty()
+                                ? ""
+                                : "', which would become '" + shown(moved))
                         + "'; --skip-invalid leaves such keys out");
             }
             remarks.add(Kind.INVALID, readable(name));
@@ -218,6 +256,22 @@ final class ExportReader {
         }
         keys.add(read);
         return true;
+    }
+
+    /** The prefix to strip may be typed as it stands in the file, or without the leading slash. */
+    private ByteString moved(ByteString name, boolean removesSlash) {
+        ByteString key = removesSlash ? name.substring(1) : name;
+        ByteString stripped = ByteString.copyFromUtf8(options.stripPrefix);
+        ByteString whole = stripped.startsWith(SLASH) ? name : key;
+        if (!whole.startsWith(stripped)) {
+            throw input.refused("the key '" + shown(name) + "' does not begin with '" + shown(stripped)
+                    + "', which --strip-prefix is to remove");
+        }
+        return ByteString.copyFromUtf8(options.addPrefix).concat(whole.substring(stripped.size()));
+    }
+
+    private static String shown(ByteString name) {
+        return SettingText.excerpt(readable(name), MAX_SHOWN);
     }
 
     /** A key of etcd may have any bytes. */

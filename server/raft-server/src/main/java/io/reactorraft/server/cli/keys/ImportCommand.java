@@ -24,7 +24,8 @@ import picocli.CommandLine.Parameters;
         description = "Puts the keys that 'range -o json', etcd or Consul has exported.",
         footer = {
             "",
-            "Reads what 'raft-server range -o json', 'etcdctl get PREFIX --prefix -w json' or 'consul kv export' prints.",
+            "Reads what 'raft-server range -o json', 'etcdctl get PREFIX --prefix -w json' or 'consul kv export' prints."
+                    + " With --flat, reads an object such as {\"db/port\": \"5432\"}.",
             "",
             "Checks the whole input first. Uses one transaction if the keys fit, and otherwise works in steps. A key keeps its"
                     + " deadline. Expired keys and keys of sessions or leases are left out."

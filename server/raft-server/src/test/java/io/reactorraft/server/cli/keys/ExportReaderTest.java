@@ -81,6 +81,58 @@ class ExportReaderTest {
     }
 
     @Test
+    void aFileOfConsulThatWasWrittenByHandNeedsNoFlags() throws IOException {
+        assertThat(read("[{'key':'a/','value':''},{'key':'b/','value':null},{'key':'c/'},{'key':'d/','flags':0},"
+                        + "{'key':'a/x','value':<1>},{'key':'a/y','value':<2>,'namespace':'default'}]"))
+                .containsExactly("a/x=1", "a/y=2");
+        assertThat(told()).isEqualTo("left out 4 keys that only marked a folder: 'a/', 'b/', 'c/', 'd/'");
+        assertThatThrownBy(() -> read("[{'key':'a/','value':<1>}]")).hasMessageContaining("end with a slash");
+    }
+
+    @Test
+    void aFlatObjectOfTextsIsReadOnlyOnRequest() throws IOException {
+        String json = "\uFEFF{'db/port':'5432',\r\n'/grüße':'', 'key':'true', 'kvs':'a'}";
+        assertThatThrownBy(() -> read(json)).hasMessageContainingAll("unknown field 'db/port'", "--flat");
+
+        options.isFlat = true;
+        assertThat(read(json)).containsExactly("db/port=5432", "grüße=", "key=true", "kvs=a");
+        assertThatThrownBy(() -> read("{'a':1.10}")).hasMessageContaining("'a' is not a text: put it in quotes");
+        assertThatThrownBy(() -> read("{'a':null}")).hasMessageContaining("'a' is not a text");
+        assertThatThrownBy(() -> read("{'kvs':[{}]}")).hasMessageContaining("no nested values");
+        assertThatThrownBy(() -> read("{'a':'1','a':'2'}")).hasMessageContaining("Duplicate field 'a'");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "'', test/, test/prod/a=1",
+        "prod/, '', a=1",
+        "prod/, test/, test/a=1",
+        "/prod/, test/, test/a=1",
+        "prod, test, test/a=1"
+    })
+    void keysArePutUnderAnotherPrefix(String stripped, String added, String expected) throws IOException {
+        options.stripPrefix = stripped;
+        options.addPrefix = added;
+        assertThat(read("{'kvs':[{'key':</prod/a>,'value':<1>}]}")).containsExactly(expected);
+        assertThat(told()).doesNotContain("--add-prefix");
+    }
+
+    @Test
+    void aPrefixThatDoesNotFitIsNamed() throws IOException {
+        String json = "{'key':'prod/a','text':'1'}";
+        options.addPrefix = "test";
+        assertThat(read(json)).containsExactly("testprod/a=1");
+        assertThat(told()).contains("does not end with a slash", "'testprod/a'");
+
+        options.addPrefix = "test/";
+        options.stripPrefix = "prod";
+        assertThatThrownBy(() -> read(json)).hasMessageContaining("'prod/a', which would become 'test//a'");
+        options.stripPrefix = "dev/";
+        options.skipInvalid = true;
+        assertThatThrownBy(() -> read(json)).hasMessageContaining("'prod/a' does not begin with 'dev/'");
+    }
+
+    @Test
     void anAnswerOfConsulOverHttpIsReadWithoutItsLocks() throws IOException {
         assertThat(read("[{'Key':'a','Flags':0,'Value':<1>,'ModifyIndex':1},"
                         + "{'Key':'lock','Flags':0,'Value':null,'ModifyIndex':2,'Session':'4ca8'}]"))

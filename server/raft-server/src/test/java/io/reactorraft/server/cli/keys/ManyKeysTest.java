@@ -158,6 +158,19 @@ class ManyKeysTest {
     }
 
     @Test
+    void aFlatObjectIsImportedUnderAnotherPrefix() throws IOException {
+        String file = file("{'prod/port':'5432'}");
+        assertFails(server.run("import", file, "--flat", "--add-prefix="), 2, "it is empty");
+        assertFails(server.run("import", file, "--flat", "--add-prefix=/test/"), 2, "begin with a slash");
+
+        Ran ran = server.run("import", file, "--flat", "--strip-prefix=prod/", "--add-prefix=test/");
+
+        assertThat(ran.out()).startsWith("imported 1 key");
+        assertThat(entry("test/port").path("value").binaryValue()).asString().isEqualTo("5432");
+        assertThat(keys("prod/")).isEmpty();
+    }
+
+    @Test
     void aDeleteWhoseMeaningIsInDoubtDeletesNothing() throws IOException {
         server.run("put", "d/a", "1");
         assertFails(server.run("delete", "--prefix", ""), 2, "would delete all keys");
