@@ -4,6 +4,8 @@ import io.reactorraft.RaftException;
 import io.reactorraft.coordination.internal.serving.ClientSessions.Answer;
 import io.reactorraft.coordination.internal.serving.ClientSessions.Outcome;
 import io.reactorraft.coordination.internal.serving.ClientSessions.Request;
+import io.reactorraft.coordination.proto.Command;
+import io.reactorraft.coordination.proto.Result;
 import java.time.Duration;
 import reactor.core.publisher.Mono;
 
@@ -53,6 +55,13 @@ public final class LockAnswers {
         return asked.onErrorMap(
                 RaftException.Rejected.class,
                 mistake -> Problem.at(ProblemType.REFUSED, "request", String.valueOf(mistake.getMessage())));
+    }
+
+    /** Proposes an operator's command about a job or a lock, once the members know such commands. */
+    public static Mono<Result> ofOperator(Replica replica, Command command, Duration timeout) {
+        Mono<Result> result = replica.requireClientCommands("jobs and freed locks", ProblemType.NOT_READY, timeout)
+                .then(Mono.defer(() -> replica.sessions().backend().propose(command)));
+        return within(timeout, result, "the change");
     }
 
     /** Anything else. */

@@ -80,6 +80,7 @@ public final class HttpApi {
             routes.add(new SettingsRoute(gate).route());
             routes.add(new BackupRoute(gate, settings.requestTimeout(), metrics).route());
             routes.addAll(new LockRoutes(gate, portAccess).routes());
+            routes.addAll(new JobRoutes(gate).routes());
             routes.addAll(new MembersRoutes(gate).routes());
             routes.addAll(NodeRoutes.all(gate, version, streams));
             routes.add(OpenApiRoute.create());

@@ -2,6 +2,7 @@ package io.reactorraft.server.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.netty.handler.codec.http.HttpHeaderNames;
+import io.reactorraft.coordination.internal.store.Key;
 import io.reactorraft.server.api.Json;
 import io.reactorraft.server.api.Problem;
 import io.reactorraft.server.api.ProblemType;
@@ -84,6 +85,18 @@ final class JsonBody {
             throw Problem.invalid(name, "must be text");
         }
         return value.asText();
+    }
+
+    /** The name of a lock or a job, which must be there. Java clients may choose any text, also a blank one. */
+    static String name(JsonNode body, String field, int maxLength) {
+        JsonNode value = body.path(field);
+        if (!value.isTextual() || value.asText().isEmpty() || value.asText().length() > maxLength) {
+            throw Problem.invalid(
+                    field,
+                    value.isMissingNode() ? "is missing" : "must be a text of 1 to " + maxLength + " characters");
+        }
+        return Problem.checked(field, () -> Key.encoded(value.asText(), "a name"))
+                .toStringUtf8();
     }
 
     /** Whether the field is true; null where it is not there. */

@@ -10,6 +10,7 @@ import io.reactorraft.coordination.internal.serving.SessionLists.HeldName;
 import io.reactorraft.coordination.internal.serving.SessionLists.ListedSession;
 import io.reactorraft.coordination.internal.serving.SessionLists.Page;
 import io.reactorraft.coordination.internal.store.PathRule;
+import io.reactorraft.coordination.proto.StoredJob;
 import io.reactorraft.server.api.Json;
 import io.reactorraft.server.api.LockAnswers;
 import io.reactorraft.server.api.Operations;
@@ -22,7 +23,7 @@ import java.util.function.BiConsumer;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
-/** The lists of sessions, locks and leaderships, a page at a time. Each page shows the state of its own moment. */
+/** The lists of sessions, locks, leaderships and jobs, a page at a time. Each page shows the state of its own moment. */
 record ListRoutes(RequestGate gate) {
 
     /** What an item with long names takes while its page is written, about. */
@@ -69,16 +70,31 @@ record ListRoutes(RequestGate gate) {
                         throw Problem.invalid("prefix", "a name must not " + PathRule.faultOfBeginning(prefix));
                     }
                 });
-        return answer(
-                exchange,
-                page,
-                kind == Kind.LOCK ? "locks" : "leaderships",
-                (item, held) -> item.put("name", held.name())
-                        .put("fence", held.fence())
-                        .put("client", held.owner().client())
-                        .put("session", held.owner().session())
-                        .put("request", held.owner().request())
-                        .put("waitingCount", held.waitingCount()));
+        return answer(exchange, page, kind == Kind.LOCK ? "locks" : "leaderships", ListRoutes::describeHeld);
+    }
+
+    private static void describeHeld(ObjectNode item, HeldName held) {
+        item.put("name", held.name())
+                .put("fence", held.fence())
+                .put("client", held.owner().client())
+                .put("session", held.owner().session())
+                .put("request", held.owner().request())
+                .put("waitingCount", held.waitingCount());
+        if (held.freed()) {
+            item.put("freed", true);
+        }
+    }
+
+    Mono<Answer> jobs(Exchange exchange) {
+        SessionLists lists = gate.pass().sessions().lists();
+        Query query = query(exchange);
+        Mono<Page<StoredJob>> page = lists.jobs(
+                exchange.permit()::sees,
+                query.one("prefix", ""),
+                query.one("after", ""),
+                limit(query),
+                consistency(query));
+        return answer(exchange, page, "jobs", JobRoutes::describe);
     }
 
     private static Query query(Exchange exchange) {

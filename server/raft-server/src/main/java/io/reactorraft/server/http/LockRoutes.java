@@ -6,6 +6,9 @@ import io.netty.handler.codec.http.HttpHeaderNames;
 import io.reactorraft.coordination.internal.serving.ClientSessions;
 import io.reactorraft.coordination.internal.serving.ClientSessions.Kind;
 import io.reactorraft.coordination.internal.serving.ClientSessions.Request;
+import io.reactorraft.coordination.proto.Command;
+import io.reactorraft.coordination.proto.Free;
+import io.reactorraft.coordination.proto.Result;
 import io.reactorraft.server.access.Need;
 import io.reactorraft.server.access.Permit;
 import io.reactorraft.server.access.PortAccess;
@@ -26,8 +29,8 @@ import java.util.regex.Pattern;
 import reactor.core.publisher.Mono;
 
 /**
- * {@code /v1/sessions}, {@code /v1/locks/{name}} and {@code /v1/leaderships/{name}}. A client that goes away while it waits keeps its
- * place until its session ends: it may only have lost its connection.
+ * {@code /v1/sessions}, {@code /v1/locks/{name}}, {@code /v1/leaderships/{name}} and {@code /v1/free}. A client that goes away while it
+ * waits keeps its place until its session ends: it may only have lost its connection.
  */
 record LockRoutes(RequestGate gate, PortAccess portAccess) {
 
@@ -62,6 +65,7 @@ record LockRoutes(RequestGate gate, PortAccess portAccess) {
                         Map.of("GET", exchange -> lists.names(exchange, Kind.LEADERSHIP)),
                         Trait.BY_PREFIX),
                 new Route(SESSIONS, ofSession, Trait.KEYS, Trait.BY_PREFIX, Trait.HEARTBEATS, Trait.GIVES_BACK),
+                new Route("/v1/free", Map.of("POST", this::free)),
                 names("/v1/locks/", Kind.LOCK),
                 names("/v1/leaderships/", Kind.LEADERSHIP));
     }
@@ -168,6 +172,30 @@ record LockRoutes(RequestGate gate, PortAccess portAccess) {
         SessionAccess access = new SessionAccess(portAccess, exchange, sessions, request.session());
         return LockAnswers.ofRelease(exchange.remaining(), access.change(sessions.release(request)))
                 .map(released -> Answer.json(Documents.request(request)));
+    }
+
+    /** The request names the fencing token, so that a late or repeated request cannot take the lock from its next holder. */
+    private Mono<Answer> free(Exchange exchange) {
+        Replica replica = exchange.pass(gate);
+        return JsonBody.read(exchange, "a lock", MAX_BODY_BYTES).flatMap(body -> {
+            JsonBody.only(body, "", List.of("lock", "fence"));
+            String lock = JsonBody.name(body, "lock", ClientSessions.MAX_NAME);
+            if (!body.has("fence")) {
+                throw Problem.invalid("fence", "is missing: the list of locks shows the holder's fencing token");
+            }
+            long fence = Query.number("fence", body.path("fence").toString(), 1);
+            Command command = Command.newBuilder()
+                    .setFree(Free.newBuilder().setName(lock).setFence(fence))
+                    .build();
+            exchange.permit().log("Freeing the lock '" + lock + "'", "requested");
+            return LockAnswers.ofOperator(replica, command, exchange.remaining())
+                    .filter(result -> result.getOutcome() == Result.Outcome.DONE)
+                    .map(result -> Answer.json(Documents.session(result.getNumber())))
+                    .switchIfEmpty(Mono.error(() -> Problem.at(
+                            ProblemType.REFUSED,
+                            "fence",
+                            "the lock '" + lock + "' is not held with the fencing token " + fence)));
+        });
     }
 
     private static Request request(Exchange exchange, Query query, Kind kind, String path) {

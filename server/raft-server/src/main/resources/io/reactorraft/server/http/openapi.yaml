@@ -21,6 +21,7 @@ security:
 tags:
   - {name: keys, description: 'Keys, transactions and watches'}
   - {name: locks, description: 'Sessions, and the locks and leaderships that they hold'}
+  - {name: jobs, description: The jobs that Java clients schedule}
   - {name: cluster, description: 'Members, their leader, settings and backups'}
   - {name: member, description: The member that is asked}
 
@@ -484,6 +485,118 @@ paths:
         '507': {$ref: '#/components/responses/Full'}
         default: {$ref: '#/components/responses/CommonProblem'}
 
+  /v1/free:
+    post:
+      tags: [locks]
+      operationId: freeLock
+      summary: Take a lock from its holder
+      description: >-
+        The holder's next heartbeat is refused. The lock passes on when the holder ends its session, or at the latest after the session's
+        time. The holder also loses all other locks, leaderships and keys of that session.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/HeldLock'}
+      responses:
+        '200':
+          description: The holder's session is about to end.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/SessionResult'}
+        '409': {$ref: '#/components/responses/Conflict'}
+        '413': {$ref: '#/components/responses/TooLarge'}
+        '415': {$ref: '#/components/responses/UnsupportedMediaType'}
+        '507': {$ref: '#/components/responses/Full'}
+        default: {$ref: '#/components/responses/CommonProblem'}
+
+  /v1/jobs:
+    get:
+      tags: [jobs]
+      operationId: listJobs
+      summary: List the jobs, in the order of their ids
+      parameters:
+        - $ref: '#/components/parameters/Prefix'
+        - $ref: '#/components/parameters/After'
+        - $ref: '#/components/parameters/Limit'
+        - $ref: '#/components/parameters/Consistency'
+      responses:
+        '200':
+          description: A page of jobs.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/JobPage'}
+        default: {$ref: '#/components/responses/CommonProblem'}
+
+  /v1/jobs/run:
+    post:
+      tags: [jobs]
+      operationId: runJob
+      summary: Ask a job's owner to run the job once
+      description: A paused job runs, too. A run in progress finishes first. Requests that are made before the run starts become one run.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/NamedJob'}
+      responses:
+        '200':
+          description: The run is requested.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/JobState'}
+        '404': {$ref: '#/components/responses/NotFound'}
+        '413': {$ref: '#/components/responses/TooLarge'}
+        '415': {$ref: '#/components/responses/UnsupportedMediaType'}
+        '507': {$ref: '#/components/responses/Full'}
+        default: {$ref: '#/components/responses/CommonProblem'}
+
+  /v1/jobs/pause:
+    post:
+      tags: [jobs]
+      operationId: pauseJob
+      summary: Skip a job's firings
+      description: A run in progress continues.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/NamedJob'}
+      responses:
+        '200':
+          description: The job is paused.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/JobState'}
+        '404': {$ref: '#/components/responses/NotFound'}
+        '413': {$ref: '#/components/responses/TooLarge'}
+        '415': {$ref: '#/components/responses/UnsupportedMediaType'}
+        '507': {$ref: '#/components/responses/Full'}
+        default: {$ref: '#/components/responses/CommonProblem'}
+
+  /v1/jobs/resume:
+    post:
+      tags: [jobs]
+      operationId: resumeJob
+      summary: Resume a paused job
+      description: The job continues at its next firing.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/NamedJob'}
+      responses:
+        '200':
+          description: The job is not paused.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/JobState'}
+        '404': {$ref: '#/components/responses/NotFound'}
+        '413': {$ref: '#/components/responses/TooLarge'}
+        '415': {$ref: '#/components/responses/UnsupportedMediaType'}
+        '507': {$ref: '#/components/responses/Full'}
+        default: {$ref: '#/components/responses/CommonProblem'}
+
   /v1/members:
     get:
       tags: [cluster]
@@ -842,11 +955,11 @@ components:
       description: |
         A member with `--http-tokens` needs a token, or a client certificate that its file of tokens names.
 
-        - The role `read` allows every `GET`. `write` also changes keys, sessions, locks and leaderships. All other changes, and
-          compaction, need `admin`.
-        - A token with prefixes gets 403 for keys, prefixes and lock names outside them, for the sessions of others, and for `/v1/backup`,
-          `/v1/settings` and `/metrics`. Its lists of sessions, locks and leaderships have only what it may see, and its status leaves
-          out the details of alarms.
+        - The role `read` allows every `GET`. `write` also changes keys, sessions, locks, leaderships and jobs. All other changes,
+          compaction and `/v1/free` need `admin`.
+        - A token with prefixes gets 403 for keys, prefixes, lock names and job ids outside them, for the sessions of others, and for
+          `/v1/backup`, `/v1/settings` and `/metrics`. Its lists of sessions, locks, leaderships and jobs have only what it may see, and
+          its status leaves out the details of alarms.
 
   parameters:
     Consistency:
@@ -988,7 +1101,7 @@ components:
           schema: {$ref: '#/components/schemas/Problem'}
     NotFound:
       description: |
-        - `not-found` (404): The key, the member or the path does not exist, or nobody holds the lock or leadership.
+        - `not-found` (404): The key, the job, the member or the path does not exist, or nobody holds the lock or leadership.
       headers:
         Store-Revision: {$ref: '#/components/headers/Store-Revision'}
       content:
@@ -1055,6 +1168,7 @@ components:
     Problem:
       type: object
       description: A refusal (RFC 9457).
+      additionalProperties: true
       required: [type, title, status, detail, applied]
       properties:
         type: {type: string, description: "`urn:reactor-raft:problem:` and the name of the problem. With 405, it is `about:blank`."}
@@ -1079,6 +1193,7 @@ components:
     PutResult:
       type: object
       description: The revision of the change, and its entry in the log.
+      additionalProperties: true
       required: [revision, term, index]
       properties:
         revision: {type: integer, format: int64}
@@ -1090,12 +1205,14 @@ components:
       items: {type: string}
     DeleteResult:
       type: object
+      additionalProperties: true
       required: [revision, deleted]
       properties:
         revision: {type: integer, format: int64}
         deleted: {type: integer, minimum: 0, maximum: 1, description: "It is 0 if the key had no value."}
     KeyPage:
       type: object
+      additionalProperties: true
       required: [revision, entries, more]
       properties:
         revision: {type: integer, format: int64, description: "The revision of the store that the page shows."}
@@ -1104,6 +1221,7 @@ components:
     Entry:
       type: object
       description: An entry has `key`, `value` and `revision`. With `fold=true`, it has `bytes` in place of `value`, or only `folder`.
+      additionalProperties: true
       properties:
         key: {type: string}
         value: {type: string, format: byte, description: "The value, in base64."}
@@ -1114,6 +1232,7 @@ components:
         folder: {type: string, description: "The beginning of the keys in the folder, with its slash."}
     Change:
       type: object
+      additionalProperties: true
       required: [key, value, revision]
       properties:
         key: {type: string}
@@ -1123,11 +1242,13 @@ components:
         more: {type: boolean, description: "This watch gets a further change of the same transaction."}
     Lagged:
       type: object
+      additionalProperties: true
       required: [resume]
       properties:
         resume: {type: integer, format: int64, description: "The revision from which to continue."}
     Compaction:
       type: object
+      additionalProperties: true
       required: [compactedRevision]
       properties:
         compactedRevision: {type: integer, format: int64}
@@ -1227,6 +1348,7 @@ components:
         deletePrefix: {type: string, minLength: 1}
     TransactionResult:
       type: object
+      additionalProperties: true
       required: [revision, term, index, deleted]
       properties:
         revision: {type: integer, format: int64, description: "The revision of the transaction's last change."}
@@ -1249,17 +1371,20 @@ components:
     OpenedSession:
       type: object
       description: It has `time` if the request had a JSON body, or named `application/json` in `Accept`.
+      additionalProperties: true
       required: [session]
       properties:
         session: {$ref: '#/components/schemas/SessionId'}
         time: {$ref: '#/components/schemas/SessionTime'}
     SessionResult:
       type: object
+      additionalProperties: true
       required: [session]
       properties:
         session: {$ref: '#/components/schemas/SessionId'}
     Session:
       type: object
+      additionalProperties: true
       required: [session, client, time, requests]
       properties:
         session: {$ref: '#/components/schemas/SessionId'}
@@ -1268,6 +1393,7 @@ components:
         requests: {type: integer, description: "How many locks and leaderships it holds or waits for."}
     SessionPage:
       type: object
+      additionalProperties: true
       required: [sessions, total, more]
       properties:
         sessions: {type: array, items: {$ref: '#/components/schemas/Session'}}
@@ -1275,11 +1401,13 @@ components:
         more: {type: boolean, description: "Whether a further page follows."}
     Grant:
       type: object
+      additionalProperties: true
       required: [fence]
       properties:
         fence: {$ref: '#/components/schemas/Fence'}
     Release:
       type: object
+      additionalProperties: true
       required: [session, request]
       properties:
         session: {$ref: '#/components/schemas/SessionId'}
@@ -1287,6 +1415,7 @@ components:
     Holder:
       type: object
       description: The holder, and the first 100 of those who wait.
+      additionalProperties: true
       required: [fence, client, session, request, waiting, waitingCount]
       properties:
         fence: {$ref: '#/components/schemas/Fence'}
@@ -1297,6 +1426,7 @@ components:
         waitingCount: {type: integer}
     Waiter:
       type: object
+      additionalProperties: true
       required: [client, session, request]
       properties:
         client: {type: string}
@@ -1304,6 +1434,7 @@ components:
         request: {type: integer, format: int64}
     HeldName:
       type: object
+      additionalProperties: true
       required: [name, fence, client, session, request, waitingCount]
       properties:
         name: {type: string}
@@ -1312,8 +1443,18 @@ components:
         session: {$ref: '#/components/schemas/SessionId'}
         request: {type: integer, format: int64}
         waitingCount: {type: integer}
+        freed: {type: boolean, description: "This member has seen an operator free the lock. It is held until its session ends."}
+    HeldLock:
+      type: object
+      description: A lock, and the fencing token of the holder that is to lose the lock.
+      additionalProperties: false
+      required: [lock, fence]
+      properties:
+        lock: {type: string, minLength: 1, maxLength: 512}
+        fence: {$ref: '#/components/schemas/Fence'}
     LockPage:
       type: object
+      additionalProperties: true
       required: [locks, total, more]
       properties:
         locks: {type: array, items: {$ref: '#/components/schemas/HeldName'}}
@@ -1321,9 +1462,69 @@ components:
         more: {type: boolean, description: "Whether a further page follows."}
     LeadershipPage:
       type: object
+      additionalProperties: true
       required: [leaderships, total, more]
       properties:
         leaderships: {type: array, items: {$ref: '#/components/schemas/HeldName'}}
+        total: {type: integer, description: "How many there are on all pages."}
+        more: {type: boolean, description: "Whether a further page follows."}
+
+    # Jobs
+    JobId: {type: string, minLength: 1, example: shop/invoices.send, description: "The client's namespace, a slash, and the job's own id."}
+    NamedJob:
+      type: object
+      additionalProperties: false
+      required: [id]
+      properties:
+        id: {$ref: '#/components/schemas/JobId'}
+    JobState:
+      type: object
+      additionalProperties: true
+      required: [id, paused, runRequested]
+      properties:
+        id: {$ref: '#/components/schemas/JobId'}
+        paused: {type: boolean}
+        runRequested: {type: boolean, description: "A run was requested, and has not started yet."}
+    Job:
+      type: object
+      additionalProperties: true
+      required: [id, paused, runRequested, schedule, owner, nextFiring]
+      properties:
+        id: {$ref: '#/components/schemas/JobId'}
+        paused: {type: boolean}
+        runRequested: {type: boolean, description: "A run was requested, and has not started yet."}
+        schedule: {type: string, description: "The schedule, for people."}
+        owner: {type: string, nullable: true, description: "The instance that runs the job, or null if that instance is gone."}
+        nextFiring:
+          type: string
+          format: date-time
+          nullable: true
+          description: >-
+            It lies in the past if the job is overdue or paused. It is null if the schedule has no more firings, or while a job with a
+            fixed delay runs.
+        openRun: {$ref: '#/components/schemas/JobRun'}
+        lastRun: {$ref: '#/components/schemas/JobRun'}
+    JobRun:
+      type: object
+      description: A run in progress has neither `ended` nor `outcome`.
+      additionalProperties: true
+      required: [scheduledTime, fence, attempt, manual, instance, began]
+      properties:
+        scheduledTime: {type: string, format: date-time}
+        fence: {$ref: '#/components/schemas/Fence'}
+        attempt: {type: integer, description: "It counts from 1, and rises with each retry or repeat."}
+        manual: {type: boolean, description: "An operator has requested the run."}
+        instance: {type: string}
+        began: {type: string, format: date-time}
+        ended: {type: string, format: date-time}
+        outcome: {type: string, description: "It is `succeeded`, `failed` or `aborted`, or `unknown` after a recovery."}
+        error: {type: string, description: "The beginning of a failed run's error."}
+    JobPage:
+      type: object
+      additionalProperties: true
+      required: [jobs, total, more]
+      properties:
+        jobs: {type: array, items: {$ref: '#/components/schemas/Job'}}
         total: {type: integer, description: "How many there are on all pages."}
         more: {type: boolean, description: "Whether a further page follows."}
 
@@ -1333,11 +1534,13 @@ components:
     Role: {type: string, enum: [leader, follower, candidate, learner]}
     Members:
       type: object
+      additionalProperties: true
       required: [members]
       properties:
         members: {type: array, items: {$ref: '#/components/schemas/Member'}}
     Member:
       type: object
+      additionalProperties: true
       required: [id, address, http, learner, voter, dataId]
       properties:
         id: {$ref: '#/components/schemas/MemberId'}
@@ -1388,6 +1591,7 @@ components:
     Leader:
       type: object
       description: The role of the member that is asked, and the leader that it knows.
+      additionalProperties: true
       required: [group, term, role, leader]
       properties:
         group: {type: string}
@@ -1396,6 +1600,7 @@ components:
         leader: {type: string, nullable: true}
     Settings:
       type: object
+      additionalProperties: true
       required: [version, quota, history, idempotencyWindow, leaseReads]
       properties:
         version: {type: integer, description: "The version of the store's rules."}
@@ -1422,6 +1627,7 @@ components:
     Snapshot:
       type: object
       description: The last entry that the snapshot covers, and the snapshot's size.
+      additionalProperties: true
       required: [index, term, bytes]
       properties:
         index: {type: integer, format: int64}
@@ -1431,6 +1637,7 @@ components:
     Access:
       type: object
       description: The field `role` has the caller's highest role. A token without prefixes has one prefix, which is empty.
+      additionalProperties: true
       required: [name, role, prefixes]
       properties:
         name: {type: string}
@@ -1438,12 +1645,14 @@ components:
         prefixes: {type: array, items: {$ref: '#/components/schemas/PrefixRole'}}
     PrefixRole:
       type: object
+      additionalProperties: true
       required: [prefix, role]
       properties:
         prefix: {type: string}
         role: {$ref: '#/components/schemas/AccessRole'}
     Status:
       type: object
+      additionalProperties: true
       required: [id, clusterId, version, commit, term, role, leader, commitIndex, appliedIndex, lastIndex, firstIndex, revision,
         compactedRevision, alarms, members, rules, parts, catchUps]
       properties:
@@ -1470,6 +1679,7 @@ components:
         catchUps: {type: array, items: {$ref: '#/components/schemas/CatchUp'}}
     Alarm:
       type: object
+      additionalProperties: true
       required: [kind, node, message]
       properties:
         kind:
@@ -1485,6 +1695,7 @@ components:
       description: >-
         What this member knows of a member. Only a leader knows `match`, `state`, `active` and `silentMillis`. The fields `role`, `term`,
         `votedFor` and `leader` are that member's own account.
+      additionalProperties: true
       required: [id, address, http, rsocket, voter, match, state, active, silentMillis]
       properties:
         id: {$ref: '#/components/schemas/MemberId'}
@@ -1514,6 +1725,7 @@ components:
       items: {$ref: '#/components/schemas/MemberId'}
     Rules:
       type: object
+      additionalProperties: true
       required: [version, latestVersion, heldUpBy]
       properties:
         version: {type: integer, description: "The version in force."}
@@ -1522,6 +1734,7 @@ components:
     Part:
       type: object
       description: A part of the cluster's state, such as `coordination`.
+      additionalProperties: true
       required: [name, version, heldUpBy]
       properties:
         name: {type: string}
@@ -1530,6 +1743,7 @@ components:
     CatchUp:
       type: object
       description: A member that is being brought up to date.
+      additionalProperties: true
       required: [member, phase, bytes, expectedBytes, bytesPerSecond, durationMillis]
       properties:
         member: {$ref: '#/components/schemas/MemberId'}

@@ -14,6 +14,7 @@ import io.reactorraft.Role;
 import io.reactorraft.coordination.internal.store.Commands;
 import io.reactorraft.coordination.internal.store.proto.Command;
 import io.reactorraft.coordination.internal.store.proto.HashReport;
+import io.reactorraft.coordination.proto.RunOutcome;
 import io.reactorraft.server.access.SecurityFiles;
 import io.reactorraft.server.api.Problem;
 import io.reactorraft.server.http.HttpFixture.Response;
@@ -58,6 +59,8 @@ class OpenApiAnswersTest {
         useNames("/v1/locks", session, 11);
         useKeys(session);
         useTransactions(session);
+        useJobs();
+        freeLock(session);
         endSession(session);
         useHistory();
         changeCluster();
@@ -138,6 +141,29 @@ class OpenApiAnswersTest {
                 """.formatted(session, fence, session);
         json(200, "POST /v1/transactions", transaction);
         json(412, "POST /v1/transactions", transaction);
+    }
+
+    private void useJobs() {
+        ScheduledJob job = new ScheduledJob(http, "shop/invoices");
+        job.finish(job.begin(), RunOutcome.RUN_FAILED, "no paper");
+        job.begin();
+        for (String action : List.of("run", "pause", "resume")) {
+            json(200, "POST /v1/jobs/" + action, "{'id':'shop/invoices'}");
+            json(404, "POST /v1/jobs/" + action, "{'id':'shop/none'}");
+        }
+        assertThat(call(200, "GET /v1/jobs?prefix=shop/&after=a&limit=5&consistency=stale")
+                        .body())
+                .contains("openRun", "lastRun", "error");
+    }
+
+    private void freeLock(long session) {
+        long fence = call(200, "GET /v1/locks/stock").json().path("fence").asLong();
+        json(409, "POST /v1/free", "{'lock':'stock','fence':" + (fence + 1) + "}");
+        assertThat(json(200, "POST /v1/free", "{'lock':'stock','fence':" + fence + "}")
+                        .path("session")
+                        .asLong())
+                .isEqualTo(session);
+        assertThat(call(200, "GET /v1/locks").body()).contains("freed");
     }
 
     private void endSession(long session) {

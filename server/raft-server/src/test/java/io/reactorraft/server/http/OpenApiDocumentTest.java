@@ -118,6 +118,31 @@ class OpenApiDocumentTest {
                 .containsExactlyInAnyOrderElementsOf(known);
     }
 
+    /** A generated client throws at a new field, unless the schema says in so many words that there may be more. */
+    @Test
+    void everyObjectOfAnAnswerMayGainFields() {
+        assertThat(closedObjects(document)).isEmpty();
+        assertThat(closedObjects(without("/components/schemas/MemberStatus", "additionalProperties")))
+                .containsExactly(document.at("/components/schemas/MemberStatus/description")
+                        .asText());
+    }
+
+    private static List<String> closedObjects(JsonNode checked) {
+        return checked.path("paths").findValues("responses").stream()
+                .flatMap(responses -> reachable(checked, responses))
+                .filter(node -> node.has("properties")
+                        && !node.path("additionalProperties").asBoolean())
+                .map(node -> node.path("description").asText(node.toString()))
+                .toList();
+    }
+
+    private static Stream<JsonNode> reachable(JsonNode checked, JsonNode node) {
+        return node.has("$ref")
+                ? reachable(
+                        checked, checked.requiredAt(node.path("$ref").asText().substring(1)))
+                : Stream.concat(Stream.of(node), node.valueStream().flatMap(child -> reachable(checked, child)));
+    }
+
     @Test
     void theEnumerationsAreThoseOfTheCode() {
         checkEnumeration("/schemas/Role", Role.values());

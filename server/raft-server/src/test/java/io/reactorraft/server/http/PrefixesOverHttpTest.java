@@ -108,6 +108,14 @@ class PrefixesOverHttpTest {
             403 PUT /v1/leaderships/orders/a?session=THEIRS&request=9
             403 DELETE /v1/leaderships/billing/known?session=THEIRS&request=3
             403 DELETE /v1/leaderships/orders/a?session=THEIRS&request=2
+            403 POST /v1/free {'lock':'billing/known','fence':2}
+            403 POST /v1/free {'lock':'orders/a','fence':2}
+            200 GET /v1/jobs
+            200 GET /v1/jobs?prefix=billing/
+            404 POST /v1/jobs/run {'id':'orders/none'}
+            403 POST /v1/jobs/run {'id':'billing/none'}
+            403 POST /v1/jobs/pause {'id':'config/none'}
+            403 POST /v1/jobs/resume {'id':'billing/none'}
             200 POST /v1/sessions?client=orders/i1
             403 POST /v1/sessions?client=billing/i1
             200 GET /v1/sessions

@@ -6,19 +6,25 @@ import io.reactorraft.coordination.internal.replica.Group;
 import io.reactorraft.coordination.internal.rules.Limits;
 import io.reactorraft.coordination.internal.rules.Rules;
 import io.reactorraft.coordination.internal.serving.ClientSessions.Owner;
+import io.reactorraft.coordination.internal.state.CoordinationState;
 import io.reactorraft.coordination.internal.state.LockTable;
 import io.reactorraft.coordination.internal.state.OwnerSession;
+import io.reactorraft.coordination.internal.state.Queries;
 import io.reactorraft.coordination.proto.Kind;
+import io.reactorraft.coordination.proto.Query;
+import io.reactorraft.coordination.proto.StoredJob;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import reactor.core.publisher.Mono;
 
 /**
- * Shows operators the sessions, locks and leaderships in the replica of one node, a page at a time. Thread-safe.
+ * Shows operators the sessions, locks, leaderships and jobs in the replica of one node, a page at a time. Thread-safe.
  * Errors: as {@link RaftNode#read}.
  */
 public final class SessionLists {
@@ -72,8 +78,32 @@ public final class SessionLists {
                             held.getKey(),
                             GroupSessions.owner(state, held.getValue().owner()),
                             held.getValue().fence(),
-                            held.getValue().waiting().size()));
+                            held.getValue().waiting().size(),
+                            isFreed(state, held.getValue().fence())));
             return page(names, all.size(), limit);
+        });
+    }
+
+    private static boolean isFreed(CoordinationState state, long fence) {
+        return Queries.answer(state, Query.newBuilder().setFreed(fence).build()).getFreed();
+    }
+
+    /** The visible jobs behind the id {@code after} that begin with the prefix, in their order. An owner without a session is left out. */
+    public Mono<Page<StoredJob>> jobs(
+            Predicate<String> visible, String prefix, String after, int limit, Consistency consistency) {
+        return group.read(consistency, state -> {
+            Set<String> running = state.sessions().values().stream()
+                    .map(OwnerSession::instance)
+                    .collect(Collectors.toSet());
+            List<StoredJob> all = state.jobs().all().values().stream()
+                    .filter(job -> visible.test(job.getId()))
+                    .toList();
+            Stream<StoredJob> jobs = all.stream()
+                    .filter(job -> job.getId().startsWith(prefix) && job.getId().compareTo(after) > 0)
+                    .map(job -> running.contains(job.getOwner())
+                            ? job
+                            : job.toBuilder().clearOwner().build());
+            return page(jobs, all.size(), limit);
         });
     }
 
@@ -126,8 +156,12 @@ public final class SessionLists {
      */
     public record ListedSession(long id, String client, Duration time, int requests) {}
 
-    /** A lock or a leadership, with its holder and the number of requests that wait. */
-    public record HeldName(String name, Owner owner, long fence, int waitingCount) {}
+    /**
+     * A lock or a leadership, with its holder and the number of requests that wait.
+     *
+     * @param freed whether this replica has seen an operator free the lock, which stays held until the holder's session ends
+     */
+    public record HeldName(String name, Owner owner, long fence, int waitingCount, boolean freed) {}
 
     /**
      * The numbers of sessions and requests that count against the group's limits.
