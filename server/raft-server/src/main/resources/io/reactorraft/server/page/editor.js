@@ -1,230 +1,349 @@
-// Shows one key and changes it. A change holds only if nobody else changed the key meanwhile.
+// Shows one key and changes it. A change holds only if nobody else changed the key meanwhile. What somebody has typed stays until it is
+// saved or discarded, and only Save writes it.
 
-import { clientsOf } from './clients.js';
+import { place, showAddress } from './address.js';
+import * as caller from './caller.js';
+import * as drafts from './drafts.js';
+import { lookNow } from './freshness.js';
 import * as lifetimes from './lifetimes.js';
+import * as question from './question.js';
 import * as rights from './rights.js';
-import { ask } from './server.js';
-import { byId, say, size, visible, whole } from './text.js';
-import { editable, encoded, hex } from './values.js';
+import { whyNotChanged } from './server.js';
+import * as store from './store.js';
+import { byId, isolated, say, size, whole } from './text.js';
+import { editable, encoded, excerpt } from './values.js';
 
-// revision: of the value that is shown, 0 for a key that is to be made. lineEnd: what its lines end with. Each key that is opened has an
-// object of its own, so that a late answer is not taken for one about the next key. hasLifetime: whether the key ends by itself.
-// fixedBytes: a value that cannot be edited, and is sent back as it is when its lifetime changes.
-let shown = { key: null, revision: 0, lineEnd: '\n' };
+const UNANSWERED = 'Your last change got no answer, and may still take effect.';
 
-// What the fields had before anybody typed.
-let untouched = { key: '', value: '' };
+const dialog = byId('editor');
 
-// Slashes stay, for a key's path is its text.
-function path(key) {
-  return `v1/kv/${key.split('/').map(encodeURIComponent).join('/')}`;
+// What is open, or null. Each opening has an object of its own, so that a late answer is not taken for one about the next key.
+//   key: null for a new key. revision: of the stored value, 0 if there is none. lineEnd: what its lines end with.
+//   name, text: what the fields have if nobody has typed; a text of null equals nothing that can be typed.
+//   fixedBytes: a value that cannot be edited, and is sent back as it is when its lifetime changes.
+//   changes.unanswered: how many changes of this revision may still take effect. A draft shares that object.
+let shown = null;
+
+function isBusy() {
+  return byId('fields').disabled;
 }
 
-// Proxies repeat a PUT whose answer was lost. With such a key it is still made once.
-function idempotencyKey() {
-  const bytes = crypto.getRandomValues(new Uint8Array(16));
-  bytes[6] = (bytes[6] & 0x0f) | 0x40;
-  bytes[8] = (bytes[8] & 0x3f) | 0x80;
-  const digits = [...bytes].map(byte => byte.toString(16).padStart(2, '0')).join('');
-  return digits.replace(/^(.{8})(.{4})(.{4})(.{4})(.{12})$/, '$1-$2-$3-$4-$5');
+// The note takes the focus, which a disabled field would lose.
+function tell(note, busy = false) {
+  byId('fields').disabled = busy;
+  dialog.closedBy = busy ? 'none' : 'closerequest';
+  say(byId('editor-note'), note);
+  if (note !== '') {
+    byId('editor-note').focus();
+  }
 }
 
-function allowChanges(isAllowed) {
+function typedText() {
+  return byId('value-field').hidden ? null : byId('value').value;
+}
+
+function isTextEdited() {
+  return typedText() !== null && typedText() !== shown.text;
+}
+
+function isEdited() {
+  return shown !== null && (byId('key').value !== shown.name || isTextEdited() || lifetimes.edit() !== null);
+}
+
+function notSaved() {
+  return shown.changes.unanswered > 0 ? UNANSWERED : 'Your change is not saved yet.';
+}
+
+function showText(text) {
+  byId('value-field').hidden = text === null;
+  byId('value').value = text ?? '';
+}
+
+function showStored(title, content = '') {
+  byId('stored-field').hidden = title === '';
+  say(byId('stored-title'), title);
+  say(byId('stored'), content);
+}
+
+function offerChanges(saveLabel = 'Save') {
+  const isAllowed = (shown.key === null || rights.mayWrite(shown.key)) && (typedText() !== null || shown.fixedBytes !== null);
   byId('value').readOnly = !isAllowed;
   byId('lifetime-field').hidden = !isAllowed;
   byId('save').hidden = !isAllowed;
   byId('delete').hidden = !isAllowed || shown.revision === 0;
+  say(byId('save'), saveLabel);
+  say(byId('close'), 'Close');
 }
 
-function fill(key, about, text) {
-  byId('editor-title').replaceChildren(key === null ? 'New key' : visible(key));
-  byId('key-field').hidden = key !== null;
+function empty() {
+  ['editor-title', 'about-value'].forEach(id => byId(id).replaceChildren());
   byId('key').value = '';
-  byId('about-value').replaceChildren(...about);
-  byId('value-field').hidden = text === null;
-  byId('value').value = text ?? '';
-  byId('bytes').hidden = true;
-  lifetimes.offer(shown.hasLifetime);
-  allowChanges(key === null || (shown.revision > 0 && rights.mayWrite(key)));
-  byId('delete').textContent = 'Delete';
-  byId('close').textContent = 'Close';
-  say(byId('editor-note'), '');
-  untouched = { key: '', value: byId('value').value };
+  showText(null);
+  showStored('');
+  lifetimes.offer(false);
+  tell('');
 }
 
-// Whether closing would drop what somebody has typed. If so, the editor says that.
-export function holdsAnEdit() {
-  const isEdited = byId('editor').open
-    && (byId('key').value !== untouched.key || byId('value').value !== untouched.value || lifetimes.isEdited());
-  if (isEdited) {
-    say(byId('editor-note'), 'Your change is not saved. Save it, or discard it.');
-    byId('close').textContent = 'Discard the change';
+function begin(key, text) {
+  empty();
+  const nothingStored = { revision: 0, lineEnd: '\n', hasLifetime: false, fixedBytes: null };
+  shown = { caller: caller.name(), key, name: '', text, ...nothingStored, changes: { unanswered: 0 } };
+  byId('editor-title').append(key === null ? 'New key' : isolated(key));
+  byId('key-field').hidden = key !== null;
+  showText(text);
+  offerChanges();
+  if (!dialog.open) {
+    dialog.showModal();
   }
-  return isEdited;
+  byId(key === null ? 'key' : 'close').focus();
+  return shown;
+}
+
+function end() {
+  shown = null;
+  dialog.close();
+  empty();
+}
+
+function close() {
+  end();
+  showAddress({ ...place(), key: null });
+}
+
+// Shows what store.read has found.
+function showValue(stored) {
+  const content = stored && editable(stored.bytes);
+  Object.assign(shown, {
+    revision: stored?.revision ?? 0,
+    text: content?.text ?? null,
+    lineEnd: content?.lineEnd ?? shown.lineEnd,
+    hasLifetime: stored?.ends.length > 0,
+    fixedBytes: stored && !content ? stored.bytes : null,
+  });
+  byId('about-value').replaceChildren(...(stored === null ? [] : [
+    `${size(stored.bytes.length)}, revision ${whole(stored.revision)}.`,
+    ...(shown.hasLifetime ? [' ', ...stored.ends, '.'] : []),
+    content ? '' : ' The value is no text, or too long to be edited here.',
+    rights.mayWrite(shown.key) ? '' : ' You may only read this key.',
+  ]));
+  showText(shown.text);
+  showStored(...(shown.fixedBytes ? excerpt(shown.fixedBytes) : ['']));
+  lifetimes.offer(shown.hasLifetime);
+  offerChanges();
+}
+
+async function open(key) {
+  const mine = begin(key, null);
+  say(byId('about-value'), 'Reading the key…');
+  try {
+    store.requireAddress(key);
+    if (!rights.mayRead(key)) {
+      throw new Error('Your token gives no access to this key.');
+    }
+    const stored = await store.read(key, 'stale');
+    if (shown === mine) {
+      showValue(stored);
+      tell(stored === null ? 'There is no such key.' : '');
+      byId('value').focus();
+    }
+  } catch (failure) {
+    if (shown === mine) {
+      say(byId('about-value'), '');
+      tell(failure.message);
+    }
+  }
+}
+
+// Puts the edit on top of what is stored now, and answers what has happened to the key.
+function rebase(stored) {
+  const { revision, hasLifetime } = shown;
+  const text = isTextEdited() || stored === null ? typedText() : null;
+  const lifetime = lifetimes.edit();
+  showValue(stored);
+  lifetimes.restore(lifetime);
+  const hasChanged = shown.revision !== revision;
+  if (hasChanged) {
+    shown.changes = { unanswered: 0 }; // their condition no longer holds
+  }
+  const keepsText = text !== null && text !== shown.text;
+  if (keepsText) {
+    if (hasChanged && shown.text !== null) {
+      showStored('The value that is stored now', shown.text);
+    }
+    shown.fixedBytes = null;
+    showText(text);
+    offerChanges(hasChanged && stored !== null ? 'Save over their change' : 'Save');
+  }
+  if (stored === null) {
+    const cause = hasLifetime ? 'This key has ended, or somebody deleted it meanwhile.' : 'Somebody deleted this key meanwhile.';
+    return cause + (keepsText ? ' Your text is kept, and Save creates the key again.' : '');
+  }
+  if (!hasChanged) {
+    return notSaved();
+  }
+  if (text === shown.text && text !== null) {
+    return 'The key has your text already.';
+  }
+  return `Somebody else changed this key meanwhile. ${keepsText ? 'Your text is kept, and is not saved.' : 'This is its value now.'}`;
+}
+
+async function compare(consistency) {
+  const mine = shown;
+  tell('Reading what is stored now…', true);
+  try {
+    const stored = await store.read(mine.key, consistency);
+    if (shown === mine) {
+      tell(rebase(stored));
+    }
+  } catch (failure) {
+    if (shown === mine) {
+      tell(`${notSaved()} The key cannot be read now. ${failure.message}`);
+    }
+  }
+}
+
+async function change(key, request) {
+  const mine = shown;
+  tell(request.method === 'PUT' ? 'Saving…' : 'Deleting…', true);
+  mine.changes.unanswered++;
+  try {
+    await store.change(key, mine.revision, request);
+    if (shown === mine) {
+      close();
+    }
+  } catch (failure) {
+    if (failure.isUnknown === false) {
+      mine.changes.unanswered--;
+    }
+    if (shown !== mine) {
+      return;
+    }
+    if (failure.type !== 'precondition') {
+      tell(whyNotChanged(failure));
+    } else if (mine.key === null) {
+      tell('There is such a key already. Choose another name, or open that key in the list.');
+    } else {
+      compare('linearizable');
+    }
+  }
+  lookNow();
+}
+
+function requireWritable(key) {
+  if (!rights.mayWrite(key)) {
+    throw new Error(`Your token may write only keys that begin with ${rights.writable().map(prefix => `“${prefix}”`).join(' or ')}.`);
+  }
+}
+
+// Whether closing would drop what somebody has typed, or the answer to a change. If an edit is in the way, the editor says so.
+export function holdsAnEdit() {
+  if (isEdited() && !isBusy()) {
+    const advice = shown.changes.unanswered > 0 ? 'Discarding your text does not undo that.' : 'Save it, or discard it.';
+    say(byId('editor-note'), `${notSaved()} ${advice}`);
+    say(byId('close'), 'Discard the change');
+  }
+  return isBusy() || isEdited();
 }
 
 // Opens a key, or closes the editor for null.
 export function show(key) {
   if (key === null) {
-    shown = { key: null, revision: 0, lineEnd: '\n' };
-    byId('editor').close();
+    end();
   } else {
     open(key);
   }
 }
 
 export function create(beginning) {
-  open(null);
+  begin(null, '').name = beginning;
   byId('key').value = beginning;
-  untouched.key = beginning;
 }
 
-async function open(key) {
-  const mine = { key, revision: 0, lineEnd: '\n' };
-  shown = mine;
-  fill(key, [], key === null ? '' : null);
-  if (key === null) {
-    appear('key');
+// Of a value that cannot be edited, only the lifetime can have changed, which is not worth the bytes.
+function draft() {
+  return isEdited() && typedText() !== null
+    ? { ...shown, name: byId('key').value, text: typedText(), lifetime: lifetimes.edit() }
+    : null;
+}
+
+// The caller has changed.
+export function putAside() {
+  const edit = draft();
+  if (edit !== null) {
+    drafts.keep(edit);
+  }
+  end();
+}
+
+export function restoreDraft() {
+  const edit = drafts.take(caller.name());
+  if (edit === null || !(edit.key === null ? rights.writable().length > 0 : rights.mayWrite(edit.key))) {
     return;
   }
-  // The editor appears with the answer. Before, it would cover the question for a token.
-  try {
-    await rights.whenKnown();
-    requireAddress(key);
-    if (!rights.mayRead(key)) {
-      throw new Error('Your token gives no access to this key.');
-    }
-    const response = await ask(`${path(key)}?consistency=stale`, { timeout: 30000 });
-    const bytes = new Uint8Array(await response.arrayBuffer());
-    const session = Number(response.headers.get('Key-Session'));
-    const clients = await clientsOf(session ? [session] : []);
-    if (shown === mine) {
-      appear('close');
-      const ends = lifetimes.describe({ expiresAt: response.headers.get('Key-Expires-At'), session }, clients);
-      showValue(key, Number(response.headers.get('ETag').replaceAll('"', '')), bytes, ends);
-    }
-  } catch (failure) {
-    if (shown === mine) {
-      appear('close');
-      say(byId('editor-note'), failure.status === 404 ? 'There is no such key.' : failure.message);
-    }
-  }
-}
-
-function appear(focused) {
-  if (!byId('editor').open) {
-    byId('editor').showModal();
-  }
-  byId(focused).focus();
-}
-
-// The server judges keys. But a browser rewrites a path with such a part before the server sees it.
-function requireAddress(key) {
-  if (key === '' || key.split('/').some(part => part === '.' || part === '..')) {
-    throw new Error(key === '' ? 'A key has at least one character.' : 'No part of a key can be . or ..');
-  }
-}
-
-function requireWritable(key) {
-  if (rights.areKnown() && !rights.mayWrite(key)) {
-    const prefixes = rights.writable().map(prefix => `“${prefix}”`).join(' or ');
-    throw new Error(prefixes ? `Your token may write only keys that begin with ${prefixes}.` : 'You may no longer change keys.');
-  }
-}
-
-function showValue(key, revision, bytes, ends) {
-  const text = editable(bytes);
-  shown = { key, revision, lineEnd: text?.lineEnd ?? '\n', hasLifetime: ends.length > 0, fixedBytes: text === null ? bytes : null };
-  const life = shown.hasLifetime ? [' ', ...ends, '.'] : [];
-  const why = text === null ? ' The value is no text, or too long to be edited here.' : '';
-  const readOnly = rights.mayWrite(key) ? '' : ' You may only read this key.';
-  fill(key, [`${size(bytes.length)}, revision ${whole(revision)}.`, ...life, why, readOnly], text === null ? null : text.text);
-  if (text === null) {
-    byId('bytes').textContent = hex(bytes);
-    byId('bytes').hidden = false;
+  const { key, revision, lineEnd, hasLifetime, changes } = edit;
+  Object.assign(begin(key, edit.text), { revision, lineEnd, hasLifetime, changes, text: null });
+  byId('key').value = edit.name;
+  lifetimes.offer(hasLifetime);
+  lifetimes.restore(edit.lifetime);
+  showAddress({ ...place(), key });
+  if (key === null) {
+    tell(notSaved());
   } else {
-    byId('value').focus();
+    compare('stale');
   }
 }
 
-function reason(failure) {
-  if (failure.type === 'precondition' && shown.revision === 0) {
-    return 'There is such a key already. Close this, and open it in the list.';
-  }
-  if (failure.type === 'precondition' && shown.hasLifetime) {
-    return 'This key has ended, or somebody else changed it meanwhile. Close it and look in the list.';
-  }
-  if (failure.type === 'precondition') {
-    return 'Somebody else changed this key meanwhile. Close it and open it again to see its value.';
-  }
-  if (failure.status === 403) {
-    return `Not changed: ${failure.message}`;
-  }
-  return !failure.status || failure.isUnknown
-    ? `Nobody knows whether this was done: close it and look. ${failure.message}`
-    : `Not changed: ${failure.message}`;
-}
-
-async function change(method, key, body) {
-  const condition = shown.revision === 0 ? { 'If-None-Match': '*' } : { 'If-Match': `"${shown.revision}"` };
-  const headers = { ...condition, 'Idempotency-Key': idempotencyKey() };
-  const query = method === 'PUT' ? lifetimes.query() : '';
-  const mine = shown;
-  say(byId('editor-note'), '');
-  try {
-    await ask(path(key) + query, { method, body, headers, timeout: 30000 });
-    if (shown === mine) {
-      byId('editor').close();
-    }
-  } catch (failure) {
-    if (shown === mine) {
-      say(byId('editor-note'), reason(failure));
-    }
-  }
-}
+drafts.keepThroughReloads(draft);
 
 byId('change').addEventListener('submit', submitted => {
   submitted.preventDefault();
+  if (shown === null || isBusy() || byId('save').hidden) {
+    return;
+  }
   const key = shown.key ?? byId('key').value;
   try {
-    requireAddress(key);
+    store.requireAddress(key);
     requireWritable(key);
   } catch (wrong) {
     say(byId('editor-note'), wrong.message);
     byId('key').focus();
     return;
   }
-  if (!byId('save').hidden) {
-    change('PUT', key, shown.fixedBytes ?? encoded(byId('value').value, shown.lineEnd));
-  }
+  change(key, { method: 'PUT', query: lifetimes.query(), body: shown.fixedBytes ?? encoded(typedText(), shown.lineEnd) });
 });
 
-// Asks once more, in the same place, so that the keyboard stays where it is.
 byId('delete').addEventListener('click', () => {
-  if (byId('delete').textContent === 'Delete') {
-    byId('delete').textContent = 'Delete it for good';
-  } else {
-    change('DELETE', shown.key);
-  }
+  const mine = shown;
+  const asked = { title: ['Delete the key ', isolated(mine.key), '?'], effect: ['Its value is gone for all clients.'], yes: 'Delete it for good' };
+  question.confirm(asked, () => {
+    question.dismiss();
+    if (shown === mine) {
+      change(mine.key, { method: 'DELETE' });
+    }
+  });
 });
 
 byId('close').addEventListener('click', () => {
   if (byId('close').textContent !== 'Close' || !holdsAnEdit()) {
-    byId('editor').close();
+    close();
   }
 });
 
 // Browsers let a page refuse the event 'cancel' only once in a row.
 addEventListener('keydown', pressed => {
-  if (pressed.key === 'Escape' && holdsAnEdit()) {
+  if (pressed.key === 'Escape' && !question.isOpen() && holdsAnEdit()) {
     pressed.preventDefault();
   }
 });
-byId('editor').addEventListener('cancel', cancelled => {
+dialog.addEventListener('cancel', cancelled => {
   if (holdsAnEdit()) {
     cancelled.preventDefault();
   }
 });
-byId('editor').addEventListener('close', () => {
-  shown = { key: null, revision: 0, lineEnd: '\n' };
+
+// The browser has closed the dialog. The event comes late, so the next key may be open by now.
+dialog.addEventListener('close', () => {
+  if (shown !== null && !dialog.open) {
+    close();
+  }
 });

@@ -71,10 +71,15 @@ function showApplied(status) {
   show('Applied', whole(status.appliedIndex), waiting > 0 ? `${whole(waiting)} waiting` : `revision ${whole(status.revision)}`);
 }
 
-// Each reading is { at, status, samples }, at in seconds; the first has none before it. A caller who may not read metrics has no samples.
+// Each reading is { at, status, samples }, at in seconds; the first has none before it. There are no samples if the metrics were not read.
 export function update(before, now) {
   const seconds = before ? now.at - before.at : 0;
   const { status, samples } = now;
+  if (before && (before.samples.length === 0) !== (samples.length === 0)) {
+    clear(); // tiles must not outlast their samples
+    update(null, now);
+    return;
+  }
   const committed = before ? status.commitIndex - before.status.commitIndex : null;
   rate('Entries', committed, seconds, 'committed by all');
   if (samples.length === 0) {

@@ -69,9 +69,27 @@ function fullness(status, store) {
   }];
 }
 
-// A member knows its own alarms alone, so this never says more than that. store: what the store holds and may hold, in bytes;
-// null where that is not known.
-export function judge(status, store) {
+// For a node that is not in its own list of members yet.
+function waiting(status) {
+  const todo = raised(status);
+  if (status.leader !== null) {
+    const reason = `It waits for the cluster's log from ${status.leader}.`;
+    return { level: 'warning', verdict: `${status.id} is not a member yet`, reason, todo };
+  }
+  if (status.alarms.some(alarm => alarm.kind === 'not-founded')) {
+    const reason = 'A new cluster starts once all members in --initial-cluster have answered.';
+    return { level: 'warning', verdict: `${status.id} waits for the other members`, reason, todo };
+  }
+  const reason = 'It waits until a member in --join lets it in, or until all members in --initial-cluster have answered. Its log names them.';
+  return { level: 'warning', verdict: `${status.id} is not in a cluster yet`, reason, todo };
+}
+
+// A member knows its own alarms alone, so this never says more than that. isCurrent: whether the member has just caught up with a
+// leader. store: what the store holds and may hold, in bytes; null where that is not known.
+export function judge(status, isCurrent, store) {
+  if (status.members.length === 0 || (status.leader !== null && !status.members.some(member => member.id === status.id))) {
+    return waiting(status);
+  }
   const answers = member => member.id === status.id || member.reachable === true;
   const voters = status.members.filter(member => member.voter);
   const answering = voters.filter(answers).length;
@@ -87,6 +105,10 @@ export function judge(status, store) {
       ? `${needed} are needed: bring back ${names(voters.filter(member => !answers(member)))}.`
       : 'An election takes a second or two.';
     return { level: 'broken', verdict: 'No leader: nothing can be written', reason: `${count} ${missing}`, todo };
+  }
+  if (!isCurrent) {
+    const reason = `${count} The last known leader is ${status.leader}, but a read that needs the leader failed or took too long.`;
+    return { level: 'warning', verdict: `${status.id} is not up to date`, reason, todo };
   }
   if (todo.length > 0) {
     return { level: 'warning', verdict: `${status.leader} leads, but something needs attention`, reason: `${count} ${reserve}`, todo };

@@ -1,4 +1,4 @@
-// Who led since the page was opened: a strip for the eye, a list for everybody.
+// Who led since the page was opened: a strip for the eye, a list for everybody. A term between two looks is missed.
 
 import { byId, clock, element, whole } from './text.js';
 
@@ -35,11 +35,10 @@ function note(change) {
       ` ${text(line)}`,
     )),
   );
-  draw();
 }
 
 // Lengths follow the time that each lasted.
-export function draw() {
+function draw() {
   const now = Date.now();
   byId('terms').replaceChildren(...changes.map((change, i) => {
     const part = element('span', { class: kind(change) }, change.leader ?? '');
@@ -48,12 +47,18 @@ export function draw() {
   }));
 }
 
-export function changed({ leader, term }) {
+export function seen({ leader, term }) {
   note({ leader, term });
+  draw();
 }
 
 export function unwatched() {
   if (changes.length > 0) {
-    note({ leader: undefined, term: undefined });
+    seen({});
   }
+}
+
+export function clear() {
+  changes.length = 0;
+  ['changes', 'terms'].forEach(id => byId(id).replaceChildren());
 }

@@ -1,13 +1,13 @@
 // Says when a key ends, and has the editor's fields that set, keep or remove a lifetime.
 
-import { byId, element, visible } from './text.js';
+import { byId, element, moment, visible } from './text.js';
 
-const MOMENT = new Intl.DateTimeFormat('en-GB', { dateStyle: 'medium', timeStyle: 'long' });
+const FIELDS = ['lifetime', 'ttl', 'ttl-unit'];
 
 // The parts of a sentence, and none for a key that stays. A countdown would depend on this machine's clock.
 export function describe({ expiresAt, session }, clients) {
   if (expiresAt) {
-    return [`Expires on ${MOMENT.format(new Date(expiresAt))}`];
+    return [`Expires on ${moment(expiresAt)}`];
   }
   if (!session) {
     return [];
@@ -34,8 +34,14 @@ export function offer(hasLifetime) {
   showTimeToLive();
 }
 
-export function isEdited() {
-  return byId('lifetime').selectedIndex > 0;
+// What somebody has chosen, or null if the lifetime is to stay as it is.
+export function edit() {
+  return byId('lifetime').selectedIndex > 0 ? Object.fromEntries(FIELDS.map(id => [id, byId(id).value])) : null;
+}
+
+export function restore(chosen) {
+  Object.entries(chosen ?? {}).forEach(([id, value]) => { byId(id).value = value; });
+  showTimeToLive();
 }
 
 // For a PUT. A key without a lifetime gets no parameter, since the first use of ttl rules out a rollback to a release without it.

@@ -1,122 +1,128 @@
-// Keeps the page up to date while somebody sees it. A hidden page holds no connection: browsers have few for each server.
+// Keeps the page up to date while somebody sees it. The requests of a look follow each other, so a window needs one connection.
 
-import { askForToken } from './access.js';
+import * as caller from './caller.js';
+import * as editor from './editor.js';
 import * as figures from './figures.js';
+import * as freshness from './freshness.js';
 import { judge } from './health.js';
+import { jobs } from './jobs.js';
 import * as keys from './keys.js';
 import * as leadership from './leadership.js';
-import * as locks from './locks.js';
+import { leaderships, locks, sessions } from './locks.js';
 import * as members from './members.js';
 import { parse } from './metrics.js';
+import * as question from './question.js';
 import * as rights from './rights.js';
-import { ask, events, onTokenNeeded, pause } from './server.js';
-import { byId, clock, element, say } from './text.js';
+import { byId, element, renew, say } from './text.js';
 
-const BETWEEN_LOOKS = 2000;
-const PATIENCE = 5000;
+const TABLES = [jobs, locks, leaderships, sessions];
+const NO_VERDICT = { level: 'unknown', verdict: 'Asking the member how it is', reason: '', todo: [] };
 
-let last = null;
-let shown = null;
+// The latest status, and the latest reading of the figures.
+let status = null;
+let reading = null;
+let looking = null;
 
 function tell({ level, verdict, reason, todo }) {
   byId('health').dataset.level = level;
   say(byId('verdict'), verdict);
   say(byId('reason'), reason);
-  document.title = `${verdict} · ${last?.status.clusterId ?? 'Reactor Raft'}`;
-  const wanted = JSON.stringify(todo);
-  if (shown !== wanted) {
-    shown = wanted;
-    byId('alarms').hidden = todo.length === 0;
-    byId('alarm-list').replaceChildren(...todo.map(each => element(
-      'li',
-      {},
-      element('strong', {}, `${each.title}: ${each.node}`),
-      element('p', {}, each.advice),
-      element('p', { class: 'message' }, each.message),
-    )));
-  }
+  document.title = [...(level === 'unknown' ? [] : [verdict]), status?.clusterId ?? 'Reactor Raft'].join(' · ');
+  byId('alarms').hidden = todo.length === 0;
+  renew(byId('alarm-list'), todo.map(each => element(
+    'li',
+    {},
+    element('strong', {}, `${each.title}: ${each.node}`),
+    element('p', {}, each.advice),
+    element('p', { class: 'message' }, each.message),
+  )));
 }
 
-async function look() {
-  await rights.update(PATIENCE); // each time, since the file of tokens may change
-  const metrics = rights.mayReadAll()
-    ? ask('metrics', { timeout: PATIENCE, signal: rights.untilChange() }).then(response => response.text()).catch(() => null)
-    : '';
-  const status = await ask('v1/status', { timeout: PATIENCE }).then(response => response.json());
-  members.show(status);
-  say(byId('updated'), `as of ${clock(Date.now())}`);
-  tell(judge(status, last ? figures.storeOf(last.samples) : null));
-  const text = await metrics;
-  if (text === null) {
-    return; // a slow connection: the figures stay as they are
+// Metrics are large, so a slow connection may have to do without them.
+async function readSamples(signal) {
+  const answer = rights.mayReadAll() ? await caller.ask('metrics', { signal }).catch(() => null) : null;
+  return answer === null ? [] : parse(new TextDecoder().decode(answer.bytes));
+}
+
+async function look(signal) {
+  await caller.identify(signal);
+  const now = await caller.read('v1/status', { signal });
+  const at = performance.now() / 1000;
+  const isCurrent = await freshness.hasCaughtUp(now, signal);
+  status = now;
+  if (!isCurrent) {
+    freshness.markOld(`${status.id} has not caught up with a leader`);
   }
-  const now = { at: performance.now() / 1000, status, samples: parse(text) };
-  figures.update(last, now);
-  last = now;
-  tell(judge(status, figures.storeOf(now.samples)));
+  members.show(status);
+  leadership.seen(status);
+  tell(judge(status, isCurrent, figures.storeOf(reading?.samples ?? [])));
+  byId('details').hidden = status.members.length === 0; // without a cluster, "There are no keys" would mislead
+  await keys.refresh(`${status.revision} ${isCurrent}`); // a member may have caught up since it told its revision
+  for (const table of TABLES) {
+    signal.throwIfAborted();
+    await table.refresh();
+  }
+  signal.throwIfAborted();
+  if (isCurrent) {
+    freshness.markCurrent();
+  }
+  const next = { at, status, samples: await readSamples(signal) };
+  signal.throwIfAborted();
+  figures.update(reading, next);
+  reading = next;
+  tell(judge(status, isCurrent, figures.storeOf(reading.samples)));
 }
 
 function failed(failure) {
-  const who = last?.status.id ?? 'The member';
-  tell({
-    level: 'broken',
-    verdict: failure.status ? `${who} cannot tell how it is` : `${who} does not answer`,
-    reason: failure.status ? failure.message : 'What stands below is old. The table links to the other members.',
-    todo: [],
-  });
+  const verdict = `${status?.id ?? 'The member'} ${failure.isSilence ? 'does not answer' : 'cannot tell how it is'}`;
+  const others = status?.members.length > 1 ? ' The table of members links to the others.' : '';
+  tell({ level: 'broken', verdict, reason: failure.message + others, todo: [] });
+  unwatched(verdict);
+}
+
+function unwatched(why) {
+  if (status !== null) {
+    freshness.markOld(why);
+    leadership.unwatched();
+  }
 }
 
 async function keepLooking(signal) {
   while (!signal.aborted) {
-    await look().catch(failed);
-    leadership.draw();
-    await pause(BETWEEN_LOOKS);
-  }
-}
-
-async function followLocks(signal) {
-  while (!signal.aborted) {
-    await rights.whenKnown();
-    await locks.update(PATIENCE);
-    await pause(BETWEEN_LOOKS);
-  }
-}
-
-async function followLeadership(signal) {
-  while (!signal.aborted) {
-    try {
-      for await (const event of events('v1/leadership', signal)) {
-        leadership.changed(JSON.parse(event.data));
-      }
-    } catch {
-      // the member is away, which the verdict tells
+    await look(signal).catch(failure => signal.aborted || failed(failure));
+    if (!signal.aborted) {
+      await freshness.untilNextLook();
     }
-    leadership.unwatched();
-    await pause(1000);
   }
 }
 
-let seen = null;
-
-function followVisibility() {
-  seen?.abort();
-  seen = null;
-  if (!document.hidden) {
-    seen = new AbortController();
-    keepLooking(seen.signal);
-    followLeadership(seen.signal);
-    followLocks(seen.signal);
-    keys.follow(seen.signal);
+// While the page asks for a token it sends nothing, because the server logs each refusal.
+function restart() {
+  looking?.abort();
+  tell(NO_VERDICT);
+  document.querySelector('main').hidden = caller.isAskedForToken();
+  if (!document.hidden && !caller.isAskedForToken()) {
+    looking = new AbortController();
+    keepLooking(looking.signal);
   }
 }
 
-onTokenNeeded(refused => {
-  rights.forget(); // the next token may have other rights
-  return askForToken(refused).finally(rights.forget); // a late answer may have brought the former rights back
+// Nothing that the former caller was shown stays in the document.
+caller.onChange(() => {
+  status = null;
+  reading = null;
+  byId('details').hidden = true;
+  question.dismiss();
+  editor.putAside();
+  [freshness, members, leadership, figures, keys, ...TABLES].forEach(view => view.clear());
+  restart();
+  if (caller.name() !== null) {
+    keys.followAddress();
+    editor.restoreDraft();
+  }
 });
-rights.onChange(() => {
-  last = null;
-  figures.clear();
+document.addEventListener('visibilitychange', () => {
+  unwatched('the page does not look while it is hidden');
+  restart();
 });
-document.addEventListener('visibilitychange', followVisibility);
-followVisibility();
+restart();

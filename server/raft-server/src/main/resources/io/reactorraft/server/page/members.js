@@ -1,5 +1,8 @@
 // The table of the members, as the member that is asked sees them.
 
+import { offer } from './question.js';
+import { isAdmin } from './rights.js';
+import { actionsCell } from './table.js';
 import { byId, clock, duration, element, renew, say, size, whole } from './text.js';
 
 const UNKNOWN = '–';
@@ -62,13 +65,25 @@ function cell([label, text]) {
   return element('td', { role: 'cell', 'data-label': label, class: text === UNKNOWN ? 'unknown' : null }, text);
 }
 
+function transfer(member, status) {
+  if (!isAdmin() || !member.voter || member.reachable === false || status.leader === null || member.id === status.leader) {
+    return [];
+  }
+  return [offer('Make leader', member.id, 'v1/leadership/transfer', { to: member.id }, {
+    title: [`Make ${member.id} the leader?`],
+    effect: ['Writes wait for a moment. A member with a higher leader priority takes the leadership back.'],
+    yes: 'Move the leadership',
+  })];
+}
+
 function row(member, status) {
   const classes = [member.id === status.leader ? 'leads' : '', member.reachable === false ? 'lost' : ''];
   return element(
     'tr',
-    { role: 'row', class: classes.join(' ').trim() },
+    { role: 'row', 'data-name': member.id, class: classes.join(' ').trim() },
     element('th', { role: 'rowheader', scope: 'row' }, link(member, member.id)),
     ...cells(member, status).map(cell),
+    actionsCell(transfer(member, status)),
   );
 }
 
@@ -93,6 +108,11 @@ function catchUp(each) {
   const rate = each.bytesPerSecond > 0 ? `, ${size(each.bytesPerSecond)}/s` : '';
   const time = duration(each.durationMillis / 1000);
   return element('p', {}, `Catch-up of ${each.member}: ${each.phase} for ${time}${progress(each)}${rate}`);
+}
+
+export function clear() {
+  ['catch-ups', 'member-rows', 'members-note', 'self'].forEach(id => byId(id).replaceChildren());
+  say(byId('cluster'), 'Reactor Raft');
 }
 
 export function show(status) {

@@ -1,93 +1,60 @@
-// Speaks to the member that this page came from. The token is kept here alone, and ends with the tab.
+// Sends one request to the member that this page came from, and never repeats it. The page opens no stream: a browser has six
+// connections to a server for all its windows, so a few windows with streams would starve each other.
 
-let token = null;
-let asked = null;
-let askForToken = () => new Promise(() => {});
+const PATIENCE = 5000;
 
-// Called with whether a token was refused; resolves to the next one to try.
-export function onTokenNeeded(ask) {
-  askForToken = ask;
-}
+// Longer than the member's own timeout, whose answer says more.
+export const PATIENCE_WITH_CHANGES = 30000;
 
-export class Refusal extends Error {
+// The status is 0 if no answer came. A proxy answers without a problem document, and cannot know what became of the request.
+export class Failure extends Error {
   constructor(status, problem) {
-    super(problem.detail ?? `The server answered ${status}.`);
+    super(problem.detail ?? `A proxy or the member answered with the status ${status}.`);
     this.status = status;
     this.type = String(problem.type ?? '').replace('urn:reactor-raft:problem:', '');
-    this.field = problem.field;
-    this.isUnknown = problem.applied === 'unknown';
+    this.isSilence = !problem.applied && (status < 400 || status >= 500);
+    this.isUnknown = this.isSilence || problem.applied === 'unknown';
   }
 }
 
-export function pause(millis) {
-  return new Promise(resolve => setTimeout(resolve, millis));
-}
-
-async function nextToken(refused) {
-  asked ??= askForToken(refused);
-  token = await asked;
-  asked = null;
-}
-
-// An answer other than 401; where the server wants a token, once it has one. A timeout counts for each attempt. Together with a
-// timeout, a signal only prevents further attempts.
-export async function send(path, { timeout, ...options } = {}) {
-  for (;;) {
-    options.signal?.throwIfAborted();
-    const used = token;
-    const headers = new Headers(options.headers);
-    if (used !== null) {
-      headers.set('Authorization', `Bearer ${used}`);
-    }
-    const signal = timeout ? AbortSignal.timeout(timeout) : options.signal;
-    const response = await fetch(path, { cache: 'no-store', ...options, headers, signal });
-    if (response.status !== 401) {
-      return response;
-    }
-    if (used === token) {
-      await nextToken(used !== null);
-    }
-  }
-}
-
-export async function ask(path, options) {
-  const response = await send(path, options);
-  if (response.ok) {
-    return response;
-  }
-  throw new Refusal(response.status, await response.json().catch(() => ({})));
-}
-
-function parsed(lines) {
-  const event = { type: 'message', data: '' };
-  for (const line of lines.split('\n')) {
-    const colon = line.indexOf(':');
-    const value = line.slice(colon + 1).replace(/^ /, '');
-    if (colon > 0 && line.slice(0, colon) === 'event') {
-      event.type = value;
-    } else if (colon > 0 && line.slice(0, colon) === 'data') {
-      event.data += value;
-    }
-  }
-  return event;
-}
-
-// The events of a stream that carry data, until it ends. EventSource cannot send a token, so this reads the stream itself.
-export async function* events(path, signal) {
-  const response = await ask(path, { headers: { Accept: 'text/event-stream' }, signal });
-  const reader = response.body.pipeThrough(new TextDecoderStream()).getReader();
+function parsed(bytes) {
   try {
-    let rest = '';
-    for (;;) {
-      const { done, value } = await reader.read();
-      if (done) {
-        return;
-      }
-      const blocks = (rest + value).split('\n\n');
-      rest = blocks.pop();
-      yield* blocks.map(parsed).filter(event => event.data !== '');
-    }
-  } finally {
-    reader.cancel().catch(() => {});
+    return JSON.parse(new TextDecoder().decode(bytes));
+  } catch {
+    return null;
   }
+}
+
+async function exchange(path, { timeout = PATIENCE, signal, ...options }) {
+  try {
+    // A redirect may lead to a proxy's sign-in page, whose 200 would pass for a saved change.
+    const limited = AbortSignal.any([signal, AbortSignal.timeout(timeout)]);
+    const response = await fetch(path, { cache: 'no-store', redirect: 'error', ...options, signal: limited });
+    return { response, bytes: new Uint8Array(await response.arrayBuffer()) };
+  } catch (failure) {
+    const isLate = failure.name === 'TimeoutError';
+    throw new Failure(0, { detail: isLate ? `The member did not answer within ${timeout / 1000} s.` : 'The member cannot be reached.' });
+  } finally {
+    signal.throwIfAborted();
+  }
+}
+
+// Resolves with the whole answer, and only while the signal in the options has not aborted.
+export async function request(path, options) {
+  const { response, bytes } = await exchange(path, options);
+  if (!response.ok) {
+    throw new Failure(response.status, parsed(bytes) ?? {});
+  }
+  const json = () => {
+    const body = parsed(bytes);
+    if (body === null) {
+      throw new Failure(response.status, { detail: 'Something other than the member has answered, perhaps a proxy.' });
+    }
+    return body;
+  };
+  return { headers: response.headers, bytes, json };
+}
+
+export function whyNotChanged(failure) {
+  return failure.isUnknown ? `Nobody knows whether this was done. ${failure.message}` : `Not changed: ${failure.message}`;
 }

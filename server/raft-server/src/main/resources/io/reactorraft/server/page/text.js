@@ -11,24 +11,38 @@ export function element(name, attributes = {}, ...children) {
   return made;
 }
 
-// Puts these elements into a parent, and leaves those alone that look the same: people may be reading, selecting or clicking there.
+export function button(label, attributes, onClick) {
+  const made = element('button', { type: 'button', ...attributes }, label);
+  made.addEventListener('click', onClick);
+  return made;
+}
+
+function updated(present, wanted) {
+  if (!present || present.isEqualNode(wanted)) {
+    return present ?? wanted;
+  }
+  if (!wanted.matches('tr, li, .actions')) {
+    return wanted;
+  }
+  present.className = wanted.className;
+  renew(present, [...wanted.children]);
+  return present;
+}
+
+// Puts these elements into a parent, and leaves those alone that look the same: people may be reading, selecting or clicking there. An
+// element is recognized by its data-name, or else by its place.
 export function renew(parent, wanted) {
-  wanted.forEach((each, place) => {
-    const present = parent.children[place];
-    if (!present) {
-      parent.append(each);
-    } else if (present.isEqualNode(each)) {
-      return;
-    } else if (each.tagName === 'TR') {
-      present.className = each.className;
-      renew(present, [...each.children]);
-    } else {
-      present.replaceWith(each);
+  const identity = (each, place) => each.dataset.name ?? place;
+  const present = new Map([...parent.children].map((each, place) => [identity(each, place), each]));
+  const next = wanted.map((each, place) => updated(present.get(identity(each, place)), each));
+  const heir = next.find((each, place) => present.get(identity(each, place)) === document.activeElement);
+  [...parent.children].filter(each => !next.includes(each)).forEach(each => each.remove());
+  next.forEach((each, place) => {
+    if (parent.children[place] !== each) {
+      parent.insertBefore(each, parent.children[place] ?? null);
     }
   });
-  while (parent.children.length > wanted.length) {
-    parent.lastElementChild.remove();
-  }
+  heir?.focus({ preventScroll: true });
 }
 
 export function byId(id) {
@@ -59,6 +73,12 @@ export function visible(text) {
   return shown;
 }
 
+// A user's text among other text, whose direction it must not turn.
+export function isolated(text) {
+  return element('bdi', {}, visible(text));
+}
+
+const MOMENT = new Intl.DateTimeFormat('en-GB', { dateStyle: 'medium', timeStyle: 'long' });
 const WHOLE = new Intl.NumberFormat('en');
 const SHORT = new Intl.NumberFormat('en', { maximumSignificantDigits: 3 });
 
@@ -86,6 +106,11 @@ export function duration(seconds) {
     return `${short(seconds * 1000)} ms`;
   }
   return seconds < 120 ? `${short(seconds)} s` : `${whole(Math.round(seconds / 60))} min`;
+}
+
+// A year beyond 9999 stays as the server wrote it.
+export function moment(time) {
+  return Number.isNaN(Date.parse(time)) ? time : MOMENT.format(new Date(time));
 }
 
 export function clock(time) {

@@ -32,22 +32,22 @@ import reactor.core.scheduler.Schedulers;
 import reactor.netty.http.client.HttpClient;
 
 /** A real server on a free port around a {@link FakeNode}, and a real client. */
-final class HttpFixture implements AutoCloseable {
+public final class HttpFixture implements AutoCloseable {
 
-    static final Duration SOON = Duration.ofSeconds(60);
+    public static final Duration SOON = Duration.ofSeconds(60);
     private static final ObjectMapper JSON = new ObjectMapper();
 
     final KeyValueStore store = new KeyValueStore();
-    final FakeNode node = new FakeNode(store);
-    final ClientSessions sessions = node.clientSessions();
+    public final FakeNode node = new FakeNode(store);
+    public final ClientSessions sessions = node.clientSessions();
     final Scheduler watchThread = Schedulers.newSingle("test-watch", true);
     final Watches watches;
     final ServerMetrics metrics = new ServerMetrics("1.2.3", "test");
     final RequestGate gate;
     final Access access;
-    final HttpApi api;
+    public final HttpApi api;
 
-    HttpFixture() {
+    public HttpFixture() {
         this(SOON, HttpSettings.Limits.DEFAULTS);
     }
 
@@ -70,7 +70,7 @@ final class HttpFixture implements AutoCloseable {
     }
 
     /** Behind these files. */
-    HttpFixture(SecurityFiles security) {
+    public HttpFixture(SecurityFiles security) {
         this(SOON, HttpSettings.Limits.DEFAULTS, new RequestGate(), security);
     }
 
@@ -90,7 +90,7 @@ final class HttpFixture implements AutoCloseable {
     }
 
     /** Lets requests in. */
-    HttpFixture running() {
+    public HttpFixture running() {
         behind();
         gate.caughtUp();
         return this;
@@ -108,23 +108,23 @@ final class HttpFixture implements AutoCloseable {
         return HttpClient.newConnection().baseUrl("http://" + api.address()).responseTimeout(SOON);
     }
 
-    Response get(String path, String... headers) {
+    public Response get(String path, String... headers) {
         return send("GET", path, "", headers);
     }
 
-    Response put(String path, String body, String... headers) {
+    public Response put(String path, String body, String... headers) {
         return send("PUT", path, body, headers);
     }
 
-    Response delete(String path, String... headers) {
+    public Response delete(String path, String... headers) {
         return send("DELETE", path, "", headers);
     }
 
-    Response send(String method, String path, String body, String... headers) {
+    public Response send(String method, String path, String body, String... headers) {
         return requireNonNull(exchange(method, path, body, headers).block(SOON));
     }
 
-    Mono<Response> exchange(String method, String path, String body, String... headers) {
+    public Mono<Response> exchange(String method, String path, String body, String... headers) {
         HttpClient.RequestSender request = client().headers(all -> {
                     for (int i = 0; i < headers.length; i += 2) {
                         if (headers[i].equalsIgnoreCase("host")) {
@@ -178,9 +178,9 @@ final class HttpFixture implements AutoCloseable {
 
     /** What came back. */
     @SuppressWarnings("ArrayRecordComponent") // never compared
-    record Response(int status, HttpHeaders headers, byte[] bytes) {
+    public record Response(int status, HttpHeaders headers, byte[] bytes) {
 
-        String body() {
+        public String body() {
             return new String(bytes, StandardCharsets.UTF_8);
         }
 

@@ -66,6 +66,7 @@ public final class FakeNode implements RaftNode<Command, Result> {
     private volatile Instant time = Instant.parse("2026-01-01T00:00:00Z");
     private volatile Duration silence = Duration.ZERO;
     private volatile boolean leaseReads;
+    private volatile boolean knowsMembers = true;
     private volatile Peer.@Nullable Contact contact;
     private volatile Peer.@Nullable Standing standing;
     private volatile Peer.@Nullable Succession succession;
@@ -149,6 +150,11 @@ public final class FakeNode implements RaftNode<Command, Result> {
         succession = now;
     }
 
+    /** Its status lists no members from now on, as that of a node that joins. */
+    public void leaveMembersOut() {
+        knowsMembers = false;
+    }
+
     /** What is wrong with it from now on. */
     public void alarms(Alarm... now) {
         alarms = List.of(now);
@@ -198,6 +204,16 @@ public final class FakeNode implements RaftNode<Command, Result> {
     public RaftStatus status() {
         Member self = new Member("n1", "127.0.0.1:7001", false, Map.of("http", "http://127.0.0.1:8001"));
         boolean leads = current.role() == Role.LEADER;
+        List<Peer> peers = List.of(
+                new Peer(self, true, leads ? new Peer.Progress(9, 10, "replicate") : null, null, null, null, null),
+                new Peer(
+                        Member.learner("n2", "127.0.0.1:7002"),
+                        false,
+                        leads ? new Peer.Progress(4, 5, "probe") : null,
+                        null,
+                        contact,
+                        standing,
+                        succession));
         return new RaftStatus(
                 current,
                 1,
@@ -205,23 +221,7 @@ public final class FakeNode implements RaftNode<Command, Result> {
                 2,
                 8,
                 7,
-                List.of(
-                        new Peer(
-                                self,
-                                true,
-                                leads ? new Peer.Progress(9, 10, "replicate") : null,
-                                null,
-                                null,
-                                null,
-                                null),
-                        new Peer(
-                                Member.learner("n2", "127.0.0.1:7002"),
-                                false,
-                                leads ? new Peer.Progress(4, 5, "probe") : null,
-                                null,
-                                contact,
-                                standing,
-                                succession)),
+                knowsMembers ? peers : List.of(),
                 alarms,
                 new RaftStatus.Timers(Duration.ofMillis(1_500), leads ? Duration.ofMillis(100) : null),
                 List.of(part),

@@ -29,7 +29,7 @@ final class FakePart<S extends StateMachine<C, R>, C, R> implements RaftPart<S, 
     private final Supplier<Mono<Void>> before;
     private long index;
 
-    /** @param before what each command waits for */
+    /** @param before what each command and each read that is not stale waits for */
     FakePart(S state, Scheduler applyThread, Supplier<Mono<Void>> before) {
         this.state = state;
         this.applyThread = applyThread;
@@ -48,7 +48,8 @@ final class FakePart<S extends StateMachine<C, R>, C, R> implements RaftPart<S, 
 
     @Override
     public <T> Mono<T> read(Consistency consistency, Function<? super S, ? extends @Nullable T> query) {
-        return Mono.<T>fromSupplier(() -> query.apply(state)).subscribeOn(applyThread);
+        return (consistency == Consistency.STALE ? Mono.<Void>empty() : Mono.defer(before))
+                .then(Mono.<T>fromSupplier(() -> query.apply(state)).subscribeOn(applyThread));
     }
 
     @Override

@@ -1,4 +1,4 @@
-package io.reactorraft.server.http;
+package io.reactorraft.server.page;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
 
-/** A headless Chromium with one page. */
+/** A headless Chromium with one page, and further windows on request. */
 final class Browser implements AutoCloseable {
 
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -28,6 +28,16 @@ final class Browser implements AutoCloseable {
     private Browser(Chromium chromium) {
         this.chromium = chromium;
         this.session = chromium.openWindow();
+        send("Security.setIgnoreCertificateErrors", Map.of("ignore", true)); // the tests have their own authority
+    }
+
+    /** It shares the browser's connections with this window. */
+    Browser anotherWindow() {
+        return new Browser(chromium);
+    }
+
+    void closeWindow() {
+        send("Page.close", Map.of());
     }
 
     /** Starts one; where none is installed, the test is skipped and says so. */
@@ -46,6 +56,59 @@ final class Browser implements AutoCloseable {
 
     void open(String url) {
         send("Page.navigate", Map.of("url", url));
+    }
+
+    /** Returns once the former document is gone. */
+    void reload() {
+        evaluate("document.body.dataset.former = true");
+        send("Page.reload", Map.of());
+        await("body:not([data-former]) #access label", "token");
+    }
+
+    void useColourScheme(String scheme) {
+        send(
+                "Emulation.setEmulatedMedia",
+                Map.of("features", List.of(Map.of("name", "prefers-color-scheme", "value", scheme))));
+    }
+
+    /** Requests that the page makes from now on leave only with {@link #releaseRequests}. Returns once the page's next look waits. */
+    void holdRequests() {
+        evaluate("""
+                new Promise(isHeld => {
+                  const {promise, resolve} = Promise.withResolvers();
+                  const real = fetch;
+                  window.fetch = (...request) => (isHeld(), promise.then(() => real(...request)));
+                  window.release = () => (window.fetch = real, resolve());
+                })""");
+    }
+
+    void releaseRequests() {
+        evaluate("release()");
+    }
+
+    /** Both clicks hit the same point, whatever is there by then. */
+    void doubleClick(String selector) {
+        JsonNode point = middleOf(selector);
+        clickAt(point, 1);
+        clickAt(point, 2);
+    }
+
+    /** With a count of 2, this is the second click of a double click. */
+    void clickWithMouse(String selector, int count) {
+        clickAt(middleOf(selector), count);
+    }
+
+    private JsonNode middleOf(String selector) {
+        return evaluate("{ const box = document.querySelector('" + selector
+                + "').getBoundingClientRect(); [box.x + box.width / 2, box.y + box.height / 2] }");
+    }
+
+    private void clickAt(JsonNode point, int count) {
+        for (String type : List.of("mousePressed", "mouseReleased")) {
+            send(
+                    "Input.dispatchMouseEvent",
+                    Map.of("type", type, "x", point.get(0), "y", point.get(1), "button", "left", "clickCount", count));
+        }
     }
 
     void resize(int width, int height) {

@@ -1,9 +1,10 @@
-package io.reactorraft.server.http;
+package io.reactorraft.server.page;
 
 import static java.util.Objects.requireNonNull;
 
 import io.reactorraft.Member;
 import io.reactorraft.server.access.SecurityFiles;
+import io.reactorraft.server.http.HttpFixture;
 import io.reactorraft.server.member.Server;
 import io.reactorraft.server.member.ServerConfig;
 import io.reactorraft.spi.internal.HostPort;
@@ -70,11 +71,22 @@ abstract class InBrowser {
 
     /** With {@code -Draft.pictures=FOLDER}, a picture of the window is written there. */
     void keepPicture(String name, int width) throws IOException {
+        browser.evaluate("document.getElementById('keys').scrollIntoView({block: 'center'})");
+        keepWindow(name + "-" + width);
+    }
+
+    /** The same, without scrolling. */
+    void keepWindow(String name) throws IOException {
         String folder = System.getProperty("raft.pictures");
         if (folder != null) {
-            browser.evaluate("document.getElementById('keys').scrollIntoView({block: 'center'})");
-            Files.write(Path.of(folder, name + "-" + width + ".png"), browser.picture());
+            Files.write(Path.of(folder, name + ".png"), browser.picture());
         }
+    }
+
+    static void signIn(Browser window, String token) {
+        window.await("#access:not([hidden]) label", "This server asks for a token");
+        window.type(token);
+        window.press("Enter");
     }
 
     static Server server(Member self, List<Member> members, Path data, SecurityFiles security) {
@@ -107,9 +119,10 @@ abstract class InBrowser {
     void openKey(String key) {
         browser.evaluate("location.hash = '#key=" + key + "'");
         browser.await("#editor[open] #editor-title", key);
+        browser.await("#about-value", "revision");
     }
 
-    /** Clicks a button of the editor, and waits until the page has handled the closing, which rewrites its address. */
+    /** Clicks a button of the editor, and waits until the editor has closed. */
     void closeWith(String button) {
         browser.evaluate(
                 "new Promise(done => { document.getElementById('editor').addEventListener('close', () => done());"

@@ -1,4 +1,4 @@
-package io.reactorraft.server.http;
+package io.reactorraft.server.page;
 
 import static io.reactorraft.server.http.HttpFixture.SOON;
 import static java.util.Objects.requireNonNull;
@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.Member;
 import io.reactorraft.server.access.SecurityFiles;
+import io.reactorraft.server.http.HttpFixture;
 import io.reactorraft.server.member.Server;
 import io.reactorraft.testkit.internal.fixtures.FreePorts;
 import java.io.IOException;
@@ -67,9 +68,7 @@ class PrefixesInBrowserTest extends InBrowser {
     }
 
     private void enterToken(String token) {
-        browser.await("#access:not([hidden]) label", "This server asks for a token");
-        browser.type(token);
-        browser.press("Enter");
+        signIn(browser, token);
         browser.await("#verdict", "n1 leads");
     }
 
@@ -80,7 +79,7 @@ class PrefixesInBrowserTest extends InBrowser {
         assertThat(browser.text("#key-list .about").lines())
                 .containsExactly(
                         "folder, read-only", "keys that begin like this, read and write", "folder, read and write");
-        browser.await("#session-note", "No session that your token may see is open.");
+        browser.await("#sessions .note", "No session that your token may see is open.");
         browser.await("#figures dt", "Entries\nApplied");
         keepPicture("own-folders", 1280);
 
@@ -155,7 +154,7 @@ class PrefixesInBrowserTest extends InBrowser {
             browser.await(
                     "#key-list .lifetime",
                     "Ends with session " + foreign + "\nEnds with session " + own + " of orders-service");
-            browser.await("#session-rows th", "orders-service");
+            browser.await("#sessions .rows th", "orders-service");
             keepPicture("own-sessions", 1280);
 
             openKey("services/orders/a");

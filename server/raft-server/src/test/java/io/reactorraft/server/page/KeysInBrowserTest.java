@@ -1,11 +1,12 @@
-package io.reactorraft.server.http;
+package io.reactorraft.server.page;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.reactorraft.RaftException;
 import io.reactorraft.server.access.SecurityFiles;
-import io.reactorraft.server.api.Problem;
 import io.reactorraft.server.cli.SingleServer;
+import io.reactorraft.server.http.HttpFixture;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,8 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import reactor.core.Disposable;
-import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
 
 /** The keys of the page, as people use it. */
 class KeysInBrowserTest extends InBrowser {
@@ -93,13 +93,11 @@ class KeysInBrowserTest extends InBrowser {
 
     @Test
     void aListThatIsNotCurrentAndAWrongPrefixAreExplained() {
-        Disposable cutOff = Flux.interval(Duration.ofMillis(100))
-                .subscribe(tick -> http.watches.failAll(Problem.noLeader("cut off", null)));
-        try {
-            browser.await("#keys-old:not([hidden])", "these keys may be old");
-        } finally {
-            cutOff.dispose();
-        }
+        http.node.failing(new RaftException.NotLeader("cut off", null));
+        browser.await("main > .old-note", "may be old: n1 has not caught up with a leader");
+        browser.await("#verdict", "n1 is not up to date");
+        http.node.before(Mono.empty());
+        browser.await("body:not(.old) #verdict", "n1 leads");
 
         browser.tabTo("prefix");
         browser.type("/config");
@@ -163,8 +161,9 @@ class KeysInBrowserTest extends InBrowser {
         openFirstKey();
         browser.tabTo("delete");
         browser.press("Enter");
-        browser.await("#delete", "Delete it for good");
+        browser.await("#question[open] #yes", "Delete it for good");
         assertThat(http.get("/v1/kv/b%20c").status()).isEqualTo(200);
+        browser.tabTo("yes");
         browser.press("Enter");
         browser.await("#keys-note", "There are no keys.");
         assertThat(http.get("/v1/kv/b%20c").status()).isEqualTo(404);
@@ -191,6 +190,81 @@ class KeysInBrowserTest extends InBrowser {
     }
 
     @Test
+    void aTextOutlastsAChangeAndADeleteOfSomebodyElse() {
+        http.put("/v1/kv/a", "1");
+        openKey("a");
+        browser.type("2");
+        String mine = value();
+        http.put("/v1/kv/a", MARKUP);
+        click("#save");
+        browser.await("#editor-note", "Somebody else changed this key meanwhile. Your text is kept");
+        assertThat(List.of(value(), browser.text("#stored"), browser.text("#save")))
+                .containsExactly(mine, MARKUP, "Save over their change");
+
+        http.delete("/v1/kv/a");
+        click("#save");
+        browser.await("#editor-note", "Somebody deleted this key meanwhile. Your text is kept");
+        assertThat(http.get("/v1/kv/a").status()).isEqualTo(404);
+        closeWith("save");
+        assertThat(http.get("/v1/kv/a").body()).isEqualTo(mine);
+    }
+
+    @Test
+    void anEditOutlastsAReloadUntilItIsDiscarded() {
+        http.put("/v1/kv/a", "1");
+        openKey("a");
+        browser.type("2");
+        setTimeToLive("3", "h");
+        String mine = value();
+        browser.reload();
+        browser.await("#editor[open] #editor-note", "Your change is not saved yet.");
+        assertThat(value()).isEqualTo(mine);
+        assertThat(browser.evaluate("ttl.value + ' ' + sessionStorage.length").asText())
+                .isEqualTo("3 0");
+
+        http.put("/v1/kv/a", "theirs");
+        browser.reload();
+        browser.await("#editor[open] #stored", "theirs");
+        assertThat(value()).isEqualTo(mine);
+        click("#close");
+        closeWith("close");
+        browser.reload();
+        browser.await("#key-list", "revision 2");
+        assertThat(isEditorOpen()).isFalse();
+    }
+
+    @Test
+    void aLongBinaryValueSaysThatOnlyItsBeginningIsShown() {
+        http.put("/v1/kv/a", "\0".repeat(2_000));
+        openKey("a");
+        assertThat(browser.text("#stored-title")).isEqualTo("The first 512 of the 2,000 stored bytes");
+    }
+
+    @Test
+    void aSaveToADeadMemberKeepsTheTextAndSaysThatItsOutcomeIsUnknown() {
+        click("#new-key");
+        browser.type("a");
+        http.api.close().block(HttpFixture.SOON);
+        click("#save");
+        browser.await("#editor-note", "Nobody knows whether this was done. The member cannot be reached.");
+        browser.await("#editor .old-note", "n1 does not answer");
+        assertThat(browser.evaluate("key.value").asText()).isEqualTo("a");
+        click("#close");
+        browser.await("#editor-note", "may still take effect. Discarding your text does not undo that.");
+    }
+
+    @Test
+    void aSaveThatAReloadInterruptsIsNotCalledUnsaved() {
+        http.put("/v1/kv/a", "1");
+        openKey("a");
+        browser.type("2");
+        browser.holdRequests();
+        click("#save");
+        browser.reload();
+        browser.await("#editor[open] #editor-note", "Your last change got no answer, and may still take effect.");
+    }
+
+    @Test
     void aLifetimeIsShownAndOutlastsAnEdit(@TempDir Path data) throws IOException {
         try (SingleServer server = new SingleServer(data)) {
             long session = openSession(server, "%3Cimg%20src=x%20onerror=alert(1)%3E");
@@ -209,7 +283,7 @@ class KeysInBrowserTest extends InBrowser {
             browser.resize(375, 800);
             int revision = 3;
             for (String key : List.of("access-token", "orders-1")) {
-                click("[data-name=" + key + "]");
+                click("[data-name=" + key + "] a");
                 browser.await("#editor[open] #about-value", key.equals("orders-1") ? MARKUP : "Expires on ");
                 keepPicture(key, 375);
                 closeWith("save");

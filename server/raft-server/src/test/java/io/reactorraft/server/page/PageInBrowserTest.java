@@ -1,4 +1,4 @@
-package io.reactorraft.server.http;
+package io.reactorraft.server.page;
 
 import static io.reactorraft.server.http.HttpFixture.SOON;
 import static java.util.Objects.requireNonNull;
@@ -57,6 +57,15 @@ class PageInBrowserTest extends InBrowser {
     }
 
     @Test
+    void aMemberThatJoinsSaysWhatItWaitsFor() {
+        http.node.leaveMembersOut();
+        http.node.leadership(0, Role.FOLLOWER, null);
+        browser.await("#health[data-level=warning]", "It waits until a member in --join lets it in");
+        http.node.leadership(4, Role.FOLLOWER, "n2");
+        browser.await("#health[data-level=warning]", "It waits for the cluster's log from n2.");
+    }
+
+    @Test
     void aCatchUpHasALineAndItsMemberStaysText() {
         http.node.catchUps(
                 new CatchUp(MARKUP, CatchUp.Phase.SENDING, 3 << 20, 8 << 20, 1 << 20, Duration.ofSeconds(3)));
@@ -78,18 +87,18 @@ class PageInBrowserTest extends InBrowser {
 
     @Test
     void locksAndSessionsAreShownAndTheirNamesStayText() {
-        browser.await("#lock-note", "Nobody holds one.");
+        browser.await("#locks .note", "Nobody holds one.");
         String session = hold("%3Cscript%3E", "%3Cimg%20src=x%20onerror=alert(1)%3E");
-        browser.await("#lock-rows th", "<script>");
-        browser.await("#lock-rows [data-label=Holder]", MARKUP);
-        browser.await("#session-rows th", MARKUP);
-        browser.await("#session-rows [data-label=Session]", session);
+        browser.await("#locks .rows th", "<script>");
+        browser.await("#locks .rows [data-label=Holder]", MARKUP);
+        browser.await("#sessions .rows th", MARKUP);
+        browser.await("#sessions .rows [data-label=Session]", session);
         assertThat(browser.evaluate("document.querySelectorAll('img, script:not([src])').length")
                         .asInt())
                 .isZero();
 
         http.send("DELETE", "/v1/sessions/" + session, "");
-        browser.await("#session-note", "No session is open.");
+        browser.await("#sessions .note", "No session is open.");
     }
 
     /** Answers the session. */
@@ -110,7 +119,7 @@ class PageInBrowserTest extends InBrowser {
         http.node.alarms(new Alarm(Alarm.Kind.DISK_FULL, "/a/very/long/path".repeat(20)));
         hold("lock".repeat(100), "client".repeat(80));
         browser.resize(width, 700);
-        browser.await("#lock-rows", "locklock");
+        browser.await("#locks .rows", "locklock");
         browser.await("#alarm-list", "The disk is full");
         browser.await("#key-list .key", "longlong");
         assertThat(browser.evaluate("document.documentElement.scrollWidth").asInt())
@@ -123,7 +132,7 @@ class PageInBrowserTest extends InBrowser {
         String client = "orders-service-7d9f8c6b5d-x2k4q";
         hold("jobs/orders/nightly-settlement-of-all-open-invoices", client);
         browser.resize(width, 1400);
-        for (String name : List.of("#session-rows th bdi", "#lock-rows [data-label=Holder] bdi")) {
+        for (String name : List.of("#sessions .rows th bdi", "#locks .rows [data-label=Holder] bdi")) {
             browser.await(name, client);
             String lines = "{ const text = new Range(); text.selectNodeContents(document.querySelector('" + name
                     + "')); text.getClientRects().length }";
@@ -177,7 +186,7 @@ class PageInBrowserTest extends InBrowser {
             browser.await("#alarm-list", "A member cannot be reached: n3");
             browser.await("#member-rows .lost", "lost at");
             browser.await("#key-list .folder", "orders/");
-            browser.await("#verdict", "leads");
+            browser.await("body:not(.old) #verdict", "leads");
             int bottom = browser.evaluate("document.getElementById('members').getBoundingClientRect().bottom | 0")
                     .asInt();
             byte[] picture = browser.picture(884, bottom + 8, 0.8);
