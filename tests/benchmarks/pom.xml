@@ -109,6 +109,11 @@
       <groupId>io.reactorraft</groupId>
       <artifactId>reactor-raft-sql</artifactId>
     </dependency>
+    <!-- The starter's JSON for rows. -->
+    <dependency>
+      <groupId>io.reactorraft</groupId>
+      <artifactId>reactor-raft-spring-boot-autoconfigure</artifactId>
+    </dependency>
     <dependency>
       <groupId>org.postgresql</groupId>
       <artifactId>postgresql</artifactId>

@@ -75,9 +75,7 @@ public interface Coordination {
      *
      * @throws UnsupportedOperationException if this is a client of servers
      */
-    default Tables tables(TableSettings settings) {
-        throw new UnsupportedOperationException("this coordination has no tables");
-    }
+    Tables tables(TableSettings settings);
 
     /** Emits the ids of the running instances as seen by this instance, on subscription and after each change. */
     Flux<Set<String>> instances();

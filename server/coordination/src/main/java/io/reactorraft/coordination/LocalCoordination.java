@@ -23,6 +23,7 @@ import io.reactorraft.coordination.internal.state.Queries;
 import io.reactorraft.coordination.internal.table.LocalTables;
 import io.reactorraft.coordination.internal.table.TableHost;
 import io.reactorraft.coordination.internal.table.TableSource;
+import io.reactorraft.coordination.internal.threads.CancelThreads;
 import io.reactorraft.coordination.internal.threads.FunctionThreads;
 import io.reactorraft.coordination.internal.threads.Workers;
 import io.reactorraft.coordination.table.TableSettings;
@@ -127,16 +128,19 @@ final class LocalCoordination implements Coordination, OnBackend, TableSource {
 
     @Override
     public LocalTables tables(TableSettings settings, TableHost host) {
-        return tables(settings, host, FunctionThreads.start(backend.id()));
+        // Methods of events that hang must not use up the threads that cancel the work of lost locks.
+        Scheduler blocking = CancelThreads.start("raft-events-" + backend.id(), CancelThreads.MAX_THREADS);
+        return tables(settings, host, FunctionThreads.start(backend.id()), blocking);
     }
 
-    LocalTables tables(TableSettings settings, TableHost host, Scheduler functions) {
+    LocalTables tables(TableSettings settings, TableHost host, Scheduler functions, Scheduler blocking) {
         if (group == null) {
             throw new UnsupportedOperationException(
                     "a client of servers has no tables, because each instance must hold all rows."
                             + " Make the instances members of a group, with a database or with data directories, or use the shared map");
         }
-        return new LocalTables(group.tableLog(workers), workers, functions, this::leadership, settings, host).start();
+        Workers own = new Workers(workers.owner(), workers.signals(), blocking, workers.nanoTime());
+        return new LocalTables(group.tableLog(own), own, functions, this::leadership, settings, host).start();
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.reactorraft.benchmarks.compare.JoinCommand;
 import io.reactorraft.benchmarks.compare.ShardsCommand;
 import io.reactorraft.benchmarks.compare.SnapshotCommand;
 import io.reactorraft.benchmarks.database.DatabaseCommand;
+import io.reactorraft.benchmarks.database.TablesCommand;
 import io.reactorraft.benchmarks.load.BenchmarkException;
 import java.io.PrintStream;
 import picocli.CommandLine;
@@ -46,6 +47,7 @@ public final class BenchmarksMain {
         line.addSubcommand(new WatchersCommand(out));
         line.addSubcommand(new CoordinationCommand(out));
         line.addSubcommand(new DatabaseCommand(out));
+        line.addSubcommand(new TablesCommand(out));
         line.addSubcommand(new NodeCommand());
         line.setCaseInsensitiveEnumValuesAllowed(true);
         line.setExecutionExceptionHandler((failure, command, parsed) -> {

@@ -29,7 +29,8 @@ public final class VirtualCoordination {
 
     /** As {@link Coordination#tables}, for a coordination of this class. */
     public static Tables tables(Coordination coordination, SimulatedProcess process, TableSettings settings) {
-        return ((LocalCoordination) coordination).tables(settings, TableHost.NONE, process.newThread());
+        return ((LocalCoordination) coordination)
+                .tables(settings, TableHost.NONE, process.newThread(), process.newThread());
     }
 
     /** Returns a new coordination state machine. */

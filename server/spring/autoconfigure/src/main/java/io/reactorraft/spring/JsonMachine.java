@@ -1,12 +1,11 @@
 package io.reactorraft.spring;
 
-import org.jspecify.annotations.Nullable;
-
 import io.reactorraft.Codec;
 import io.reactorraft.machine.PureMachine;
 import java.lang.reflect.Type;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.springframework.core.ParameterizedTypeReference;
 import org.springframework.core.ResolvableType;
 import org.springframework.util.ClassUtils;

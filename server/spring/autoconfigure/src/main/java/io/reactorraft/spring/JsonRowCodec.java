@@ -104,7 +104,8 @@ final class JsonRowCodec<T> implements RowCodec<T> {
         /** The read is strict, so it fails on whatever a rewrite would not keep. */
         private T decodeKnown(@Nullable Object row) {
             if (!obstacles.isEmpty()) {
-                throw new IllegalStateException("a later release has written it, in which " + String.join(", and ", obstacles));
+                throw new IllegalStateException(
+                        "a later release has written it, in which " + String.join(", and ", obstacles));
             }
             Object known = trees.known(row);
             List<String> unknown = own.misfits(known, later);

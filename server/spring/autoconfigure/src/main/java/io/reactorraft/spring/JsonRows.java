@@ -27,7 +27,8 @@ public final class JsonRows {
         StoredFormat format = JsonMachine.formatOf(json);
         if (format == null) {
             throw new IllegalArgumentException(
-                    "tables need Jackson2Codecs or Jackson3Codecs, which know the shapes of classes, got " + json.getClass().getName());
+                    "tables need Jackson2Codecs or Jackson3Codecs, which know the shapes of classes, got "
+                            + json.getClass().getName());
         }
         return format::rowCodec;
     }

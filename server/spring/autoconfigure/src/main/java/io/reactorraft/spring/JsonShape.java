@@ -241,7 +241,7 @@ record JsonShape(List<Map<String, Object>> nodes, List<Class<?>> classes) {
                             referToClassesIn(reading.self().annotations().apply(each)));
             Map<String, Integer> properties = new TreeMap<>();
             Set<String> former = new TreeSet<>();
- addProperties(type, "", "", properties, former, new HashSet<>());
+            addProperties(type, "", "", properties, former, new HashSet<>());
             Type value = valueOf(raw);
             if (value != null || (reading.kind() == Reading.Kind.OTHER && inputs.size() == 1)) {
                 node.put(JsonSchema.SAME_AS, refer(value != null ? value : inputs.get(0), true));
@@ -250,7 +250,7 @@ record JsonShape(List<Map<String, Object>> nodes, List<Class<?>> classes) {
                 node.put(JsonSchema.PLACES, reading.properties().size());
             } else if (reading.kind() == Reading.Kind.BY_PROPERTIES) {
                 node.put(JsonSchema.PROPERTIES, properties);
- node.put(JsonSchema.FORMER, List.copyOf(former));
+                node.put(JsonSchema.FORMER, List.copyOf(former));
                 node.put(JsonSchema.COMPUTED, List.copyOf(new TreeSet<>(StoredClasses.derived(raw))));
                 node.put(JsonSchema.KEEPS_OTHERS, StoredClasses.keepsAnyProperty(raw));
                 node.put(JsonSchema.MIGRATES, StoredClasses.migration(raw) != null);
@@ -286,24 +286,33 @@ record JsonShape(List<Map<String, Object>> nodes, List<Class<?>> classes) {
         }
 
         /** {@code open} has the classes that are being unwrapped, because a class may unwrap itself. */
-        private void addProperties(Type type, String prefix, String suffix, Map<String, Integer> all, Set<String> former, Set<Type> open) {
+        private void addProperties(
+                Type type, String prefix, String suffix, Map<String, Integer> all, Set<String> former, Set<Type> open) {
             if (!open.add(type)) {
                 return;
             }
             var ignorals = JsonIgnoreProperties.Value.from(
                     (JsonIgnoreProperties) types.annotation(type, JsonIgnoreProperties.class));
-            UnknownProperties.removed(types.classOf(type), ignorals)
-                    .forEach(name -> { all.put(prefix + name + suffix, JsonSchema.ANY); former.add(prefix + name + suffix); });
+            UnknownProperties.removed(types.classOf(type), ignorals).forEach(name -> {
+                all.put(prefix + name + suffix, JsonSchema.ANY);
+                former.add(prefix + name + suffix);
+            });
             for (Part property : types.reading(type).properties().stream()
                     .sorted(Comparator.comparing(Part::name))
                     .toList()) {
                 int number = referToValueOf(property);
                 if (property.annotations().apply(JsonUnwrapped.class) instanceof JsonUnwrapped part && part.enabled()) {
-                    addProperties(baseOf(property.type()), prefix + part.prefix(), part.suffix() + suffix, all, former, open);
+                    addProperties(
+                            baseOf(property.type()), prefix + part.prefix(), part.suffix() + suffix, all, former, open);
                 } else if (!property.name().endsWith(JsonTypes.DERIVED)) {
                     String name = prefix + property.name().replace(JsonTypes.UNWRAPPED, "") + suffix;
-all.put(name, number); former.remove(name);
-                    aliases(property.annotations().apply(JsonAlias.class)).forEach(alias -> { if (all.put(alias, number) == null) { former.add(alias); } });
+                    all.put(name, number);
+                    former.remove(name);
+                    aliases(property.annotations().apply(JsonAlias.class)).forEach(alias -> {
+                        if (all.put(alias, number) == null) {
+                            former.add(alias);
+                        }
+                    });
                 }
             }
             open.remove(type);

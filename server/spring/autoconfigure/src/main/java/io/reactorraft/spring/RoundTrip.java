@@ -74,7 +74,9 @@ record RoundTrip<T>(
 
     /** Every instance works with the decoded copy of a row, as with that of a command. */
     byte[] writeRow(T row) {
-        return isAlwaysExact ? exact.binding().write(row) : new Attempt(row, exact, Rule.MESSAGE, false).requireWhole(false);
+        return isAlwaysExact
+                ? exact.binding().write(row)
+                : new Attempt(row, exact, Rule.MESSAGE, false).requireWhole(false);
     }
 
     private boolean formerReadAlike(Attempt attempt, Rule rule) {

@@ -1,7 +1,6 @@
 package io.reactorraft.spring;
 
 import io.reactorraft.Codec;
-
 import io.reactorraft.spring.internal.json.Dialect;
 import io.reactorraft.spring.internal.json.JsonBinding;
 import io.reactorraft.spring.internal.json.JsonMapping;
@@ -106,7 +105,8 @@ final class StoredFormat {
     private Supplier<JsonShape> shape(Type type) {
         JsonTypes types = exact.main().types();
         return shapes.computeIfAbsent(
-                types.resolve(type), resolved -> SingletonSupplier.of(() -> JsonShape.of(resolved, types, this::textOf)));
+                types.resolve(type),
+                resolved -> SingletonSupplier.of(() -> JsonShape.of(resolved, types, this::textOf)));
     }
 
     private String textOf(Enum<?> constant) {

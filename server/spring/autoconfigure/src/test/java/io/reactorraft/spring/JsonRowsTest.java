@@ -1,6 +1,9 @@
 package io.reactorraft.spring;
 
-import java.util.LinkedHashMap;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import com.fasterxml.jackson.annotation.JsonAlias;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
@@ -9,22 +12,18 @@ import io.reactorraft.Codec;
 import io.reactorraft.codec.LossyValueException;
 import io.reactorraft.coordination.table.RowCodec;
 import java.nio.charset.StandardCharsets;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.SequencedMap;
+import java.util.SequencedSet;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-
-import java.util.SequencedMap;
-import java.util.SequencedSet;
 
 /** Rows stay whole while their class changes, or the release that would lose something is refused. */
 class JsonRowsTest {
@@ -45,7 +44,10 @@ class JsonRowsTest {
 
     record Boxed(String name, @Nullable Integer percent) {}
 
-    record Required(String name, int percent, @JsonProperty(required = true) String owner) {}
+    record Required(
+            String name,
+            int percent,
+            @JsonProperty(required = true) String owner) {}
 
     record Aliased(String name, @JsonAlias("percent") int rollout) {}
 
@@ -81,10 +83,14 @@ class JsonRowsTest {
     @ParameterizedTest
     @MethodSource(BOTH)
     void additionsAndDeclaredChangesAreAccepted(JsonCodecs json) {
-        for (Class<?> later : List.of(WithOwner.class, KeptName.class, Widened.class, Aliased.class, Removed.class, Migrated.class)) {
-            assertThat(losses(json, Flag.class, later)).as(later.getSimpleName()).isEmpty();
+        for (Class<?> later :
+                List.of(WithOwner.class, KeptName.class, Widened.class, Aliased.class, Removed.class, Migrated.class)) {
+            assertThat(losses(json, Flag.class, later))
+                    .as(later.getSimpleName())
+                    .isEmpty();
         }
-        assertThat(codec(json, KeptName.class).shape()).isEqualTo(codec(json, Flag.class).shape());
+        assertThat(codec(json, KeptName.class).shape())
+                .isEqualTo(codec(json, Flag.class).shape());
         assertThat(codec(json, Migrated.class).decode(codec(json, Flag.class).encode(new Flag("beta", 25))))
                 .isEqualTo(new Migrated("beta", 0.25));
     }
@@ -97,10 +103,16 @@ class JsonRowsTest {
                 .asString()
                 .contains("Renamed.percent is removed or renamed", "@JsonProperty(\"percent\")");
         for (Class<?> later : List.of(Retyped.class, Boxed.class)) {
-            assertThat(losses(json, Flag.class, later)).singleElement().asString().contains("percent has another type");
+            assertThat(losses(json, Flag.class, later))
+                    .singleElement()
+                    .asString()
+                    .contains("percent has another type");
         }
         assertThat(losses(json, Widened.class, Flag.class)).hasSize(1);
-        assertThat(losses(json, Flag.class, Required.class)).singleElement().asString().contains("owner is new and required");
+        assertThat(losses(json, Flag.class, Required.class))
+                .singleElement()
+                .asString()
+                .contains("owner is new and required");
         assertThat(losses(json, Order2.class, Order.class))
                 .map(loss -> loss.substring(0, loss.indexOf(':')))
                 .containsExactlyInAnyOrder(
@@ -113,7 +125,12 @@ class JsonRowsTest {
     @ParameterizedTest
     @MethodSource(BOTH)
     void anEarlierReleaseKeepsWhatItDoesNotKnow(JsonCodecs json) {
-        assertThat(rewritten(json, Flag.class, WithOwner.class, new WithOwner("beta", 1, "ada"), flag -> new Flag("beta", 2)))
+        assertThat(rewritten(
+                        json,
+                        Flag.class,
+                        WithOwner.class,
+                        new WithOwner("beta", 1, "ada"),
+                        flag -> new Flag("beta", 2)))
                 .isEqualTo(new WithOwner("beta", 2, "ada"));
     }
 
@@ -128,7 +145,8 @@ class JsonRowsTest {
         assertThatIllegalStateException()
                 .isThrownBy(() -> rewritten(json, Flag.class, Migrated.class, new Migrated("beta", 1), flag -> flag));
         assertThatIllegalStateException()
-                .isThrownBy(() -> rewritten(json, Flag.class, Widened.class, new Widened("beta", 1L << 40), flag -> flag));
+                .isThrownBy(
+                        () -> rewritten(json, Flag.class, Widened.class, new Widened("beta", 1L << 40), flag -> flag));
         assertThat(rewritten(json, Flag.class, Widened.class, new Widened("beta", 5), flag -> new Flag("beta", 6)))
                 .isEqualTo(new Widened("beta", 6));
     }
@@ -180,17 +198,21 @@ class JsonRowsTest {
     @ParameterizedTest
     @MethodSource(BOTH)
     void unknownPropertiesAreKeptInSubtypesMapsAndUnchangedElements(JsonCodecs json) {
-        assertThat(rewritten(json, ORDER, order -> new Order(
-                        Size.SMALL,
-                        new Payment.Card(5),
-                        List.of(new Line("jam"), new Line("egg"), new Line("tea")),
-                        Map.of("a", new Line("tin")))))
+        assertThat(rewritten(
+                        json,
+                        ORDER,
+                        order -> new Order(
+                                Size.SMALL,
+                                new Payment.Card(5),
+                                List.of(new Line("jam"), new Line("egg"), new Line("tea")),
+                                Map.of("a", new Line("tin")))))
                 .isEqualTo(new Order2(
                         Size2.SMALL,
                         new Payment2.Card(5, "bank"),
                         List.of(JAM, new Line2("egg", null), TEA),
                         Map.of("a", new Line2("tin", "green"))));
-        assertThat(rewritten(json, ORDER, order -> order.with(new Line("jam"))).lines()).containsExactly(JAM);
+        assertThat(rewritten(json, ORDER, order -> order.with(new Line("jam"))).lines())
+                .containsExactly(JAM);
     }
 
     @ParameterizedTest
@@ -198,14 +220,18 @@ class JsonRowsTest {
     void whatCannotBeKeptFailsAndQuotesNoData(JsonCodecs json) {
         assertThatIllegalStateException()
                 .isThrownBy(() -> rewritten(json, ORDER, order -> order.with(new Line("tea"), new Line("ham"))))
-                .withMessage("an element of Order.lines is changed, and would lose properties that a later release has added");
+                .withMessage(
+                        "an element of Order.lines is changed, and would lose properties that a later release has added");
         assertThatIllegalStateException()
-                .isThrownBy(() -> rewritten(json, ORDER, order -> new Order(Size.SMALL, new Payment.Cash(), order.lines, order.parcels)))
+                .isThrownBy(() -> rewritten(
+                        json, ORDER, order -> new Order(Size.SMALL, new Payment.Cash(), order.lines, order.parcels)))
                 .withMessageStartingWith("Order.payment gets another subtype");
         Order2 alike = new Order2(Size2.SMALL, new Payment2.Cash(), List.of(TEA, new Line2("tea", "black")), Map.of());
-        assertThatIllegalStateException().isThrownBy(() -> rewritten(json, alike, order -> order.with(new Line("tea"))));
         assertThatIllegalStateException()
-                .isThrownBy(() -> rewritten(json, new Order2(Size2.LARGE, new Payment2.Voucher(), List.of(), Map.of()), order -> order))
+                .isThrownBy(() -> rewritten(json, alike, order -> order.with(new Line("tea"))));
+        assertThatIllegalStateException()
+                .isThrownBy(() -> rewritten(
+                        json, new Order2(Size2.LARGE, new Payment2.Voucher(), List.of(), Map.of()), order -> order))
                 .withMessageContainingAll("size.LARGE", "payment.Voucher");
     }
 
@@ -231,7 +257,10 @@ class JsonRowsTest {
     @SuppressWarnings("unchecked")
     void aRowIsPlainJsonAndIsWrittenOnlyIfItComesBack() {
         Codec<Flag> flags = (Codec<Flag>) JsonRows.codecs().apply(Flag.class);
-        assertThat(StandardCharsets.UTF_8.decode(flags.encode(new Flag("beta", 1))).toString()).isEqualTo("{\"name\":\"beta\",\"percent\":1}");
+        assertThat(StandardCharsets.UTF_8
+                        .decode(flags.encode(new Flag("beta", 1)))
+                        .toString())
+                .isEqualTo("{\"name\":\"beta\",\"percent\":1}");
         Codec<Hiding> hiding = (Codec<Hiding>) JsonRows.codecs().apply(Hiding.class);
         assertThatThrownBy(() -> hiding.encode(new Hiding("beta", 1))).isInstanceOf(LossyValueException.class);
     }

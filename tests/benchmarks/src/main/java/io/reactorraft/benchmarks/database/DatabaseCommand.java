@@ -1,5 +1,7 @@
 package io.reactorraft.benchmarks.database;
 
+import static io.reactorraft.benchmarks.database.Callers.rate;
+
 import io.reactorraft.coordination.Coordination;
 import java.io.PrintStream;
 import java.sql.Connection;
@@ -20,8 +22,6 @@ import picocli.CommandLine.Parameters;
 import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
-import reactor.core.scheduler.Scheduler;
-import reactor.core.scheduler.Schedulers;
 
 /** Measures a group in a PostgreSQL database that serves nothing else. */
 @Command(name = "database", mixinStandardHelpOptions = true, description = "Measures a group in PostgreSQL.")
@@ -79,19 +79,6 @@ public final class DatabaseCommand implements Callable<Integer> {
         return 0;
     }
 
-    /** Each caller begins its next call when the last one has ended. */
-    private static double rate(int callers, int seconds, IntFunction<Mono<?>> call) {
-        long end = System.nanoTime() + Duration.ofSeconds(seconds).toNanos();
-        return Flux.range(0, callers)
-                        .flatMap(
-                                caller -> call.apply(caller).thenReturn(true).repeat(() -> System.nanoTime() - end < 0),
-                                callers)
-                        .count()
-                        .blockOptional()
-                        .orElseThrow()
-                / (double) seconds;
-    }
-
     private static IntFunction<Mono<?>> smallWrites(DatabaseGroup group) {
         return caller ->
                 Mono.defer(() -> group.write(ThreadLocalRandom.current().nextInt(KEYS), VALUE_BYTES));
@@ -114,51 +101,26 @@ public final class DatabaseCommand implements Callable<Integer> {
     }
 
     /** With {@code locksFirst}, each transaction selects its row for update. Otherwise it is a single update. */
-    private double transactions(int callers, boolean locksFirst) throws SQLException {
-        Scheduler threads = Schedulers.newBoundedElastic(callers, callers, "caller");
-        Connection[] connections = new Connection[callers];
-        try {
-            for (int caller = 0; caller < callers; caller++) {
-                connections[caller] = database.getConnection();
-                connections[caller].setAutoCommit(!locksFirst);
-            }
-            long end = System.nanoTime() + Duration.ofSeconds(seconds).toNanos();
-            return Flux.fromArray(connections)
-                            .flatMap(
-                                    connection -> Mono.fromCallable(() -> transactUntil(end, connection))
-                                            .subscribeOn(threads),
-                                    callers)
-                            .reduce(0L, Long::sum)
-                            .blockOptional()
-                            .orElseThrow()
-                    / (double) seconds;
-        } finally {
-            threads.dispose();
-        }
-    }
-
-    private static long transactUntil(long endNanos, Connection connection) throws SQLException {
-        try (connection;
-                PreparedStatement select =
-                        connection.prepareStatement("SELECT content FROM counters WHERE id = ? FOR UPDATE");
-                PreparedStatement update =
-                        connection.prepareStatement("UPDATE counters SET content = ? WHERE id = ?")) {
-            long count = 0;
-            for (; System.nanoTime() - endNanos < 0; count++) {
+    private double transactions(int callers, boolean locksFirst) {
+        return Callers.ofDatabase(database, callers, seconds, connection -> {
+            connection.setAutoCommit(!locksFirst);
+            PreparedStatement select =
+                    connection.prepareStatement("SELECT content FROM counters WHERE id = ? FOR UPDATE");
+            PreparedStatement update = connection.prepareStatement("UPDATE counters SET content = ? WHERE id = ?");
+            return () -> {
                 int key = ThreadLocalRandom.current().nextInt(KEYS);
-                if (!connection.getAutoCommit()) {
+                if (locksFirst) {
                     select.setInt(1, key);
                     select.executeQuery().close();
                 }
                 update.setBytes(1, new byte[VALUE_BYTES]);
                 update.setInt(2, key);
                 update.executeUpdate();
-                if (!connection.getAutoCommit()) {
+                if (locksFirst) {
                     connection.commit();
                 }
-            }
-            return count;
-        }
+            };
+        });
     }
 
     private void locks(DatabaseGroup group) {

@@ -62,11 +62,15 @@ final class KeyBytes {
             case BOOLEAN -> of((Boolean) value ? 1 : 0);
             case UUID ->
                 concat(of(((UUID) value).getMostSignificantBits()), of(((UUID) value).getLeastSignificantBits()));
-            case INSTANT -> concat(of(((Instant) value).getEpochSecond()), of(((Instant) value).getNano()));
+            case INSTANT -> of((Instant) value);
             case DATE -> of(((LocalDate) value).toEpochDay());
             case ENUM -> of(ordinal(column, value instanceof Enum<?> constant ? constant.name() : (String) value));
             case UNRECOGNIZED -> throw unknown();
         };
+    }
+
+    private static byte[] of(Instant time) {
+        return concat(of(time.getEpochSecond()), of(time.getNano()));
     }
 
     private static int ordinal(KeyColumn column, String constant) {

@@ -142,7 +142,10 @@ public final class LocalTables implements Tables {
     public Mono<Void> verify() {
         return Mono.defer(() -> isUnused() ? Mono.empty() : access.linearizable())
                 .publishOn(access.workers().cancels()) // reading all rows may take seconds
-.doOnNext(rows -> { types().forEach(type -> type.requireFit(rows)); tables.values().forEach(table -> table.schema().requireReadable(rows)); })
+                .doOnNext(rows -> {
+                    types().forEach(type -> type.requireFit(rows));
+                    tables.values().forEach(table -> table.schema().requireReadable(rows));
+                })
                 .thenMany(Flux.fromStream(this::types))
                 .flatMap(type -> access.transact(attempt -> {
                     attempt.ignoreQuota();

@@ -1,12 +1,11 @@
 package io.reactorraft.coordination.internal.table;
 
-import io.reactorraft.coordination.table.RowCodec;
-
 import com.google.protobuf.ByteString;
 import io.reactorraft.Codec;
 import io.reactorraft.RaftException;
 import io.reactorraft.coordination.internal.store.Digest;
 import io.reactorraft.coordination.proto.StoredOnce;
+import io.reactorraft.coordination.table.RowCodec;
 import java.time.Duration;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -46,7 +45,8 @@ record Once(Codecs codecs, Duration window) {
         Codec<Object> codec = codecs.ofAny(type);
         return Digest.of(REQUEST_DOMAIN)
                 .add(ByteString.copyFromUtf8(type.getSimpleName()))
-                .add(ByteString.copyFrom(codec instanceof RowCodec<Object> own ? own.encodeCanonical(request) : codec.encode(request)))
+                .add(ByteString.copyFrom(
+                        codec instanceof RowCodec<Object> own ? own.encodeCanonical(request) : codec.encode(request)))
                 .value();
     }
 }

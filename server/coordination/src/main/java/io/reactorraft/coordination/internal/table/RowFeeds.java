@@ -58,6 +58,9 @@ final class RowFeeds implements StateListener {
     /** The changes of one entry. Some may lie outside the subscriber's range. */
     record Changed(RowSnapshot rows, List<Change> changes) implements News {}
 
+    /** The replica has another state, which may be older than what subscribers have seen, or empty. It reaches no subscriber. */
+    private record Replaced(RowSnapshot rows) implements News {}
+
     RowFeeds(Group group, Consumer<RowUpdate> committer) {
         this.group = group;
         this.committer = committer;
@@ -89,27 +92,36 @@ final class RowFeeds implements StateListener {
         return keys == null ? KeyTable.NO_DEADLINE : keys.firstDeadlineMillis();
     }
 
-    /** Fails if the first read does. The subscriber must ask for everything, and must not block. */
+    /**
+     * Begins with a linearizable read, and again after each replacement of the state. Fails if such a read does. The subscriber must ask
+     * for everything, and must not block.
+     */
     Flux<News> follow(Span span, @Nullable StreamId last) {
+        return untilReplaced(span, last).concatWith(untilReplaced(span, null).repeat());
+    }
+
+    private Flux<News> untilReplaced(Span span, @Nullable StreamId last) {
         ByteString topic = ByteString.copyFrom(span.commonPrefix());
-        return Flux.create(
-                sink -> {
-                    Disposable.Composite subscription = Disposables.composite();
-                    sink.onDispose(subscription);
-                    // The read and the subscription are one step of the apply thread, so no change falls between them.
-                    subscription.add(group.read(Consistency.LINEARIZABLE, state -> {
-                                attach(state);
-                                sink.next(start(topic, last));
-                                topicLengths.set(topic.size());
-                                Runnable leave = topics.add(topic, sink);
-                                if (!subscription.add(leave::run)) {
-                                    leave.run();
-                                }
-                                return true;
-                            })
-                            .subscribe(done -> {}, sink::error));
-                },
-                FluxSink.OverflowStrategy.ERROR);
+        return Flux.<News>create(
+                        sink -> {
+                            Disposable.Composite subscription = Disposables.composite();
+                            sink.onDispose(subscription);
+                            // The read and the subscription are one step of the apply thread, so no change falls
+                            // between them.
+                            subscription.add(group.read(Consistency.LINEARIZABLE, state -> {
+                                        attach(state);
+                                        sink.next(start(topic, last));
+                                        topicLengths.set(topic.size());
+                                        Runnable leave = topics.add(topic, sink);
+                                        if (!subscription.add(leave::run)) {
+                                            leave.run();
+                                        }
+                                        return true;
+                                    })
+                                    .subscribe(done -> {}, sink::error));
+                        },
+                        FluxSink.OverflowStrategy.ERROR)
+                .takeWhile(news -> !(news instanceof Replaced));
     }
 
     private News start(ByteString topic, @Nullable StreamId last) {
@@ -175,6 +187,6 @@ final class RowFeeds implements StateListener {
         latest = rows;
         removals.clear();
         removalsKnownAfter = rows.revision();
-        topics.followed().forEach(topic -> topics.tell(topic, new Whole(rows)));
+        topics.followed().forEach(topic -> topics.tell(topic, new Replaced(rows)));
     }
 }

@@ -1,13 +1,17 @@
 package io.reactorraft.coordination.internal.state;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import com.google.protobuf.ByteString;
 import io.reactorraft.Committed;
 import io.reactorraft.coordination.internal.rules.Rules;
 import io.reactorraft.coordination.proto.Command;
 import io.reactorraft.coordination.proto.RowRead;
 import io.reactorraft.coordination.proto.RowWrite;
+import io.reactorraft.coordination.proto.SnapshotPart;
 import io.reactorraft.coordination.proto.TableBatch;
 import io.reactorraft.coordination.proto.TableCommand;
+import io.reactorraft.coordination.proto.TableResult.Verdict;
 import io.reactorraft.coordination.proto.TableTransaction;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -17,10 +21,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Flux;
 import reactor.test.StepVerifier;
-import static org.assertj.core.api.Assertions.assertThat;
-
-import io.reactorraft.coordination.proto.SnapshotPart;
-import io.reactorraft.coordination.proto.TableResult.Verdict;
 
 /** The rows in the replicated state: their snapshots, and their epochs. */
 class RowTableTest {
@@ -38,7 +38,9 @@ class RowTableTest {
     private List<Verdict> apply(long epoch, TableTransaction.Builder... transactions) {
         TableBatch.Builder batch = TableBatch.newBuilder().setEpoch(epoch).setQuotaBytes(1 << 20);
         Stream.of(transactions).forEach(batch::addTransactions);
-        Command command = Command.newBuilder().setTables(TableCommand.newBuilder().setBatch(batch)).build();
+        Command command = Command.newBuilder()
+                .setTables(TableCommand.newBuilder().setBatch(batch))
+                .build();
         return state.apply(new Committed<>(1, ++index, Instant.ofEpochSecond(index), Rules.SIXTH_VERSION, command))
                 .getTables()
                 .getVerdictsList();
@@ -51,7 +53,12 @@ class RowTableTest {
 
     @Test
     void aTransactionFailsOnlyWithThoseWhoseWritesItSaw() {
-        assertThat(apply(begin(), put("a", 9), put("b", 0).addAfter(0), put("c", 0), put("d", 0).addAfter(2)))
+        assertThat(apply(
+                        begin(),
+                        put("a", 9),
+                        put("b", 0).addAfter(0),
+                        put("c", 0),
+                        put("d", 0).addAfter(2)))
                 .containsExactly(Verdict.CONFLICT, Verdict.CONFLICT, Verdict.COMMITTED, Verdict.COMMITTED);
     }
 
@@ -66,7 +73,9 @@ class RowTableTest {
     }
 
     private static int formatOf(Flux<ByteBuffer> snapshot) throws IOException {
-        return SnapshotPart.parseFrom(snapshot.next().blockOptional().orElseThrow()).getHeader().getFormat();
+        return SnapshotPart.parseFrom(snapshot.next().blockOptional().orElseThrow())
+                .getHeader()
+                .getFormat();
     }
 
     @Test
@@ -82,7 +91,8 @@ class RowTableTest {
         assertThat(state.hash()).isNotEqualTo(hash);
         List<ByteBuffer> buffers = snapshot.collectList().blockOptional().orElseThrow();
 
-        StepVerifier.create(state.restore(Flux.fromIterable(buffers).map(ByteBuffer::duplicate))).verifyComplete();
+        StepVerifier.create(state.restore(Flux.fromIterable(buffers).map(ByteBuffer::duplicate)))
+                .verifyComplete();
         assertThat(state.hash()).isEqualTo(hash);
         assertThat(state.rows().keys().firstDeadlineMillis()).isEqualTo(7_000);
         assertThat(formatOf(state.snapshot())).isEqualTo(3);

@@ -1,17 +1,17 @@
 package io.reactorraft.coordination.internal.table;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
 import java.nio.ByteBuffer;
+import java.time.DayOfWeek;
 import java.time.Instant;
+import java.time.LocalDate;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.Random;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
-
-import java.time.DayOfWeek;
-import java.time.LocalDate;
 
 /** Keys sort as their values do, come back whole, and keep their stored form. */
 class KeyLayoutTest {
@@ -53,7 +53,8 @@ class KeyLayoutTest {
     void keysSortAsTheirValuesAndComeBack() {
         KeyLayout<Everything> layout = new KeyLayout<>(Everything.class);
         Random random = new Random(1);
-        Everything key = new Everything("", 0, DayOfWeek.MONDAY, new Inner(new UUID(0, 0), false), Instant.EPOCH, LocalDate.EPOCH, 0);
+        Everything key = new Everything(
+                "", 0, DayOfWeek.MONDAY, new Inner(new UUID(0, 0), false), Instant.EPOCH, LocalDate.EPOCH, 0);
         for (int i = 0; i < 10_000; i++) {
             Everything next = near(key, random);
             byte[] bytes = layout.append(TABLE, next);
@@ -71,13 +72,19 @@ class KeyLayoutTest {
 
     @Test
     void theStoredFormStays() {
-        assertThat(new KeyLayout<>(Named.class).append(TABLE, new Named("aé", ""))).asHexString().isEqualTo("52628000EA0000");
-        assertThat(new KeyLayout<>(Integer.class).append(TABLE, -2)).asHexString().isEqualTo("527FFFFFFFFFFFFFFE");
+        assertThat(new KeyLayout<>(Named.class).append(TABLE, new Named("aé", "")))
+                .asHexString()
+                .isEqualTo("52628000EA0000");
+        assertThat(new KeyLayout<>(Integer.class).append(TABLE, -2))
+                .asHexString()
+                .isEqualTo("527FFFFFFFFFFFFFFE");
     }
 
     @Test
     void anUnfitKeyIsNamed() {
-        assertThatIllegalArgumentException().isThrownBy(() -> new KeyLayout<>(Double.class)).withMessageContaining("java.lang.Double");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> new KeyLayout<>(Double.class))
+                .withMessageContaining("java.lang.Double");
         KeyLayout<Named> layout = new KeyLayout<>(Named.class);
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> layout.appendLeading(TABLE, new Object[] {1}))

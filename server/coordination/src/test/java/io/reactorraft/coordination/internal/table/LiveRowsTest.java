@@ -1,29 +1,32 @@
 package io.reactorraft.coordination.internal.table;
 
+import static io.reactorraft.coordination.internal.table.TestTables.PATIENCE;
+import static io.reactorraft.coordination.internal.table.TestTables.await;
+import static io.reactorraft.coordination.internal.table.TestTables.complete;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.reactorraft.Consistency;
+import io.reactorraft.coordination.internal.replica.PartGroup;
 import io.reactorraft.coordination.internal.rules.Limits;
 import io.reactorraft.coordination.table.Table;
 import io.reactorraft.coordination.table.TableChange;
 import io.reactorraft.coordination.table.TableSettings;
 import io.reactorraft.coordination.table.Tables;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import reactor.core.Disposable;
 import reactor.core.Disposables;
 import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
 import reactor.test.StepVerifier;
 import reactor.test.scheduler.VirtualTimeScheduler;
-import static org.assertj.core.api.Assertions.assertThat;
-
-import static io.reactorraft.coordination.internal.table.TestTables.PATIENCE;
-import static io.reactorraft.coordination.internal.table.TestTables.await;
-import static io.reactorraft.coordination.internal.table.TestTables.complete;
-import static io.reactorraft.coordination.internal.table.TestTables.refused;
-import org.junit.jupiter.api.AutoClose;
 
 /** A subscriber gets the rows, and then only what changes in its range. */
 class LiveRowsTest {
@@ -37,19 +40,28 @@ class LiveRowsTest {
     record FlagId(String tenant, String name) {}
 
     private static String brief(TableChange<?, ?> change) {
-        return change.kind() + (change.key() == null ? "" : " " + change.key()) + (change.value() == null ? "" : "=" + change.value());
+        return change.kind()
+                + (change.key() == null ? "" : " " + change.key())
+                + (change.value() == null ? "" : "=" + change.value());
     }
 
     private static <K, V> List<TableChange<K, V>> untilSynced(Flux<TableChange<K, V>> changes) {
-        return await(changes.takeUntil(change -> change.kind() == TableChange.Kind.SYNCED).collectList());
+        return await(changes.takeUntil(change -> change.kind() == TableChange.Kind.SYNCED)
+                .collectList());
     }
 
     @Test
     void aRangeHearsNothingOfOtherRowsAndGetsAnIdOnlyAfterAWholeTransaction() {
         Table<FlagId, Long> flags = tables.table("flags", FlagId.class, Long.class);
         complete(flags.put(new FlagId("a", "x"), 1L));
-        StepVerifier.create(flags.within("a").before("a", "z").changes().map(change -> change.kind()
-                        + (change.key() == null ? "" : " " + change.key().name()) + (change.id() == null ? "" : " with id")))
+        StepVerifier.create(flags.within("a")
+                        .before("a", "z")
+                        .changes()
+                        .map(change -> change.kind()
+                                + (change.key() == null
+                                        ? ""
+                                        : " " + change.key().name())
+                                + (change.id() == null ? "" : " with id")))
                 .expectNext("RESET with id", "PUT x", "SYNCED with id")
                 .then(() -> complete(flags.put(new FlagId("ab", "x"), 1L).then(flags.put(new FlagId("a", "z"), 1L))))
                 .then(() -> complete(tables.execute(tx -> {
@@ -66,10 +78,32 @@ class LiveRowsTest {
     void aWatchShowsOneRow() {
         StepVerifier.create(numbers.watch(255)) // its key ends with the highest byte
                 .expectNext(Optional.empty())
-                .then(() -> complete(numbers.put(254, 1L).then(numbers.put(256, 1L)).then(numbers.put(255, 2L))))
+                .then(() ->
+                        complete(numbers.put(254, 1L).then(numbers.put(256, 1L)).then(numbers.put(255, 2L))))
                 .expectNext(Optional.of(2L))
                 .then(() -> complete(numbers.remove(255)))
                 .expectNext(Optional.empty())
+                .thenCancel()
+                .verify(PATIENCE);
+    }
+
+    @Test
+    void aStateThatAnInstancePassesThroughWhileItRejoinsIsNotShown() {
+        complete(numbers.put(1, 1L));
+        PartGroup replica = new PartGroup(group.node);
+        Mono<Boolean> rejoin = replica.read(Consistency.STALE, state -> {
+            Flux<ByteBuffer> current = state.snapshot();
+            state.restore(Flux.empty()).then(state.restore(current)).subscribe();
+            return true;
+        });
+        StepVerifier.create(new RowFeeds(replica, update -> {})
+                        .follow(Keyspace.ROWS.all(), null)
+                        .map(news -> Keyspace.ROWS.all().in(news.rows().tree()).count()))
+                .expectNext(1)
+                .then(() -> complete(rejoin))
+                .expectNext(1)
+                .then(() -> complete(numbers.put(2, 1L)))
+                .expectNext(2)
                 .thenCancel()
                 .verify(PATIENCE);
     }
@@ -81,15 +115,26 @@ class LiveRowsTest {
         complete(tables.execute(tx -> List.of(1, 2, 3, 4).forEach(key -> tx.put(numbers, key, 0L))));
         List<TableChange<Integer, Long>> first = untilSynced(numbers.changes(null));
         String id = Objects.requireNonNull(first.getLast().id());
-        complete(numbers.remove(1).then(numbers.remove(2)).then(numbers.put(2, 5L)).then(numbers.put(3, 6L)));
+        complete(numbers.remove(1)
+                .then(numbers.remove(2))
+                .then(numbers.put(2, 5L))
+                .then(numbers.put(3, 6L)));
 
-        assertThat(untilSynced(elsewhere.changes(id))).map(LiveRowsTest::brief).containsExactly("REMOVE 1", "PUT 2=5", "PUT 3=6", "SYNCED");
-        for (String unfit : Arrays.asList(first.getFirst().id(), "", "<script>", "1-1", id + "000", "f".repeat(16) + "-1")) {
-            assertThat(untilSynced(elsewhere.changes(unfit))).map(LiveRowsTest::brief).as(unfit).startsWith("RESET").hasSize(5);
+        assertThat(untilSynced(elsewhere.changes(id)))
+                .map(LiveRowsTest::brief)
+                .containsExactly("REMOVE 1", "PUT 2=5", "PUT 3=6", "SYNCED");
+        for (String unfit :
+                Arrays.asList(first.getFirst().id(), "", "<script>", "1-1", id + "000", "f".repeat(16) + "-1")) {
+            assertThat(untilSynced(elsewhere.changes(unfit)))
+                    .map(LiveRowsTest::brief)
+                    .as(unfit)
+                    .startsWith("RESET")
+                    .hasSize(5);
         }
 
         for (int round = 0; round < 2; round++) {
-            complete(tables.execute(tx -> IntStream.range(0, RowFeeds.MAX_REMOVALS / 2).forEach(i -> tx.put(numbers, 10 + i, 0L))));
+            complete(tables.execute(
+                    tx -> IntStream.range(0, RowFeeds.MAX_REMOVALS / 2).forEach(i -> tx.put(numbers, 10 + i, 0L))));
             complete(tables.execute(tx -> tx.list(numbers.from(10)).forEach(row -> tx.remove(numbers, row.key()))));
         }
         assertThat(untilSynced(elsewhere.changes(id))).map(LiveRowsTest::brief).startsWith("RESET");
@@ -102,7 +147,9 @@ class LiveRowsTest {
         int rows = (int) (RowBacklog.MAX_BYTES / large.length()) + 1;
         StepVerifier.create(texts.changes().map(TableChange::kind), 1)
                 .expectNext(TableChange.Kind.RESET)
-                .then(() -> complete(Flux.range(0, rows).concatMap(key -> texts.put(key, large)).then()))
+                .then(() -> complete(Flux.range(0, rows)
+                        .concatMap(key -> texts.put(key, large))
+                        .then()))
                 .thenRequest(Long.MAX_VALUE)
                 .expectNext(TableChange.Kind.SYNCED, TableChange.Kind.RESET)
                 .expectNextCount(rows)
@@ -118,8 +165,8 @@ class LiveRowsTest {
         Table<Integer, Long> rows = TestTables.numbersOf(group.instance(TableSettings.DEFAULTS, time));
         // The timers are set on other threads, so the time moves until they have fired.
         Disposable.Swap clock = Disposables.swap();
-        Runnable passTime = () -> clock.update(
-                Flux.interval(Duration.ofMillis(10)).subscribe(tick -> time.advanceTimeBy(LiveRows.MAX_WITHOUT_LEADER)));
+        Runnable passTime = () -> clock.update(Flux.interval(Duration.ofMillis(10))
+                .subscribe(tick -> time.advanceTimeBy(LiveRows.MAX_WITHOUT_LEADER)));
         StepVerifier.create(rows.changes(null), 1)
                 .expectNextCount(1)
                 .then(passTime)

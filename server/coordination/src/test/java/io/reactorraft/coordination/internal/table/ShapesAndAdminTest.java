@@ -1,5 +1,11 @@
 package io.reactorraft.coordination.internal.table;
 
+import static io.reactorraft.coordination.internal.table.TestTables.await;
+import static io.reactorraft.coordination.internal.table.TestTables.complete;
+import static io.reactorraft.coordination.internal.table.TestTables.refused;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
 import io.reactorraft.Codec;
 import io.reactorraft.coordination.table.Row;
 import io.reactorraft.coordination.table.RowCodec;
@@ -11,17 +17,10 @@ import io.reactorraft.coordination.table.TablesAdmin;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.List;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
-
-import static io.reactorraft.coordination.internal.table.TestTables.PATIENCE;
-import static io.reactorraft.coordination.internal.table.TestTables.await;
-import static io.reactorraft.coordination.internal.table.TestTables.complete;
-import static io.reactorraft.coordination.internal.table.TestTables.refused;
-import org.junit.jupiter.api.AutoClose;
 
 /** The group records the shapes of a table in their order, and an operator needs no classes. */
 class ShapesAndAdminTest {
@@ -93,7 +92,11 @@ class ShapesAndAdminTest {
         Tables unfit = release("b");
         long bytes = group.status().bytes();
         for (Mono<?> use : List.of(
-                unfit.verify(), textsOf(unfit).get(1), textsOf(unfit).put(1, ""), textsOf(unfit).watch(1).next(), textsOf(unfit).changes().next())) {
+                unfit.verify(),
+                textsOf(unfit).get(1),
+                textsOf(unfit).put(1, ""),
+                textsOf(unfit).watch(1).next(),
+                textsOf(unfit).changes().next())) {
             refused(use, ShapeException.class, "b loses a");
         }
         assertThat(group.status().bytes()).isEqualTo(bytes);
@@ -110,10 +113,15 @@ class ShapesAndAdminTest {
     void anotherKeyIsRefusedInsteadOfFindingNothing() {
         complete(group.numbers.put(1, 1L));
         refused(
-                group.instance(TableSettings.DEFAULTS).table("numbers", String.class, Long.class).get("1"),
+                group.instance(TableSettings.DEFAULTS)
+                        .table("numbers", String.class, Long.class)
+                        .get("1"),
                 ShapeException.class,
                 "The key was (key integer), and is now (key string)");
-        assertThat(await(group.instance(TableSettings.DEFAULTS).table("numbers", Long.class, Long.class).get(1L))).isEqualTo(1);
+        assertThat(await(group.instance(TableSettings.DEFAULTS)
+                        .table("numbers", Long.class, Long.class)
+                        .get(1L)))
+                .isEqualTo(1);
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> group.tables.table("numbers", Long.class, Long.class))
                 .withMessageContaining("declared with other types");
@@ -124,21 +132,33 @@ class ShapesAndAdminTest {
     @Test
     void anExportImportsAgain() {
         Table<Visit, String> visits = group.tables.table("visits", Visit.class, String.class);
-        complete(Flux.range(0, 501).flatMap(i -> visits.put(new Visit("a,\"b", Instant.ofEpochSecond(i)), "row " + i)).then());
+        complete(Flux.range(0, 501)
+                .flatMap(i -> visits.put(new Visit("a,\"b", Instant.ofEpochSecond(i)), "row " + i))
+                .then());
         List<Row<Visit, String>> before = await(visits.list().collectList());
         TablesAdmin withoutClasses = group.instance(TableSettings.DEFAULTS).admin();
-        List<TablesAdmin.StoredRow> exported = await(withoutClasses.export("visits", List.of()).collectList());
+        List<TablesAdmin.StoredRow> exported =
+                await(withoutClasses.export("visits", List.of()).collectList());
         assertThat(exported.get(1).key()).containsExactly("a,\"b", "1970-01-01T00:00:01Z");
-        assertThat(await(withoutClasses.export("visits", exported.get(499).key()).count())).isEqualTo(2);
+        assertThat(await(
+                        withoutClasses.export("visits", exported.get(499).key()).count()))
+                .isEqualTo(2);
 
-        assertThat(await(withoutClasses.remove("visits", exported.getFirst().key()))).isTrue();
+        assertThat(await(withoutClasses.remove("visits", exported.getFirst().key())))
+                .isTrue();
         assertThat(await(withoutClasses.clear("visits"))).isEqualTo(500);
         refused(withoutClasses.put("visits", exported), IllegalArgumentException.class, "declares no table 'visits'");
         complete(group.tables.admin().put("visits", exported));
         assertThat(await(visits.list().collectList())).isEqualTo(before);
 
         refused(withoutClasses.clear("visit"), IllegalArgumentException.class, "there is no table 'visit'");
-        refused(withoutClasses.remove("visits", List.of("a")), IllegalArgumentException.class, "(tenant string, time instant), got 1");
-        refused(withoutClasses.remove("visits", List.of("a", "noon")), IllegalArgumentException.class, "'noon' does not fit");
+        refused(
+                withoutClasses.remove("visits", List.of("a")),
+                IllegalArgumentException.class,
+                "(tenant string, time instant), got 1");
+        refused(
+                withoutClasses.remove("visits", List.of("a", "noon")),
+                IllegalArgumentException.class,
+                "'noon' does not fit");
     }
 }

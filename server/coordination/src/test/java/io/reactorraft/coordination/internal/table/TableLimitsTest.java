@@ -1,5 +1,11 @@
 package io.reactorraft.coordination.internal.table;
 
+import static io.reactorraft.coordination.internal.table.TestTables.PATIENCE;
+import static io.reactorraft.coordination.internal.table.TestTables.await;
+import static io.reactorraft.coordination.internal.table.TestTables.complete;
+import static io.reactorraft.coordination.internal.table.TestTables.refused;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.reactorraft.Codec;
 import io.reactorraft.RaftException;
 import io.reactorraft.coordination.internal.replica.TableLog;
@@ -18,18 +24,12 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.test.StepVerifier;
-import static org.assertj.core.api.Assertions.assertThat;
-
-import static io.reactorraft.coordination.internal.table.TestTables.PATIENCE;
-import static io.reactorraft.coordination.internal.table.TestTables.await;
-import static io.reactorraft.coordination.internal.table.TestTables.complete;
-import static io.reactorraft.coordination.internal.table.TestTables.refused;
-import org.junit.jupiter.api.AutoClose;
 
 /** Past a limit, a call gets a clear error and changes nothing. A function that does not return harms only its own call. */
 class TableLimitsTest {
@@ -58,22 +58,27 @@ class TableLimitsTest {
         rejected(tx -> tx.put(texts, "k".repeat(Key.MAX_BYTES), ""), "has 1025 bytes, and may have 1024");
         rejected(tx -> tx.put(texts, "k", largest + "x"), "has 262145 bytes, and may have 262144");
         rejected(tx -> IntStream.range(0, 5).forEach(i -> tx.put(texts, "k" + i, largest)), "more than 1310720 bytes");
-        rejected(tx -> IntStream.range(0, Attempt.MAX_KEYS).forEach(i -> tx.get(numbers, i)), "reads more than 10000 keys");
+        rejected(
+                tx -> IntStream.range(0, Attempt.MAX_KEYS).forEach(i -> tx.get(numbers, i)),
+                "reads more than 10000 keys");
         tables.onEvent(Long.class, (event, id) -> Mono.empty());
         rejected(tx -> LongStream.range(0, Attempt.MAX_KEYS).forEach(tx::emit), "writes more than 10000 keys");
         assertThat(group.status().bytes()).isZero();
 
         // Together they exceed a batch, and each is near the limit of a transaction.
         complete(Flux.range(0, 3)
-                .flatMap(call -> tables.execute(tx -> IntStream.range(0, 4).forEach(i -> tx.put(texts, call + "/" + i, largest))))
+                .flatMap(call -> tables.execute(
+                        tx -> IntStream.range(0, 4).forEach(i -> tx.put(texts, call + "/" + i, largest))))
                 .then());
         assertThat(group.status().rows()).containsEntry("texts", 12);
     }
 
     @Test
     void onlyATransactionIsLimitedInTheRowsThatItLists() {
-        complete(Flux.range(0, 2_000).flatMap(key -> numbers.put(key, 0L), 2_000).then());
-        Consumer<View> listing = view -> IntStream.rangeClosed(0, Attempt.MAX_LISTED / 2_000).forEach(i -> view.list(numbers));
+        complete(
+                Flux.range(0, 2_000).flatMap(key -> numbers.put(key, 0L), 2_000).then());
+        Consumer<View> listing =
+                view -> IntStream.rangeClosed(0, Attempt.MAX_LISTED / 2_000).forEach(i -> view.list(numbers));
         rejected(listing::accept, "lists more than 100000 rows");
         assertThat(await(tables.<Boolean>read(view -> {
                     listing.accept(view);
@@ -87,7 +92,10 @@ class TableLimitsTest {
         Tables small = group.instance(TableSettings.DEFAULTS.withQuotaBytes(10_000));
         Table<String, String> rows = small.table("texts", String.class, String.class);
         complete(rows.put("a", "x".repeat(9_000)));
-        refused(rows.put("b", "x".repeat(1_000)), RaftException.Rejected.class, "the tables are full: their quota is 10000 bytes");
+        refused(
+                rows.put("b", "x".repeat(1_000)),
+                RaftException.Rejected.class,
+                "the tables are full: their quota is 10000 bytes");
         complete(texts.put("b", "x".repeat(5_000))); // by an instance with a higher quota
         complete(rows.put("a", "y".repeat(9_000)));
         complete(group.coordination.map("other", Codec.utf8()).put("a", "x".repeat(20_000)));
@@ -112,7 +120,8 @@ class TableLimitsTest {
     void otherTransactionsAndLocksOvertakeASlowFunctionWhichStillCommits() {
         CompletableFuture<Void> slow = stuck(1);
         complete(numbers.put(2, 2L));
-        assertThat(await(group.coordination.lock("stock").hold(Mono.just("held")))).isEqualTo("held");
+        assertThat(await(group.coordination.lock("stock").hold(Mono.just("held"))))
+                .isEqualTo("held");
         release.complete(null);
         assertThat(slow).succeedsWithin(PATIENCE);
         assertThat(await(numbers.get(1))).isEqualTo(1);
@@ -157,7 +166,8 @@ class TableLimitsTest {
         waiting.dispose();
 
         group.skip(TableLog.TIMEOUT);
-        calls.forEach(call -> assertThat(call).failsWithin(PATIENCE).withThrowableThat().withMessageContaining("interrupted"));
+        calls.forEach(call ->
+                assertThat(call).failsWithin(PATIENCE).withThrowableThat().withMessageContaining("interrupted"));
         refused(numbers.put(-1, 0L), RaftException.Overloaded.class, "16 functions of transactions have not returned");
         release.complete(null);
         complete(numbers.put(-1, 0L).retry());

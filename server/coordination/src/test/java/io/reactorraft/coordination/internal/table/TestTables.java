@@ -1,9 +1,11 @@
 package io.reactorraft.coordination.internal.table;
 
-import io.reactorraft.coordination.internal.threads.CancelThreads;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.reactorraft.RaftNode;
 import io.reactorraft.coordination.Coordination;
 import io.reactorraft.coordination.internal.replica.PartGroup;
+import io.reactorraft.coordination.internal.threads.CancelThreads;
 import io.reactorraft.coordination.internal.threads.FunctionThreads;
 import io.reactorraft.coordination.internal.threads.Workers;
 import io.reactorraft.coordination.table.Table;
@@ -19,7 +21,6 @@ import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
 import reactor.test.StepVerifier;
-import static org.assertj.core.api.Assertions.assertThat;
 
 /** The tables of instances that share the node of a {@link TestRaft}. Each instance has its own queue, so they conflict as real ones do. */
 final class TestTables implements AutoCloseable {
@@ -52,16 +53,21 @@ final class TestTables implements AutoCloseable {
 
     /** For tests whose functions block on purpose, which BlockHound would report on the real threads. */
     Tables instanceThatMayBlock() {
-        return instance(TableSettings.DEFAULTS, Schedulers.parallel(), CancelThreads.start("blocking", CancelThreads.MAX_THREADS));
+        return instance(
+                TableSettings.DEFAULTS,
+                Schedulers.parallel(),
+                CancelThreads.start("blocking", CancelThreads.MAX_THREADS));
     }
 
     private Tables instance(TableSettings settings, Scheduler signals, Scheduler functions) {
         Workers real = Workers.start("n1");
-        Workers workers = new Workers(real.owner(), signals, real.cancels(), () -> System.nanoTime() + skippedNanos.get());
+        Workers workers =
+                new Workers(real.owner(), signals, real.cancels(), () -> System.nanoTime() + skippedNanos.get());
         return new LocalTables(
                         new PartGroup(node).tableLog(workers),
                         workers,
-functions,                        coordination::leadership,
+                        functions,
+                        coordination::leadership,
                         settings,
                         TableHost.NONE)
                 .start();
@@ -94,7 +100,8 @@ functions,                        coordination::leadership,
 
     static void refused(Mono<?> request, Class<? extends Throwable> type, String message) {
         StepVerifier.create(request)
-                .expectErrorSatisfies(error -> assertThat(error).isInstanceOf(type).hasMessageContaining(message))
+                .expectErrorSatisfies(
+                        error -> assertThat(error).isInstanceOf(type).hasMessageContaining(message))
                 .verify(PATIENCE);
     }
 

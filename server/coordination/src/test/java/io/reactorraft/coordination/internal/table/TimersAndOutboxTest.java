@@ -1,5 +1,11 @@
 package io.reactorraft.coordination.internal.table;
 
+import static io.reactorraft.coordination.internal.table.TestTables.await;
+import static io.reactorraft.coordination.internal.table.TestTables.complete;
+import static io.reactorraft.coordination.internal.table.TestTables.refused;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
 import io.reactorraft.coordination.table.Table;
 import io.reactorraft.coordination.table.TableSettings;
 import io.reactorraft.coordination.table.Tables;
@@ -10,18 +16,11 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
-
-import static io.reactorraft.coordination.internal.table.TestTables.PATIENCE;
-import static io.reactorraft.coordination.internal.table.TestTables.await;
-import static io.reactorraft.coordination.internal.table.TestTables.complete;
-import static io.reactorraft.coordination.internal.table.TestTables.refused;
-import org.junit.jupiter.api.AutoClose;
 
 /** Timers and events follow their transactions, and their failures stay visible. */
 class TimersAndOutboxTest {
@@ -69,12 +68,15 @@ class TimersAndOutboxTest {
             IntStream.rangeClosed(0, StatusReader.MAX_TROUBLES).forEach(i -> tx.after(Duration.ZERO, "bad/" + i, -1L));
             tx.after(Duration.ofMillis(1), "good", 7L);
         }));
-        TablesStatus.Backlog timers = group.awaitStatus(status -> status.timers().failing() == 101 && status.timers().size() == 101)
+        TablesStatus.Backlog timers = group.awaitStatus(status ->
+                        status.timers().failing() == 101 && status.timers().size() == 101)
                 .timers();
         assertThat(await(numbers.get(1))).isEqualTo(7);
         assertThat(timers.troubles()).hasSize(StatusReader.MAX_TROUBLES).first().satisfies(trouble -> {
             assertThat(trouble.id()).isEqualTo("bad/0");
-            assertThat(trouble.error()).startsWith("java.lang.IllegalStateException: x").hasSize(256);
+            assertThat(trouble.error())
+                    .startsWith("java.lang.IllegalStateException: x")
+                    .hasSize(256);
         });
         group.raft.advanceTime(Duration.ofMinutes(1));
         group.awaitStatus(status -> status.timers().troubles().getFirst().failures() > 1);
@@ -95,7 +97,9 @@ class TimersAndOutboxTest {
         complete(newer.execute(tx -> tx.after(Duration.ofMinutes(10), "new", 1L)));
         rolledBack.tryEmitEmpty();
         group.raft.advanceTime(Duration.ofMinutes(12));
-        assertThat(group.awaitStatus(status -> !status.timers().troubles().isEmpty()).timers().troubles())
+        assertThat(group.awaitStatus(status -> !status.timers().troubles().isEmpty())
+                        .timers()
+                        .troubles())
                 .containsExactly(new TablesStatus.Trouble("new", "Long", 0, ""));
         tables.onTimer(Long.class, this::add);
         assertThat(await(numbers.watch(1).flatMap(Mono::justOrEmpty).next())).isEqualTo(1);
@@ -103,10 +107,18 @@ class TimersAndOutboxTest {
 
     @Test
     void whatHasNoMethodIsNotStored() {
-        refused(tables.execute(tx -> tx.emit("lost")), IllegalArgumentException.class, "no method for the event java.lang.String");
-        refused(tables.execute(tx -> tx.after(Duration.ZERO, "id", "lost")), IllegalArgumentException.class, "@OnTimer");
+        refused(
+                tables.execute(tx -> tx.emit("lost")),
+                IllegalArgumentException.class,
+                "no method for the event java.lang.String");
+        refused(
+                tables.execute(tx -> tx.after(Duration.ZERO, "id", "lost")),
+                IllegalArgumentException.class,
+                "@OnTimer");
         tables.onTimer(Long.class, this::add);
-        assertThatIllegalArgumentException().isThrownBy(() -> tables.onTimer(Long.class, this::add)).withMessageContaining("already");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> tables.onTimer(Long.class, this::add))
+                .withMessageContaining("already");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> tables.onTimer(Runnable.class, (work, tx) -> {}))
                 .withMessageContaining("make the type sealed");
@@ -118,10 +130,12 @@ class TimersAndOutboxTest {
         tables.onEvent(Long.class, (event, id) -> Mono.fromRunnable(() -> delivered.add(event)));
         int events = Outbox.MAX_AT_ONCE + 1;
         complete(Flux.range(0, events)
-                .flatMap(i -> tables.execute(tx -> {
-                    add(1L, tx);
-                    tx.emit(tx.get(numbers, 1).orElseThrow());
-                }), events)
+                .flatMap(
+                        i -> tables.execute(tx -> {
+                            add(1L, tx);
+                            tx.emit(tx.get(numbers, 1).orElseThrow());
+                        }),
+                        events)
                 .then());
         group.awaitStatus(status -> status.events().size() == 0);
         assertThat(delivered).isSorted().doesNotHaveDuplicates().hasSize(events);
@@ -138,8 +152,8 @@ class TimersAndOutboxTest {
             return Mono.empty();
         });
         complete(tables.execute(tx -> List.of("first", "bad", "last").forEach(tx::emit)));
-        TablesStatus.Backlog events = group.awaitStatus(status ->
-                        status.events().troubles().stream().anyMatch(trouble -> trouble.failures() > 1))
+        TablesStatus.Backlog events = group.awaitStatus(
+                        status -> status.events().troubles().stream().anyMatch(trouble -> trouble.failures() > 1))
                 .events();
         assertThat(events.size()).isEqualTo(2);
         TablesStatus.Trouble trouble = events.troubles().getFirst();

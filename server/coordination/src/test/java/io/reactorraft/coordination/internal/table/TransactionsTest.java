@@ -1,5 +1,11 @@
 package io.reactorraft.coordination.internal.table;
 
+import static io.reactorraft.coordination.internal.table.TestTables.PATIENCE;
+import static io.reactorraft.coordination.internal.table.TestTables.await;
+import static io.reactorraft.coordination.internal.table.TestTables.complete;
+import static io.reactorraft.coordination.internal.table.TestTables.refused;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.reactorraft.Codec;
 import io.reactorraft.RaftException;
 import io.reactorraft.coordination.internal.replica.TableLog;
@@ -15,18 +21,12 @@ import java.util.NoSuchElementException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 import reactor.test.StepVerifier;
-import static org.assertj.core.api.Assertions.assertThat;
-
-import static io.reactorraft.coordination.internal.table.TestTables.PATIENCE;
-import static io.reactorraft.coordination.internal.table.TestTables.await;
-import static io.reactorraft.coordination.internal.table.TestTables.complete;
-import static io.reactorraft.coordination.internal.table.TestTables.refused;
-import org.junit.jupiter.api.AutoClose;
 
 /** What a caller of a transaction can rely on. The simulation checks serializability under faults. */
 class TransactionsTest {
@@ -50,7 +50,9 @@ class TransactionsTest {
     @Test
     void concurrentIncrementsOfSeveralInstancesEachCountOnce() {
         Tables other = group.instance(TableSettings.DEFAULTS);
-        assertThat(await(Flux.range(0, 2_000).flatMap(i -> increment(i % 2 == 0 ? tables : other), 50).collectList()))
+        assertThat(await(Flux.range(0, 2_000)
+                        .flatMap(i -> increment(i % 2 == 0 ? tables : other), 50)
+                        .collectList()))
                 .doesNotHaveDuplicates()
                 .hasSize(2_000);
         assertThat(await(numbers.get(1))).isEqualTo(2_000);
@@ -78,7 +80,9 @@ class TransactionsTest {
         AtomicInteger runs = new AtomicInteger();
         CompletableFuture<Void> changed = new CompletableFuture<>();
         Sinks.Empty<Void> hasRead = Sinks.empty();
-        hasRead.asMono().then(other.execute(change)).subscribe(null, changed::completeExceptionally, () -> changed.complete(null));
+        hasRead.asMono()
+                .then(other.execute(change))
+                .subscribe(null, changed::completeExceptionally, () -> changed.complete(null));
         complete(group.instanceThatMayBlock().execute(tx -> {
             runs.incrementAndGet();
             reads.accept(tx);
@@ -93,15 +97,24 @@ class TransactionsTest {
     void aFunctionRunsAgainOnlyIfWhatItReadHasChanged() {
         complete(tables.execute(tx -> List.of(10, 20, 30).forEach(key -> tx.put(numbers, key, 0L))));
         Rows<Integer, Long> positive = numbers.from(0);
-        assertThat(runsBeside(tx -> tx.get(numbers, 5), tx -> tx.put(numbers, 5, 0L))).isEqualTo(2);
-        assertThat(runsBeside(tx -> tx.list(positive), tx -> tx.remove(numbers, 5))).isEqualTo(2);
-        assertThat(runsBeside(tx -> tx.list(positive), tx -> tx.put(numbers, 10, 1L))).isEqualTo(2);
-        assertThat(runsBeside(tx -> tx.first(positive, 2), tx -> tx.put(numbers, 15, 1L))).isEqualTo(2);
-        assertThat(runsBeside(tx -> tx.first(positive, 2), tx -> tx.put(numbers, 16, 1L))).isEqualTo(1);
-        assertThat(runsBeside(tx -> tx.last(positive, 1), tx -> tx.put(numbers, 29, 1L))).isEqualTo(1);
-        assertThat(runsBeside(tx -> tx.last(positive, 1), tx -> tx.put(numbers, 31, 1L))).isEqualTo(2);
-        assertThat(runsBeside(tx -> tx.count(positive), tx -> tx.put(numbers, 10, 2L))).isEqualTo(1);
-        assertThat(runsBeside(tx -> tx.count(positive), tx -> tx.put(numbers, 11, 2L))).isEqualTo(2);
+        assertThat(runsBeside(tx -> tx.get(numbers, 5), tx -> tx.put(numbers, 5, 0L)))
+                .isEqualTo(2);
+        assertThat(runsBeside(tx -> tx.list(positive), tx -> tx.remove(numbers, 5)))
+                .isEqualTo(2);
+        assertThat(runsBeside(tx -> tx.list(positive), tx -> tx.put(numbers, 10, 1L)))
+                .isEqualTo(2);
+        assertThat(runsBeside(tx -> tx.first(positive, 2), tx -> tx.put(numbers, 15, 1L)))
+                .isEqualTo(2);
+        assertThat(runsBeside(tx -> tx.first(positive, 2), tx -> tx.put(numbers, 16, 1L)))
+                .isEqualTo(1);
+        assertThat(runsBeside(tx -> tx.last(positive, 1), tx -> tx.put(numbers, 29, 1L)))
+                .isEqualTo(1);
+        assertThat(runsBeside(tx -> tx.last(positive, 1), tx -> tx.put(numbers, 31, 1L)))
+                .isEqualTo(2);
+        assertThat(runsBeside(tx -> tx.count(positive), tx -> tx.put(numbers, 10, 2L)))
+                .isEqualTo(1);
+        assertThat(runsBeside(tx -> tx.count(positive), tx -> tx.put(numbers, 11, 2L)))
+                .isEqualTo(2);
     }
 
     @Test
@@ -118,7 +131,10 @@ class TransactionsTest {
 
     @Test
     void workOutsideTheFunctionIsRefusedInsteadOfLost() {
-        refused(tables.transact(tx -> Mono.fromSupplier(() -> increment(tx))), IllegalArgumentException.class, "returned a publisher");
+        refused(
+                tables.transact(tx -> Mono.fromSupplier(() -> increment(tx))),
+                IllegalArgumentException.class,
+                "returned a publisher");
         refused(tables.transact(tx -> tx).map(this::increment), IllegalStateException.class, "has returned");
         refused(tables.transact(tx -> numbers.get(1).block()), IllegalStateException.class, "blocking");
     }
@@ -156,18 +172,30 @@ class TransactionsTest {
                         .flatMap(i -> (i % 2 == 0 ? tables : other).once("key", "request", Long.class, this::increment))
                         .collectList()))
                 .containsOnly(1L);
-        refused(tables.once("key", "other", Long.class, this::increment), RaftException.Rejected.class, "another request");
-        refused(tables.once("", "request", Long.class, this::increment), RaftException.Rejected.class, "1 to 512 characters");
-        assertThat(await(tables.once(null, "request", Long.class, this::increment))).isEqualTo(2);
+        refused(
+                tables.once("key", "other", Long.class, this::increment),
+                RaftException.Rejected.class,
+                "another request");
+        refused(
+                tables.once("", "request", Long.class, this::increment),
+                RaftException.Rejected.class,
+                "1 to 512 characters");
+        assertThat(await(tables.once(null, "request", Long.class, this::increment)))
+                .isEqualTo(2);
 
         group.raft.advanceTime(TableSettings.DEFAULTS.idempotencyWindow());
         group.awaitStatus(status -> status.idempotencyKeys() == 0);
-        assertThat(await(tables.once("key", "other", Long.class, this::increment))).isEqualTo(3);
+        assertThat(await(tables.once("key", "other", Long.class, this::increment)))
+                .isEqualTo(3);
     }
 
     @Test
     void anExceptionIsNotRememberedButAnEmptyResultIs() {
-        refused(tables.once("key", "request", Long.class, tx -> tx.get(numbers, 1).orElseThrow()), NoSuchElementException.class, "");
+        refused(
+                tables.once(
+                        "key", "request", Long.class, tx -> tx.get(numbers, 1).orElseThrow()),
+                NoSuchElementException.class,
+                "");
         complete(tables.once("key", "request", Void.class, tx -> {
                     increment(tx);
                     return null;

@@ -1,5 +1,7 @@
 package io.reactorraft.coordination.internal.table;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import com.google.protobuf.ByteString;
 import io.reactorraft.coordination.internal.state.RowSnapshot;
 import io.reactorraft.coordination.internal.state.RowUpdate;
@@ -11,7 +13,6 @@ import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
 
 /** Instances write a hot row in the order in which they have lost on it. */
 class TurnsTest {
@@ -32,7 +33,10 @@ class TurnsTest {
                 new RowUpdate(
                         new RowSnapshot(SortedTree.empty(), 1, 1),
                         List.of(),
-                        TableBatch.newBuilder().setProposer(proposer).addTransactions(writing(key)).build(),
+                        TableBatch.newBuilder()
+                                .setProposer(proposer)
+                                .addTransactions(writing(key))
+                                .build(),
                         TableResult.newBuilder()
                                 .addVerdicts(hasWon ? TableResult.Verdict.COMMITTED : TableResult.Verdict.CONFLICT)
                                 .build(),
@@ -41,7 +45,9 @@ class TurnsTest {
     }
 
     private List<String> mayWrite(String... keys) {
-        return Stream.of("a", "b", "c").filter(proposer -> !turns.mustWait(proposer, writing(keys))).toList();
+        return Stream.of("a", "b", "c")
+                .filter(proposer -> !turns.mustWait(proposer, writing(keys)))
+                .toList();
     }
 
     @Test

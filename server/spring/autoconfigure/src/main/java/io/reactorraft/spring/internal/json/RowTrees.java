@@ -28,7 +28,9 @@ public record RowTrees(JsonSchema own) {
     private @Nullable Object known(@Nullable Object number, @Nullable Object value, boolean keepsEmpty) {
         Place place = placeOf(number, value);
         if (value instanceof List<?> elements) {
-            return elements.stream().map(each -> known(place.element(), each, keepsEmpty)).toList();
+            return elements.stream()
+                    .map(each -> known(place.element(), each, keepsEmpty))
+                    .toList();
         }
         if (!(value instanceof Map<?, ?> object)) {
             return value;
@@ -47,7 +49,8 @@ public record RowTrees(JsonSchema own) {
         return merge(0, before, after, typeName);
     }
 
-    private @Nullable Object merge(@Nullable Object number, @Nullable Object before, @Nullable Object after, String path) {
+    private @Nullable Object merge(
+            @Nullable Object number, @Nullable Object before, @Nullable Object after, String path) {
         Place place = placeOf(number, before);
         if (after != null && !place.equals(placeOf(number, after))) {
             requireNothingUnknown(number, before, path + " gets another subtype");
@@ -87,7 +90,8 @@ public record RowTrees(JsonSchema own) {
         for (var left : unmatched.entrySet()) {
             // Of several elements that look alike, nobody knows which was removed.
             if (hasNew || (!left.getValue().isEmpty() && is.contains(left.getKey()))) {
-                left.getValue().forEach(each -> requireNothingUnknown(number, each, "an element of " + path + " is changed"));
+                left.getValue()
+                        .forEach(each -> requireNothingUnknown(number, each, "an element of " + path + " is changed"));
             }
         }
         return merged;
@@ -116,7 +120,9 @@ public record RowTrees(JsonSchema own) {
 
     private Place placeOf(@Nullable Object number, @Nullable Object value) {
         Map<?, ?> node = own.node(number);
-        return node.get(JsonSchema.TYPE_ID) instanceof String typeId && !typeId.isEmpty() && value instanceof Map<?, ?> object
+        return node.get(JsonSchema.TYPE_ID) instanceof String typeId
+                        && !typeId.isEmpty()
+                        && value instanceof Map<?, ?> object
                 ? new Place(
                         own.node(JsonSchema.mapAt(node, JsonSchema.SUBTYPES).get(String.valueOf(object.get(typeId)))),
                         typeId,
@@ -129,7 +135,8 @@ public record RowTrees(JsonSchema own) {
 
         boolean isUnknown(Object name) {
             return node.get(JsonSchema.PROPERTIES) instanceof Map<?, ?> properties
-                    && (!properties.containsKey(name) || JsonSchema.listAt(node, JsonSchema.FORMER).contains(name))
+                    && (!properties.containsKey(name)
+                            || JsonSchema.listAt(node, JsonSchema.FORMER).contains(name))
                     && !name.equals(typeId)
                     && !node.containsKey(JsonSchema.KEEPS_OTHERS);
         }

@@ -103,11 +103,13 @@ public final class ShapeChanges {
                 return; // the earlier shape did not write it either
             }
             String path = owner + "." + name;
-            if (!properties.containsKey(name) || JsonSchema.listAt(is, JsonSchema.FORMER).contains(name)) {
+            if (!properties.containsKey(name)
+                    || JsonSchema.listAt(is, JsonSchema.FORMER).contains(name)) {
                 changes.add(new Change(
                         path + " is removed or renamed",
-                        "keep the stored name with @JsonProperty(\"" + name + "\"), which allows a rollback, or drop it with"
-                                + " @JsonIgnoreProperties(\"" + name + "\") on the class, or " + MIGRATE,
+                        "keep the stored name with @JsonProperty(\"" + name
+                                + "\"), which allows a rollback, or drop it with" + " @JsonIgnoreProperties(\"" + name
+                                + "\") on the class, or " + MIGRATE,
                         migrates || properties.containsKey(name) || is.containsKey(JsonSchema.KEEPS_OTHERS),
                         true));
             } else if (JsonSchema.listAt(was, JsonSchema.PRIMITIVE).contains(name)
@@ -119,11 +121,15 @@ public final class ShapeChanges {
         });
         JsonSchema.listAt(is, JsonSchema.REQUIRED).stream()
                 .filter(name -> !JsonSchema.mapAt(was, JsonSchema.PROPERTIES).containsKey(name))
-                .forEach(name -> changes.add(
-                        new Change(owner + "." + name + " is new and required", "make it optional, or " + MIGRATE, migrates, false)));
+                .forEach(name -> changes.add(new Change(
+                        owner + "." + name + " is new and required",
+                        "make it optional, or " + MIGRATE,
+                        migrates,
+                        false)));
     }
 
     private void retyped(String path, boolean migrates) {
-        changes.add(new Change(path + " has another type", "add a new property instead, or " + MIGRATE, migrates, true));
+        changes.add(
+                new Change(path + " has another type", "add a new property instead, or " + MIGRATE, migrates, true));
     }
 }

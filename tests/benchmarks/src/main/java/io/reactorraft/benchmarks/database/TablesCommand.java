@@ -1,0 +1,266 @@
+package io.reactorraft.benchmarks.database;
+
+import io.reactorraft.benchmarks.load.BenchmarkException;
+import io.reactorraft.benchmarks.processes.JavaCommand;
+import io.reactorraft.benchmarks.processes.NodeProcess;
+import io.reactorraft.benchmarks.processes.RunDirectory;
+import io.reactorraft.benchmarks.processes.RunScope;
+import io.reactorraft.harness.DatabaseServer;
+import io.reactorraft.harness.Java;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.net.ServerSocket;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.LongSummaryStatistics;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import org.postgresql.ds.PGSimpleDataSource;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Measures tables in three processes with callers on all of them, and the same calls in one PostgreSQL. One runs at a time. */
+@Command(name = "tables", mixinStandardHelpOptions = true, description = "Measures tables beside PostgreSQL.")
+public final class TablesCommand implements Callable<Integer> {
+
+    private static final Duration PATIENCE = Duration.ofMinutes(5);
+    private static final int MANY = 64;
+    private static final int FEW_ROWS = 1_000;
+    private static final int ROWS = 100_000;
+    private static final int MILLION = 1_000_000;
+    private static final int WATCHERS = 10_000;
+
+    /** In the order in which the table grows. */
+    enum Measurement {
+        HOT,
+        WRITES,
+        READS,
+        WATCHERS,
+        TIMERS,
+        MILLION
+    }
+
+    @Option(names = "--seconds", description = "the length of each measurement (${DEFAULT-VALUE})")
+    private int seconds = 10;
+
+    @Option(names = "--warm", description = "the length of the warm-up (${DEFAULT-VALUE})")
+    private int warmSeconds = 30;
+
+    @Option(names = "--heap", description = "the largest heap of a member, in MiB (${DEFAULT-VALUE})")
+    private int heapMebibytes = 512;
+
+    @Parameters(description = "any of ${COMPLETION-CANDIDATES}; by default all")
+    private Set<Measurement> measurements = EnumSet.allOf(Measurement.class);
+
+    private final PGSimpleDataSource database = new PGSimpleDataSource();
+    private final List<NodeProcess> members = new ArrayList<>();
+    private final List<String> addresses = new ArrayList<>();
+    private final PrintStream out;
+    private Path folder = Path.of("");
+    private long acknowledged;
+    private double rateWithFewRows;
+
+    public TablesCommand(PrintStream out) {
+        this.out = out;
+    }
+
+    @Override
+    public Integer call() throws IOException, InterruptedException, SQLException {
+        try (RunScope scope = new RunScope()) {
+            RunDirectory directory = RunDirectory.create(Path.of(System.getProperty("java.io.tmpdir")), false);
+            folder = directory.path();
+            scope.atEnd(directory::end);
+            DatabaseServer server = DatabaseServer.postgres(folder);
+            scope.atEnd(server::close);
+            scope.atEnd(() -> members.forEach(NodeProcess::kill));
+            prepare(server);
+            startMembers();
+            measure();
+            long total = ask(members.getLast(), "total");
+            if (total != acknowledged) {
+                throw new BenchmarkException(acknowledged + " deposits were acknowledged, and the rows have " + total);
+            }
+            out.printf("the rows have all %d acknowledged deposits%n", total);
+        }
+        return 0;
+    }
+
+    private void prepare(DatabaseServer server) throws SQLException {
+        database.setURL(server.jdbcUrl());
+        database.setUser(server.user());
+        database.setPassword(server.password());
+        try (Connection connection = database.getConnection();
+                Statement statement = connection.createStatement()) {
+            statement.execute("CREATE TABLE accounts (id int PRIMARY KEY, owner text, balance bigint);"
+                    + "INSERT INTO accounts SELECT id, 'the owner of account ' || id, 0 FROM generate_series(0, " + ROWS
+                    + ") id; ANALYZE accounts");
+        }
+    }
+
+    private void startMembers() throws IOException, InterruptedException {
+        for (int i = 0; i < 3; i++) {
+            try (ServerSocket free = new ServerSocket(0)) {
+                addresses.add("n" + i + "=127.0.0.1:" + free.getLocalPort());
+            }
+        }
+        IntStream.range(0, 3).forEach(i -> members.add(start("n" + i)));
+        for (NodeProcess member : members) {
+            member.await("ready", PATIENCE);
+        }
+    }
+
+    private NodeProcess start(String id) {
+        List<String> command = JavaCommand.withHeap(heapMebibytes);
+        command.addAll(List.of(
+                "-cp",
+                Java.classPath(),
+                TablesMember.class.getName(),
+                id,
+                folder.resolve(id).toString()));
+        command.addAll(addresses);
+        return NodeProcess.start(id, command, folder.resolve(id + ".log"));
+    }
+
+    private void measure() throws InterruptedException {
+        ask(members.getFirst(), "fill 0 " + FEW_ROWS);
+        load("write", MANY, warmSeconds, FEW_ROWS);
+        rateWithFewRows = writeRate(FEW_ROWS);
+        out.printf("1,000 rows: %.0f writes a second%n", rateWithFewRows);
+        ask(members.getFirst(), "fill " + FEW_ROWS + " " + ROWS);
+        for (Measurement measurement : EnumSet.copyOf(measurements)) {
+            switch (measurement) {
+                case HOT -> compare("write", MANY, 1);
+                case WRITES -> {
+                    compare("write", MANY, ROWS);
+                    compare("write", members.size(), ROWS);
+                }
+                case READS -> compare("read", MANY, ROWS);
+                case WATCHERS -> watchers();
+                case TIMERS -> timers();
+                case MILLION -> million();
+            }
+        }
+    }
+
+    private static long ask(NodeProcess member, String command) throws InterruptedException {
+        member.send(command);
+        return Long.parseLong(member.await("done", PATIENCE));
+    }
+
+    private long[] askAll(IntFunction<String> command) throws InterruptedException {
+        IntStream.range(0, members.size()).forEach(i -> members.get(i).send(command.apply(i)));
+        long[] answers = new long[members.size()];
+        for (int i = 0; i < answers.length; i++) {
+            answers[i] = Long.parseLong(members.get(i).await("done", PATIENCE));
+        }
+        return answers;
+    }
+
+    /** Returns the calls of each member. */
+    private LongSummaryStatistics load(String kind, int callers, int length, int rows) throws InterruptedException {
+        LongSummaryStatistics calls = LongStream.of(
+                        askAll(i -> kind + " " + (callers + i) / members.size() + " " + length + " " + rows))
+                .summaryStatistics();
+        acknowledged += kind.equals("write") ? calls.getSum() : 0;
+        return calls;
+    }
+
+    private double writeRate(int rows) throws InterruptedException {
+        return load("write", MANY, seconds, rows).getSum() / (double) seconds;
+    }
+
+    private void compare(String kind, int callers, int rows) throws InterruptedException {
+        load(kind, callers, seconds, rows);
+        LongSummaryStatistics calls = load(kind, callers, seconds, rows);
+        Callers.SqlCaller caller = connection -> sqlCall(connection, kind.equals("write"), rows);
+        Callers.ofDatabase(database, Math.min(callers, 16), Math.min(seconds, 2), caller);
+        double own = calls.getSum() / (double) seconds;
+        double ofDatabase = Callers.ofDatabase(database, callers, seconds, caller);
+        out.printf(
+                "%ss of %d rows, %d in flight: %.0f a second, PostgreSQL %.0f, ratio %.2f; the smallest share is %d %%%n",
+                kind, rows, callers, own, ofDatabase, own / ofDatabase, 100 * calls.getMin() / calls.getSum());
+    }
+
+    private static Callers.SqlCall sqlCall(Connection connection, boolean writes, int rows) throws SQLException {
+        connection.setAutoCommit(!writes);
+        PreparedStatement select = connection.prepareStatement(
+                "SELECT owner, balance FROM accounts WHERE id = ?" + (writes ? " FOR UPDATE" : ""));
+        PreparedStatement update = connection.prepareStatement("UPDATE accounts SET balance = ? WHERE id = ?");
+        return () -> {
+            int key = TablesMember.random(rows);
+            select.setInt(1, key);
+            try (ResultSet row = select.executeQuery()) {
+                row.next();
+                TablesMember.Account account = new TablesMember.Account(row.getString(1), row.getLong(2));
+                if (writes) {
+                    update.setLong(1, account.balance() + 1);
+                    update.setInt(2, key);
+                    update.executeUpdate();
+                    connection.commit();
+                }
+            }
+        };
+    }
+
+    /** The two take turns, because the rate drifts by more than the difference. The first turn warms up. */
+    private void watchers() throws InterruptedException {
+        double without = 0;
+        double with = 0;
+        long heard = 0;
+        for (int turn = 0; turn < 3; turn++) {
+            askAll(i -> "watch " + i * WATCHERS / 3 + " " + (i + 1) * WATCHERS / 3);
+            double watched = writeRate(ROWS);
+            heard += LongStream.of(askAll(i -> "unwatch")).sum();
+            with += turn == 0 ? 0 : watched;
+            without += turn == 0 ? 0 : writeRate(ROWS);
+        }
+        out.printf("10,000 watchers: %.2f of the rate without them; they heard %d changes%n", with / without, heard);
+    }
+
+    private void timers() throws InterruptedException {
+        long millisLeft = ask(members.getFirst(), "timers " + ROWS + " 10");
+        if (millisLeft < 0) {
+            throw new BenchmarkException("the timers were due before all of them were set");
+        }
+        Thread.sleep(millisLeft);
+        long began = System.nanoTime();
+        members.getFirst().send("await-timers");
+        long writes = 0;
+        while (members.getFirst().poll("done", Duration.ZERO) == null) {
+            writes += ask(members.getLast(), "write 8 1 " + ROWS);
+        }
+        double took = (System.nanoTime() - began) / 1e9;
+        acknowledged += ROWS + writes;
+        out.printf(
+                "100,000 timers: all ran within %.0f s, beside %.0f writes a second of 8 callers%n",
+                took, writes / took);
+    }
+
+    private void million() throws InterruptedException {
+        rateWithFewRows = Math.max(rateWithFewRows, writeRate(FEW_ROWS));
+        ask(members.getFirst(), "fill " + ROWS + " " + MILLION);
+        writeRate(MILLION);
+        double rate = writeRate(MILLION);
+        out.printf(
+                "a million rows: %.0f writes a second, %.2f of the rate with 1,000; %d MiB of heap are live%n",
+                rate, rate / rateWithFewRows, ask(members.getLast(), "heap") >> 20);
+        NodeProcess killed = members.removeLast();
+        killed.kill();
+        long began = System.nanoTime();
+        members.add(start(killed.name()));
+        members.getLast().await("ready", PATIENCE);
+        out.printf("after a kill, a member is ready again in %.1f s%n", (System.nanoTime() - began) / 1e9);
+    }
+}
