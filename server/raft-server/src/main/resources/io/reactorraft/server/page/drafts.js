@@ -17,9 +17,15 @@ function withStorage(use) {
   }
 }
 
+// Has to be called again when a change of the draft gets its answer.
+export function showAtPrompt() {
+  byId('draft').hidden = kept === null;
+  byId('draft-unanswered').hidden = kept === null || kept.changes.unanswered === 0;
+}
+
 export function keep(draft) {
   kept = draft;
-  byId('draft').hidden = draft === null;
+  showAtPrompt();
 }
 
 // Another caller's draft is dropped.

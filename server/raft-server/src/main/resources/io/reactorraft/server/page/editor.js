@@ -54,6 +54,10 @@ function notSaved() {
   return shown.changes.unanswered > 0 ? UNANSWERED : 'Your change is not saved yet.';
 }
 
+function perhapsOwn({ unanswered }) {
+  return unanswered > 0 ? ' That may be the result of your own change that got no answer.' : '';
+}
+
 function showText(text) {
   byId('value-field').hidden = text === null;
   byId('value').value = text ?? '';
@@ -193,7 +197,9 @@ async function compare(consistency) {
   try {
     const stored = await store.read(mine.key, consistency);
     if (shown === mine) {
-      tell(rebase(stored));
+      const { revision, changes } = mine;
+      const note = rebase(stored);
+      tell(note + (mine.revision === revision ? '' : perhapsOwn(changes)));
     }
   } catch (failure) {
     if (shown === mine) {
@@ -214,6 +220,7 @@ async function change(key, request) {
   } catch (failure) {
     if (failure.isUnknown === false) {
       mine.changes.unanswered--;
+      drafts.showAtPrompt();
     }
     if (shown !== mine) {
       return;
@@ -221,7 +228,7 @@ async function change(key, request) {
     if (failure.type !== 'precondition') {
       tell(whyNotChanged(failure));
     } else if (mine.key === null) {
-      tell('There is such a key already. Choose another name, or open that key in the list.');
+      tell(`There is such a key already.${perhapsOwn(mine.changes)} Choose another name, or open that key in the list.`);
     } else {
       compare('linearizable');
     }

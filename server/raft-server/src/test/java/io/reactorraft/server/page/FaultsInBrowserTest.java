@@ -147,6 +147,8 @@ class FaultsInBrowserTest extends InBrowser {
         openPassword();
         browser.type("!");
         tokens("second admin Ada");
+        browser.await("#draft:not([hidden])", "Your edit returns");
+        assertThat(isShown("draft-unanswered")).isFalse();
         signIn(browser, "second");
         browser.await("#editor-note", "Your change is not saved yet.");
         assertThat(value()).contains("!");
@@ -155,6 +157,16 @@ class FaultsInBrowserTest extends InBrowser {
         signIn(browser, "first");
         browser.await("#editor[open] #about-value", "revision 1");
         assertThat(List.of(value(), password())).containsOnly("hunter2");
+    }
+
+    @Test
+    void thePromptSaysThatDiscardingDoesNotUndoAnUnansweredSave() {
+        openPassword();
+        browser.type("!");
+        browser.holdRequests();
+        click("#save");
+        browser.reload();
+        browser.await("#access:not([hidden]) #draft-unanswered:not([hidden])", "may still take effect");
     }
 
     @Test

@@ -262,6 +262,24 @@ class KeysInBrowserTest extends InBrowser {
         click("#save");
         browser.reload();
         browser.await("#editor[open] #editor-note", "Your last change got no answer, and may still take effect.");
+
+        http.put("/v1/kv/a", "late");
+        click("#save");
+        browser.await("#editor-note", "may be the result of your own change");
+    }
+
+    @Test
+    void aNewKeyThatExistsMayComeFromAnUnansweredSave() {
+        click("#new-key");
+        browser.type("a");
+        browser.holdRequests();
+        click("#save");
+        browser.reload();
+        browser.await("#editor[open] #editor-note", "may still take effect");
+
+        http.put("/v1/kv/a", "");
+        click("#save");
+        browser.await("#editor-note", "There is such a key already. That may be the result of your own change");
     }
 
     @Test
