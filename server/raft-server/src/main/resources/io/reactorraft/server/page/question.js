@@ -76,6 +76,13 @@ byId('yes').addEventListener('click', () => pending?.());
 byId('no').addEventListener('click', dismiss);
 dialog.addEventListener('close', () => dialog.open || dismiss());
 
+// A held key must not press a button again: by then, Close has turned into Discard.
+addEventListener('keydown', pressed => {
+  if (pressed.repeat && pressed.key === 'Enter' && pressed.target.closest('dialog button')) {
+    pressed.preventDefault();
+  }
+});
+
 // The second click of a double click must not answer what the first click has brought up.
 addEventListener('click', clicked => {
   if (clicked.detail > 1 && clicked.target.closest('dialog button')) {

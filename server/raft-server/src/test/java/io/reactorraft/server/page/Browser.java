@@ -174,6 +174,12 @@ final class Browser implements AutoCloseable {
         }
     }
 
+    /** What a keyboard sends again and again while Enter is held. */
+    void repeatEnter() {
+        Map<String, ?> held = Map.of("type", "keyDown", "key", "Enter", "text", "\r", "autoRepeat", true);
+        send("Input.dispatchKeyEvent", held);
+    }
+
     /** Presses Tab until this element has the focus. */
     void tabTo(String id) {
         for (int i = 0; i < 100; i++) {

@@ -92,6 +92,19 @@ class KeysInBrowserTest extends InBrowser {
     }
 
     @Test
+    void aHeldEnterDropsNoEdit() {
+        click("#new-key");
+        browser.type("a");
+        browser.tabTo("close");
+        browser.press("Enter");
+        browser.await("#close", "Discard the change");
+
+        browser.repeatEnter();
+
+        assertThat(isEditorOpen()).isTrue();
+    }
+
+    @Test
     void aListThatIsNotCurrentAndAWrongPrefixAreExplained() {
         http.node.failing(new RaftException.NotLeader("cut off", null));
         browser.await("main > .old-note", "may be old: n1 has not caught up with a leader");
