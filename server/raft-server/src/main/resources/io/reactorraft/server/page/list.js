@@ -64,11 +64,15 @@ export class PagedList {
         this.#shownVersion = version;
       }
     } catch (failure) {
-      if (!signal.aborted) {
+      if (signal.aborted) {
+        return;
+      }
+      // One lost answer must not cost people their place in the list. The look marks its rows as old.
+      if (!failure.isSilence || this.#shownPlace !== this.#place) {
         this.#show({ rows: [], note: failure.message, next: null });
-        if (failure.isSilence) {
-          throw failure;
-        }
+      }
+      if (failure.isSilence) {
+        throw failure;
       }
     }
   }

@@ -245,7 +245,7 @@ class FaultsInBrowserTest extends InBrowser {
             closeWith("save");
             for (Browser window : others) {
                 window.await("#key-list", "revision 2");
-                assertThat(window.text("#verdict")).startsWith("n1 leads");
+                window.await("#verdict", "n1 leads");
             }
         } finally {
             others.forEach(Browser::closeWindow);

@@ -55,6 +55,22 @@ class ListsInBrowserTest extends InBrowser {
     }
 
     @Test
+    void aListWhoseReadGetsNoAnswerStaysAndIsMarkedAsOld() {
+        http.put("/v1/kv/a", "1");
+        browser.await("#key-list", "revision 1");
+        browser.evaluate("""
+                {
+                  const real = fetch;
+                  window.fetch = (path, options) =>
+                      path.startsWith('v1/kv?') ? Promise.reject(new TypeError()) : real(path, options);
+                }""");
+        http.put("/v1/kv/a", "2");
+
+        browser.await("main > .old-note", "n1 does not answer");
+        assertThat(browser.text("#key-list")).contains("revision 1");
+    }
+
+    @Test
     void aPageOfKeysBeginsAtItsTopAndHasAnAddressAndAWayBack() {
         listKeys();
         for (int width : new int[] {375, 1280}) {
