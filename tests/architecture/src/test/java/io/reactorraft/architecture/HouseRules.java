@@ -214,6 +214,8 @@ final class HouseRules {
             "coordination.internal.backend",
             "coordination.internal.leadership",
             "coordination.internal.placement",
+            "coordination.internal.table",
+            "coordination.table",
             "client",
             "testkit");
 

@@ -34,7 +34,7 @@ record PackageOrder(String top, List<String> packages, String wiring, List<Strin
                     "spring.boot",
                     "internal.runs internal.schedules API internal.properties internal.form internal.host internal.leader internal.jobs"
                             + " internal.lifecycle internal.database internal.discovery internal.node"
-                            + " internal.groups internal.client internal.locks internal.integration internal.shedlock internal.monitoring"
+                            + " internal.groups internal.client internal.locks internal.tables internal.integration internal.shedlock internal.monitoring"
                             + " internal.web internal.diagnostics internal.aot",
                     ".*AutoConfiguration|.*Beans|RaftLockProvider",
                     "internal.aot"),

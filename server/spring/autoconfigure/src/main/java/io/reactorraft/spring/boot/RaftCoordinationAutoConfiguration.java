@@ -20,15 +20,17 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.core.annotation.Order;
 
 /**
- * Offers locks, leaderships and a shared map. No property removes their part, and it does not depend on the application's jobs, because a
+ * Offers locks, leaderships, tables and a shared map. No property removes their part, and it does not depend on the application's jobs, because a
  * member without the part could not apply the log of a group that has ever had it.
  */
 @AutoConfiguration(after = RaftAutoConfiguration.class)
 @ConditionalOnBean(Instance.class)
+@Import(TableBeans.class)
 @EnableConfigurationProperties(CoordinationProperties.class)
 public class RaftCoordinationAutoConfiguration {
     static final String PART = "coordination";

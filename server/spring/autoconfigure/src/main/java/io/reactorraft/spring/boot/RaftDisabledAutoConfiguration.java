@@ -42,7 +42,7 @@ import reactor.core.scheduler.Schedulers;
         })
 @AutoConfigureOrder(Ordered.LOWEST_PRECEDENCE)
 @Conditional(RaftDisabledAutoConfiguration.OnRaftDisabled.class)
-@Import(JobBeans.class)
+@Import({JobBeans.class, TableBeans.class})
 public class RaftDisabledAutoConfiguration {
     private static final Logger LOG = LoggerFactory.getLogger(RaftDisabledAutoConfiguration.class);
 
@@ -70,7 +70,7 @@ public class RaftDisabledAutoConfiguration {
         @Bean
         @Lazy
         Coordination raftCoordinationOfThisProcess(HiddenNode hidden) {
-            LOG.warn("reactor-raft.enabled is false, so locks, leaderships and the map hold within this process only");
+            LOG.warn("reactor-raft.enabled is false, so locks, leaderships, tables and the map hold within this process only");
             Coordination coordination = Coordination.of(hidden.node());
             Mono<Void> start = hidden.node().start().then(hidden.node().ready());
             if (Schedulers.isInNonBlockingThread()) { // a lazy bean is made by the thread that asks for it first

@@ -3,8 +3,8 @@
  * that applications name, and the definitions of all beans. The work is done below {@code internal}.
  *
  * <p>Begin with {@code RaftAutoConfiguration} for a node, {@code RaftClientAutoConfiguration} for a client, and
- * {@code RaftJobsAutoConfiguration} for jobs. {@code ApplicationBeans} and {@code JobBeans} define the beans that every
- * form has.
+ * {@code RaftJobsAutoConfiguration} for jobs. {@code ApplicationBeans}, {@code JobBeans} and {@code TableBeans} define
+ * the beans that every form has.
  *
  * <h2>The packages of this module</h2>
  *
@@ -18,6 +18,7 @@
  * <li>{@code internal.monitoring}: the actuator's endpoints, and meters.
  * <li>{@code internal.shedlock}: ShedLock's locks.
  * <li>{@code internal.integration}: Spring Integration's locks and roles.
+ * <li>{@code internal.tables}: the start, the methods and the alarms of the application's tables.
  * <li>{@code internal.locks}: watching the application's use of locks, for meters and the shutdown.
  * <li>{@code internal.client}: a client of servers, with its health and its leadership.
  * <li>{@code internal.node}: a node, with its start, readiness, health, and handover at a shutdown.

@@ -2,6 +2,7 @@ package io.reactorraft.spring.web;
 
 import io.reactorraft.Leadership;
 import io.reactorraft.RaftException;
+import io.reactorraft.coordination.table.TableChange;
 import io.reactorraft.spring.boot.internal.web.EventStreams;
 import io.reactorraft.stream.GapException;
 import io.reactorraft.stream.Update;
@@ -15,6 +16,7 @@ import org.springframework.beans.factory.BeanFactory;
 import org.springframework.http.HttpHeaders;
 import org.springframework.http.codec.ServerSentEvent;
 import org.springframework.http.server.reactive.ServerHttpResponse;
+import org.springframework.util.ClassUtils;
 import org.springframework.web.context.request.RequestAttributes;
 import org.springframework.web.context.request.RequestContextHolder;
 import reactor.core.publisher.Flux;
@@ -50,6 +52,10 @@ public final class RaftEvents {
     /** The attribute of a request in which MVC keeps its application context. */
     private static final String MVC_CONTEXT = "org.springframework.web.servlet.DispatcherServlet.CONTEXT";
 
+    /** An application that disables the node may lack the coordination library. */
+    private static final boolean HAS_TABLES =
+            ClassUtils.isPresent("io.reactorraft.coordination.table.TableChange", RaftEvents.class.getClassLoader());
+
     private static final Logger LOG = LoggerFactory.getLogger(RaftEvents.class);
 
     private RaftEvents() {}
@@ -61,6 +67,8 @@ public final class RaftEvents {
      *   <li>For an {@link Update} from {@code follow}, the event id is the log position, and the event name is
      *       {@code reset} or {@code next}. A browser sends the last id in the {@code Last-Event-ID} header when it
      *       reconnects.
+     *   <li>For a {@link TableChange}, the event id is its id, if it has one. The event has no name, so a browser gets it in
+     *       {@code onmessage}.
      *   <li>A comment is sent immediately and then every five seconds, so that proxies do not close an idle stream. In
      *       WebFlux, the starter also sets the headers that stop proxies from buffering or compressing the events.
      *   <li>The stream completes when {@code values} completes or is failed by the node, and before the web server
@@ -141,6 +149,9 @@ public final class RaftEvents {
                     .id(update.position().toString())
                     .event(update instanceof Update.Reset ? "reset" : "next")
                     .build();
+        }
+        if (HAS_TABLES && value instanceof TableChange<?, ?> change && change.id() != null) {
+            return ServerSentEvent.builder(value).id(change.id()).build();
         }
         return ServerSentEvent.builder(value instanceof String text ? (T) asData(text) : value)
                 .build();

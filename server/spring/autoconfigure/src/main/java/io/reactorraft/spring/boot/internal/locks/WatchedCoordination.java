@@ -9,6 +9,9 @@ import io.reactorraft.coordination.Firing;
 import io.reactorraft.coordination.Job;
 import io.reactorraft.coordination.JobEvent;
 import io.reactorraft.coordination.SharedMap;
+import io.reactorraft.coordination.internal.table.LocalTables;
+import io.reactorraft.coordination.internal.table.TableHost;
+import io.reactorraft.coordination.internal.table.TableSource;
 import io.reactorraft.coordination.table.TableSettings;
 import io.reactorraft.coordination.table.Tables;
 import java.util.Set;
@@ -17,7 +20,7 @@ import org.reactivestreams.Publisher;
 import reactor.core.publisher.Flux;
 
 /** Shows each call to the {@link CoordinationCalls}, as does all that it hands out. Not final, so that Spring can advise the bean. */
-public class WatchedCoordination implements Coordination {
+public class WatchedCoordination implements Coordination, TableSource {
     private final Coordination coordination;
     private final CoordinationCalls calls;
 
@@ -43,7 +46,12 @@ public class WatchedCoordination implements Coordination {
 
     @Override
     public Tables tables(TableSettings settings) {
-        return coordination.tables(settings);
+        return tables(settings, TableHost.NONE);
+    }
+
+    @Override
+    public LocalTables tables(TableSettings settings, TableHost host) {
+        return ((TableSource) coordination).tables(settings, new WatchedTableHost(host, calls));
     }
 
     @Override

@@ -86,7 +86,7 @@ public final class FirstGroup {
      * Completes when the application's runners may begin. In a first rollout the group waits for the old instances to go, and those wait
      * until the runners of this instance have ended.
      */
-    Mono<Void> forRunners() {
+    public Mono<Void> forRunners() {
         if (byList().filter(group -> isUnlisted(group.status())).isPresent()) {
             LOG.warn(
                     "The runners go on, since the discovery does not list this instance. It may list ready instances only");

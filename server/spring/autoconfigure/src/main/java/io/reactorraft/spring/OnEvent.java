@@ -1,0 +1,30 @@
+package io.reactorraft.spring;
+
+import java.lang.annotation.Documented;
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+
+/**
+ * Marks the method of a singleton bean that delivers the events of one class from the outbox of the tables. For example:
+ *
+ * <pre>{@code
+ * @OnEvent
+ * Mono<Void> confirm(SeatPaid event, String id) {
+ *     return mail.send(event.guest(), id);
+ * }
+ * }</pre>
+ *
+ * <p>The second parameter is optional, and gets the id by which a receiver can recognize a repetition. The method may block. An event is
+ * delivered when a {@code void} method returns, or when the returned {@code Publisher} completes.
+ * {@link io.reactorraft.coordination.table.Tables#onEvent} describes the order and the retries. The method is called only after the
+ * application has become ready. A shutdown cancels a delivery, which is then repeated.
+ *
+ * <p>The start fails if the method has another signature, if it is {@code @Async}, {@link LeaderOnly} or a suspending function, or if the
+ * event's class has a method already.
+ */
+@Documented
+@Retention(RetentionPolicy.RUNTIME)
+@Target(ElementType.METHOD)
+public @interface OnEvent {}

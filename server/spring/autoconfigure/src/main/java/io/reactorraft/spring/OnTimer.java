@@ -1,0 +1,29 @@
+package io.reactorraft.spring;
+
+import java.lang.annotation.Documented;
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+
+/**
+ * Marks the method of a singleton bean that runs the due timers with one class of payload. For example:
+ *
+ * <pre>{@code
+ * @OnTimer
+ * void release(Release due, Tx tx) {
+ *     tx.remove(seats, due.seat());
+ * }
+ * }</pre>
+ *
+ * <p>The method is part of the transaction that deletes the timer, as {@link io.reactorraft.coordination.table.Tables#onTimer} describes.
+ * So it must not block, and must have no effect but through its {@code Tx}. It is called only after the application has become ready, and
+ * until its shutdown begins.
+ *
+ * <p>The start fails if the method has another signature, if it is {@code @Async}, {@link LeaderOnly} or a suspending function, or if the
+ * payload's class has a method already.
+ */
+@Documented
+@Retention(RetentionPolicy.RUNTIME)
+@Target(ElementType.METHOD)
+public @interface OnTimer {}
