@@ -1,5 +1,6 @@
 rule_files:
   - ../../../../monitoring/job-alerts.yaml
+  - ../../../../monitoring/table-alerts.yaml
 tests:
   - interval: 1m
     input_series:
@@ -65,3 +66,40 @@ tests:
             exp_annotations:
               summary: The state of shop has had unsaved changes for 7m 0s
               action: A crash of all instances would lose these changes. The health of raft and the log of the leader name the cause.
+  - interval: 1m
+    input_series:
+      - {series: 'raft_tables_backlog_failing{job="hall", instance="a", kind="events"}', values: 1x10}
+      - {series: 'raft_tables_backlog_delay_seconds{job="hall", instance="a", kind="events"}', values: 0+60x10}
+      # Only the instance that is cut off takes the timers for failing and overdue.
+      - {series: 'raft_tables_backlog_failing{job="hall", instance="a", kind="timers"}', values: 0x10}
+      - {series: 'raft_tables_backlog_failing{job="hall", instance="b", kind="timers"}', values: 1x10}
+      - {series: 'raft_tables_backlog_delay_seconds{job="hall", instance="a", kind="timers"}', values: 0x10}
+      - {series: 'raft_tables_backlog_delay_seconds{job="hall", instance="b", kind="timers"}', values: 0+60x10}
+      - {series: 'raft_tables_size_bytes{job="hall", instance="a"}', values: 90x10}
+      - {series: 'raft_tables_quota_bytes{job="hall", instance="a"}', values: 100x10}
+      - {series: 'raft_tables_size_bytes{job="shop", instance="a"}', values: 70x10}
+      - {series: 'raft_tables_quota_bytes{job="shop", instance="a"}', values: 100x10}
+    alert_rule_test:
+      - {eval_time: 4m, alertname: RaftTableWorkIsFailing, exp_alerts: []}
+      - eval_time: 6m
+        alertname: RaftTableWorkIsFailing
+        exp_alerts:
+          - exp_labels: {severity: ticket, job: hall, kind: events}
+            exp_annotations:
+              summary: hall has events whose method keeps failing
+              action: The troubles in /actuator/rafttables name the error. Remove its cause, or drop the timer or the event.
+      - {eval_time: 5m, alertname: RaftTableWorkIsOverdue, exp_alerts: []}
+      - eval_time: 6m
+        alertname: RaftTableWorkIsOverdue
+        exp_alerts:
+          - exp_labels: {severity: page, job: hall, kind: events}
+            exp_annotations:
+              summary: The events of hall are overdue by 6m 0s
+              action: Look at the troubles in /actuator/rafttables. An event may be failing, or no instance may have the method.
+      - eval_time: 6m
+        alertname: RaftTablesAreNearlyFull
+        exp_alerts:
+          - exp_labels: {severity: ticket, job: hall}
+            exp_annotations:
+              summary: The tables of hall take 90% of their quota
+              action: Full tables reject new rows. Remove rows, or raise reactor-raft.tables.quota together with the heap.

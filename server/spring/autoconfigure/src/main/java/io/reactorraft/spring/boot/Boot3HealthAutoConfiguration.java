@@ -1,5 +1,6 @@
 package io.reactorraft.spring.boot;
 
+import io.reactorraft.spring.boot.internal.form.HealthAlarms;
 import io.reactorraft.spring.boot.internal.form.HealthReport;
 import io.reactorraft.spring.boot.internal.form.Runner;
 import io.reactorraft.spring.boot.internal.monitoring.WaitingStatus;
@@ -28,10 +29,11 @@ public class Boot3HealthAutoConfiguration {
 
     @Bean
     @ConditionalOnMissingBean(name = "raftHealthIndicator")
-    HealthIndicator raftHealthIndicator(Map<String, Runner> injected, ApplicationContext context) {
+    HealthIndicator raftHealthIndicator(
+            Map<String, Runner> injected, List<HealthAlarms> alarms, ApplicationContext context) {
         List<Runner> runners = Runner.ownOf(injected, context);
         return () -> {
-            HealthReport report = HealthReport.of(runners);
+            HealthReport report = HealthReport.of(runners).with(alarms);
             return Health.status(report.status().name())
                     .withDetails(report.details())
                     .build();

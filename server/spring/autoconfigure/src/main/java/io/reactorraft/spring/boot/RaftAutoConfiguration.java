@@ -84,7 +84,7 @@ public class RaftAutoConfiguration {
                 assembly.withDiscovery(
                         discovered(beans, environment, stateMachine),
                         TestWithoutGroup.hasOwnRecords(beans, environment));
-            case STANDALONE -> assembly.standalone(stateMachine.getIfAvailable());
+            case STANDALONE -> assembly.standalone(stateMachine.getIfAvailable(), TestWithoutGroup.isTest(beans));
             case SERVERS, HOST -> throw new AssertionError("this form has no node");
         };
         return injected.of(assembly.build(

@@ -70,7 +70,8 @@ public class RaftDisabledAutoConfiguration {
         @Bean
         @Lazy
         Coordination raftCoordinationOfThisProcess(HiddenNode hidden) {
-            LOG.warn("reactor-raft.enabled is false, so locks, leaderships, tables and the map hold within this process only");
+            LOG.warn(
+                    "reactor-raft.enabled is false, so locks, leaderships, tables and the map hold within this process only");
             Coordination coordination = Coordination.of(hidden.node());
             Mono<Void> start = hidden.node().start().then(hidden.node().ready());
             if (Schedulers.isInNonBlockingThread()) { // a lazy bean is made by the thread that asks for it first

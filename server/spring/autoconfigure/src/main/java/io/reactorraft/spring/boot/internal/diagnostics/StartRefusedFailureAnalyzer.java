@@ -1,9 +1,13 @@
 package io.reactorraft.spring.boot.internal.diagnostics;
 
 import io.reactorraft.spi.StartRefusedException;
+import io.reactorraft.spring.boot.internal.form.Form;
 import io.reactorraft.spring.boot.internal.node.NodeRunner;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import org.springframework.boot.diagnostics.AbstractFailureAnalyzer;
 import org.springframework.boot.diagnostics.FailureAnalysis;
+import org.springframework.core.env.Environment;
 
 /** Says what to do when the node's log or transport refuses to start. */
 final class StartRefusedFailureAnalyzer extends AbstractFailureAnalyzer<StartRefusedException> {
@@ -18,12 +22,29 @@ final class StartRefusedFailureAnalyzer extends AbstractFailureAnalyzer<StartRef
                     + " @AutoConfigureTestRaft on such tests, from reactor-raft-spring-boot-starter-test, or set"
                     + " reactor-raft.enabled=false for them.";
 
+    private static final Set<StartRefusedException.Kind> OF_DIRECTORY = Set.of(
+            StartRefusedException.Kind.LOCKED,
+            StartRefusedException.Kind.FOREIGN,
+            StartRefusedException.Kind.UNWRITABLE,
+            StartRefusedException.Kind.DAMAGED);
+
+    private final @Nullable Environment environment;
+
+    /** @param environment null if the start failed before there was a context */
+    StartRefusedFailureAnalyzer(@Nullable Environment environment) {
+        this.environment = environment;
+    }
+
     @Override
     protected FailureAnalysis analyze(Throwable rootFailure, StartRefusedException cause) {
         return new FailureAnalysis("The Raft node did not start: " + cause.getMessage(), advice(cause.kind()), cause);
     }
 
-    private static String advice(StartRefusedException.Kind kind) {
+    private String advice(StartRefusedException.Kind kind) {
+        if (environment != null && OF_DIRECTORY.contains(kind) && Form.of(environment, null) == Form.STANDALONE) {
+            return (kind == StartRefusedException.Kind.LOCKED ? "Stop the other process, or set " : "Set ")
+                    + Form.STANDALONE_DIR_PROPERTY + " to another directory, which only this application uses.";
+        }
         boolean isTaken = kind == StartRefusedException.Kind.ADDRESS || kind == StartRefusedException.Kind.LOCKED;
         return isTaken && NodeRunner.isInThisProcess() ? action(kind) + OTHER_CONTEXT : action(kind);
     }

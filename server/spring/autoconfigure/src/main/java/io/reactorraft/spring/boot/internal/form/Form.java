@@ -19,7 +19,7 @@ public enum Form {
     FIXED,
     /** The instances find each other, by a list or in a database, and have no volumes. */
     DISCOVERY,
-    /** A group of one, without port or directory. */
+    /** A group of one, in memory or with the directory of a laptop. */
     STANDALONE,
     /** The instance has no node, and is a client of {@code raft-server}. */
     SERVERS,
@@ -27,6 +27,7 @@ public enum Form {
     HOST;
 
     public static final String STANDALONE_PROPERTY = "reactor-raft.standalone";
+    public static final String STANDALONE_DIR_PROPERTY = "reactor-raft.standalone-dir";
     public static final String SERVERS_PROPERTY = "reactor-raft.servers";
     public static final String DISCOVERY_PROPERTY = "reactor-raft.discovery.name";
     public static final String DATABASE_PROPERTY = "reactor-raft.discovery.database";
@@ -46,7 +47,9 @@ public enum Form {
      */
     public static Form of(Environment environment, @Nullable ListableBeanFactory beans) {
         Binder properties = Binder.get(environment);
-        if (properties.bind(STANDALONE_PROPERTY, Boolean.class).orElse(false)) {
+        if (properties
+                .bind(STANDALONE_PROPERTY, Boolean.class)
+                .orElseGet(() -> Exclusions.isSet(environment, STANDALONE_DIR_PROPERTY))) {
             return STANDALONE;
         }
         List<String> servers =

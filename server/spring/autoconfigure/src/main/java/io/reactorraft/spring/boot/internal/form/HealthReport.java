@@ -1,5 +1,6 @@
 package io.reactorraft.spring.boot.internal.form;
 
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -10,6 +11,17 @@ public record HealthReport(Status status, Map<String, Object> details) {
     /** The worst status of these runners, with its reason, and the details of all. */
     public static HealthReport of(List<Runner> runners) {
         return runners.stream().map(Runner::health).reduce(HealthReport::and).orElseThrow();
+    }
+
+    /** Adds these alarms to those of the node. */
+    public HealthReport with(List<HealthAlarms> sources) {
+        List<Object> alarms = new ArrayList<>(details.get("alarms") instanceof List<?> own ? own : List.of());
+        sources.forEach(source -> alarms.addAll(source.alarms()));
+        Map<String, Object> all = new LinkedHashMap<>(details);
+        if (!alarms.isEmpty()) {
+            all.put("alarms", alarms);
+        }
+        return new HealthReport(status, all);
     }
 
     private HealthReport and(HealthReport other) {

@@ -17,9 +17,8 @@ import reactor.core.publisher.Mono;
 record BackupOperation(RaftNode<?, ?> node, BackupProperties properties) {
 
     /** A restore into a database knows a file by its name, so each backup gets another one. */
-    private static final DateTimeFormatter NAME = DateTimeFormatter.ofPattern(
-                    "'raft-'yyyyMMdd-HHmmss-SSS'.zip'", Locale.ROOT)
-            .withZone(ZoneOffset.UTC);
+    static final DateTimeFormatter TIME =
+            DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss-SSS", Locale.ROOT).withZone(ZoneOffset.UTC);
 
     /** Subscribe on a thread that may block. */
     Mono<Map<String, Object>> run() {
@@ -27,7 +26,8 @@ record BackupOperation(RaftNode<?, ?> node, BackupProperties properties) {
                 .directoryPath()
                 .orElseThrow(() -> new RaftException.Rejected(
                         "set " + BackupProperties.DIRECTORY + " to the directory in which backups are written"));
-        Path file = directory.resolve(NAME.format(Instant.now())).toAbsolutePath();
+        Path file =
+                directory.resolve("raft-" + TIME.format(Instant.now()) + ".zip").toAbsolutePath();
         return Mono.fromCallable(() -> Files.createDirectories(directory))
                 .then(node.backup(file))
                 .thenReturn(Map.<String, Object>of("file", file.toString()))

@@ -40,6 +40,10 @@ public record EndpointAccess(String id, Level level) {
         return of("raftjobs", environment);
     }
 
+    public static EndpointAccess ofTables(Environment environment) {
+        return of("rafttables", environment);
+    }
+
     private static EndpointAccess of(String id, Environment environment) {
         Binder properties = Binder.get(environment);
         Level ofAll = read(
@@ -105,6 +109,14 @@ public record EndpointAccess(String id, Level level) {
         @Override
         public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
             return ofJobs(context.getEnvironment()).level != Level.NONE;
+        }
+    }
+
+    /** A condition that matches if callers have any access to {@code /actuator/rafttables}. */
+    public static final class ToTables implements Condition {
+        @Override
+        public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
+            return ofTables(context.getEnvironment()).level != Level.NONE;
         }
     }
 }

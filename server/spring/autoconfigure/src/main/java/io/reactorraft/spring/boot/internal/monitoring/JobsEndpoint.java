@@ -1,5 +1,6 @@
 package io.reactorraft.spring.boot.internal.monitoring;
 
+import static io.reactorraft.spring.boot.internal.monitoring.EndpointAnswers.oneLine;
 import static io.reactorraft.spring.boot.internal.monitoring.EndpointAnswers.refusal;
 
 import io.reactorraft.coordination.CoordinationAdmin;
@@ -86,9 +87,5 @@ public final class JobsEndpoint {
         return EndpointAnswers.await(request.map(found -> found
                 ? new WebEndpointResponse<>(Map.<String, Object>of("action", action, "name", name))
                 : refusal(WebEndpointResponse.STATUS_NOT_FOUND, missing + name + "'")));
-    }
-
-    private static String oneLine(String text) {
-        return text.replaceAll("[\\p{Cc}\\u2028\\u2029]", "?");
     }
 }

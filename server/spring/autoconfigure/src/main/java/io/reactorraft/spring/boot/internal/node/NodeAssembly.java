@@ -15,6 +15,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.env.Environment;
 import org.springframework.util.StringUtils;
 
@@ -65,8 +66,17 @@ public final class NodeAssembly {
         return builder;
     }
 
-    public RaftNodeBuilder<?, ?> standalone(@Nullable StateMachine<?, ?> stateMachine) {
-        if (Exclusions.isSet(environment, Form.STANDALONE_PROPERTY)) {
+    /** A test stays in memory: it must not change the developer's data, and its cached contexts could not share a directory. */
+    public RaftNodeBuilder<?, ?> standalone(@Nullable StateMachine<?, ?> stateMachine, boolean isTest) {
+        String directory = Binder.get(environment)
+                .bind(Form.STANDALONE_DIR_PROPERTY, String.class)
+                .orElse("");
+        if (!directory.isBlank() && !isTest) {
+            return standaloneIn(pathOf(directory), stateMachine);
+        }
+        if (!directory.isBlank()) {
+            LOG.info("This test runs as a group of one in memory, and does not use {}", Form.STANDALONE_DIR_PROPERTY);
+        } else if (Exclusions.isSet(environment, Form.STANDALONE_PROPERTY)) {
             LOG.warn(
                     "{} is true: this instance is a group of one, and keeps its state in memory. Every instance with this property leads",
                     Form.STANDALONE_PROPERTY);
@@ -76,6 +86,18 @@ public final class NodeAssembly {
                     Form.STANDALONE_PROPERTY);
         }
         return stateMachine == null ? RaftNode.standalone() : RaftNode.standalone(stateMachine);
+    }
+
+    /** The only fixed member of its group. Nobody dials it, so any port will do. A directory of production has other ids, and is refused. */
+    private static RaftNodeBuilder<?, ?> standaloneIn(Path directory, @Nullable StateMachine<?, ?> stateMachine) {
+        LOG.warn(
+                "{} is set: this instance is a group of one, and keeps its state in {}. Every instance with this property leads",
+                Form.STANDALONE_DIR_PROPERTY,
+                directory.toAbsolutePath());
+        String id = "standalone";
+        RaftNodeBuilder<?, ?> builder =
+                stateMachine == null ? RaftNode.builder(id) : RaftNode.builder(id, stateMachine);
+        return builder.dataDir(directory).clusterId(id).members(id + "=127.0.0.1:0");
     }
 
     /** The customizers have the last word, so they see everything that the properties say. */
@@ -111,6 +133,10 @@ public final class NodeAssembly {
                     "the node needs a directory for its log",
                     "Set it to a directory that outlives a restart and that no other node uses.");
         }
+        return pathOf(directory);
+    }
+
+    private static Path pathOf(String directory) {
         String path = directory.trim();
         return Path.of(path.startsWith("file:") ? path.substring("file:".length()) : path);
     }

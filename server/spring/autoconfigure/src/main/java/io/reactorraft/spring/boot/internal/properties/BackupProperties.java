@@ -10,7 +10,7 @@ import org.springframework.core.env.Environment;
 /**
  * The properties for backups. They are strings, since Spring looks for a relative path on the class path first.
  *
- * @param directory Directory in which POST /actuator/raft/backup writes its files.
+ * @param directory Directory in which POST /actuator/raft/backup writes its files. Exports and imports of tables use it, too.
  * @param restore Backup file with which the group begins. It is restored only once, so the property can stay set.
  */
 @ConfigurationProperties("reactor-raft.backup")

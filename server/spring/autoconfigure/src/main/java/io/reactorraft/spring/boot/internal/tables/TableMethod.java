@@ -49,7 +49,8 @@ final class TableMethod {
 
     List<Class<?>> parameters() {
         return IntStream.range(0, method.getParameterCount())
-                .<Class<?>>mapToObj(i -> ResolvableType.forMethodParameter(method, i, type).toClass())
+                .<Class<?>>mapToObj(
+                        i -> ResolvableType.forMethodParameter(method, i, type).toClass())
                 .toList();
     }
 
@@ -60,12 +61,11 @@ final class TableMethod {
             if (isTimer) {
                 tables.onTimer(argument, this::call);
             } else {
-                tables.onEvent(
-                        argument, (event, id) -> switch (call(event, id)) {
-                            case Publisher<?> delivery -> delivery;
-                            case null, default ->
-                                method.getReturnType() == void.class ? Mono.empty() : Mono.error(refusal("returned null"));
-                        });
+                tables.onEvent(argument, (event, id) -> switch (call(event, id)) {
+                    case Publisher<?> delivery -> delivery;
+                    case null, default ->
+                        method.getReturnType() == void.class ? Mono.empty() : Mono.error(refusal("returned null"));
+                });
             }
         } catch (IllegalArgumentException unfit) {
             throw new IllegalStateException(this + " cannot be used: " + unfit.getMessage(), unfit);
@@ -96,7 +96,8 @@ final class TableMethod {
             throw refusal("must have the form 'void " + method.getName() + "(Payload payload, Tx tx)'."
                     + " For work outside the transaction, call tx.emit, and write an @OnEvent method");
         }
-        if (!isTimer && (method.getParameterCount() == 0 || !(further.isEmpty() || further.equals(List.of(String.class))))) {
+        if (!isTimer
+                && (method.getParameterCount() == 0 || !(further.isEmpty() || further.equals(List.of(String.class))))) {
             throw refusal("must have the parameters '(Event event)' or '(Event event, String id)'");
         }
         if (!isTimer && result != void.class && !Publisher.class.isAssignableFrom(result)) {
@@ -131,7 +132,7 @@ final class TableMethod {
 
     /** Operators should see the method's own exception, even if it is a checked one. */
     @SuppressWarnings("unchecked")
-    private static <E extends Throwable> E unchecked(Throwable thrown) throws E {
+    private static <E extends Throwable> RuntimeException unchecked(Throwable thrown) throws E {
         throw (E) thrown;
     }
 

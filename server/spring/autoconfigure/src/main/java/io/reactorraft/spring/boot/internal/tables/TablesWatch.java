@@ -2,6 +2,7 @@ package io.reactorraft.spring.boot.internal.tables;
 
 import io.reactorraft.coordination.internal.table.LocalTables;
 import io.reactorraft.coordination.table.TablesStatus;
+import io.reactorraft.spring.boot.internal.form.HealthAlarms;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,7 +15,7 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /** Keeps the latest status of the tables, because neither the health nor a meter may wait for it. Thread-safe. */
-public final class TablesWatch {
+public final class TablesWatch implements HealthAlarms {
     private static final Logger LOG = LoggerFactory.getLogger(TablesWatch.class);
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
     private static final Duration POLL_TIMEOUT = Duration.ofSeconds(10);
@@ -59,6 +60,7 @@ public final class TablesWatch {
     }
 
     /** Names only classes. Ids and error texts may quote users' data, and a health page is often public. */
+    @Override
     public List<String> alarms() {
         List<String> alarms = new ArrayList<>();
         if (isRefused.getAsBoolean()) {

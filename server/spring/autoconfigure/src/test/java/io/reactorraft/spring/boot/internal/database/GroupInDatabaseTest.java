@@ -9,6 +9,8 @@ import io.reactorraft.Codec;
 import io.reactorraft.GroupBegan;
 import io.reactorraft.coordination.Coordination;
 import io.reactorraft.coordination.SharedMap;
+import io.reactorraft.coordination.table.Table;
+import io.reactorraft.coordination.table.Tables;
 import io.reactorraft.harness.FullCampaign;
 import io.reactorraft.spring.LeadershipGranted;
 import io.reactorraft.spring.RaftLeadership;
@@ -39,6 +41,7 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.PayloadApplicationEvent;
+import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 import reactor.core.publisher.Mono;
 
@@ -86,6 +89,24 @@ class GroupInDatabaseTest {
     @ValueSource(strings = {"jdbc", "r2dbc"})
     void theStateOutlastsAnApplicationWhosePoolIsExhausted(String api) {
         assertStateOutlasts(database.over(api).withBean(ExhaustsThePool.class));
+    }
+
+    record Stock(Table<String, Integer> items) {
+        Stock(Tables tables) {
+            this(tables.table("stock", String.class, Integer.class));
+        }
+    }
+
+    @Test
+    void tablesOutlastTheApplication() {
+        ApplicationContextRunner application = database.over("jdbc")
+                .withInitializer(context -> ((GenericApplicationContext) context)
+                        .registerBean(Stock.class, () -> new Stock(context.getBean(Tables.class))));
+        application.run(
+                context -> context.getBean(Stock.class).items().put("nails", 7).block(Soon.LIMIT));
+        application.run(context -> assertThat(
+                        context.getBean(Stock.class).items().get("nails").block(Soon.LIMIT))
+                .isEqualTo(7));
     }
 
     @Test

@@ -164,7 +164,7 @@ class JobMetersTest {
     }
 
     @Test
-    void theAlertsFireForJobsAndForTheDatabase() throws Exception {
+    void theAlertsFireForJobsTablesAndTheDatabase() throws Exception {
         Optional<Path> promtool = Stream.of(System.getenv("PATH").split(File.pathSeparator))
                 .map(folder -> Path.of(folder, "promtool"))
                 .filter(Files::isExecutable)

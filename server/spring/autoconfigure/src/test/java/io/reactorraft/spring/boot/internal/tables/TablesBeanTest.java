@@ -65,14 +65,19 @@ class TablesBeanTest {
             APPLICATION.withPropertyValues("reactor-raft.standalone=true");
 
     private static TablesStatus status(ApplicationContext context) {
-        return context.getBean(Tables.class).admin().status().blockOptional(Soon.LIMIT).orElseThrow();
+        return context.getBean(Tables.class)
+                .admin()
+                .status()
+                .blockOptional(Soon.LIMIT)
+                .orElseThrow();
     }
 
     @Test
     void anApplicationWithoutTablesMakesNoneAndKeepsTheEarlierRules(CapturedOutput output) {
         STANDALONE.withPropertyValues("reactor-raft.tables.quota=1TB").run(context -> {
             RaftNode<?, ?> node = context.getBean(RaftNode.class);
-            Soon.until("the part is there", () -> node.status().parts().getFirst().version() == 5);
+            Soon.until(
+                    "the part is there", () -> node.status().parts().getFirst().version() == 5);
             assertThat(context.getBeanFactory().containsSingleton("raftTables")).isFalse();
             assertThat(output).doesNotContain("tables");
         });
@@ -100,8 +105,8 @@ class TablesBeanTest {
         List<String> calls = new CopyOnWriteArrayList<>();
         APPLICATION
                 .withPropertyValues(mode, "reactor-raft.tables.quota=1TB")
-                .withInitializer(
-                        context -> context.addBeanFactoryPostProcessor(new LazyInitializationBeanFactoryPostProcessor()))
+                .withInitializer(context ->
+                        context.addBeanFactoryPostProcessor(new LazyInitializationBeanFactoryPostProcessor()))
                 .withBean(Proxies.class, () -> new Proxies(calls))
                 .withBean(Hall.class)
                 .run(context -> {
