@@ -153,7 +153,8 @@ public final class TestRaft implements AutoCloseable {
 
     /**
      * Moves the group's clocks forward, and with them {@link Committed#time} of all later commands. A session that has been idle for too long
-     * by then expires with the next command. Timers, request timeouts and the JVM's own clock are not affected.
+     * by then expires with the next command. Timers of tables follow these clocks. The node's own timers, request timeouts
+     * and the JVM's clock do not.
      *
      * @throws IllegalArgumentException if the duration is negative, or if the clocks would be more than 100 years ahead
      */

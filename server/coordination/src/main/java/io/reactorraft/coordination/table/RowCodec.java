@@ -32,11 +32,14 @@ public interface RowCodec<T> extends Codec<T> {
     /** Returns the access to rows whose shape was recorded after this one, as in a rollout or after a rollback. The result is cached. */
     LaterRows<T> later(String shape);
 
-    /** The rows of one later shape. Both methods throw if they would lose or misread data, with a message that quotes no data. */
+    /** The rows of one later shape. {@link #decode} and {@link #rewrite} throw if they would lose or misread data, with a message that quotes no data. */
     interface LaterRows<T> {
 
         /** Decodes a row, and passes over what this release does not know. */
         T decode(ByteBuffer row);
+
+        /** Returns whether the row has data that {@link #decode} passes over. */
+        boolean hasUnknown(ByteBuffer row);
 
         /** Encodes a value that replaces the row, and keeps what this release does not know. The result has the later shape. */
         ByteBuffer rewrite(ByteBuffer row, T value);

@@ -39,7 +39,7 @@ public interface Rows<K, V> {
      * has changed since, and otherwise with a reset.
      *
      * <p>The stream fails with a {@link io.reactorraft.RaftException} once this instance has had no leader for ten seconds, so that the
-     * reader resumes on another instance instead of showing old rows. It also fails if the reader takes nothing for a minute.
+     * reader resumes on another instance instead of showing old rows. It also fails if the reader takes none of the first rows for a minute.
      *
      * @param lastId the latest {@link TableChange#id} that the reader got for the same range from any instance, or null
      */

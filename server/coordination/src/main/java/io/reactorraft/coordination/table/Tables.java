@@ -68,7 +68,8 @@ public interface Tables {
 
     /**
      * Like {@link #transact}, but a repeated request gets the result of the first one, and has no effect. The result is kept for
-     * {@link TableSettings#idempotencyWindow}. An exception is not remembered.
+     * {@link TableSettings#idempotencyWindow}. An exception is not remembered. Within that window, rename or remove no
+     * property of the result.
      *
      * @param key identifies the request among all requests of the application, with 1 to 512 characters. If it is null, because the
      *     caller has sent no key, the function runs as in {@link #transact}
@@ -103,7 +104,7 @@ public interface Tables {
      * Sets the method for the {@linkplain Tx#emit events} of this class, or of a subtype if the type is sealed. One instance passes all
      * events on, one at a time, in the order of their commits, and at least once. An event counts as delivered when the publisher
      * completes. If that fails or takes a minute, the event is tried again after a pause that grows from a second to a minute, and later
-     * events wait.
+     * events wait. A method that still blocks by then is not interrupted.
      *
      * @param method gets the event and its id, by which a receiver can recognize a repetition. It may block
      * @throws IllegalArgumentException as {@link #onTimer}
@@ -114,6 +115,8 @@ public interface Tables {
      * Compares the classes of all declared rows, timers and events with those that the group has recorded, and records new ones that can read all rows. Call this
      * before the instance takes requests, as the Spring Boot starter does, so that an unfit release fails at its start. Each use of a table
      * compares the classes, too.
+     *
+     * <p>The first use of tables in a group needs an answer from every member, and fails with {@link RaftException.Overloaded} until then.
      */
     Mono<Void> verify();
 

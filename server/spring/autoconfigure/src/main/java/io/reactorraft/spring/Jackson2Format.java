@@ -1,5 +1,7 @@
 package io.reactorraft.spring;
 
+import io.reactorraft.spring.internal.json.Jackson2FieldNames;
+
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamReadFeature;

@@ -1,5 +1,7 @@
 package io.reactorraft.spring;
 
+import io.reactorraft.spring.internal.json.JsonRowCodec;
+
 import io.reactorraft.Codec;
 import io.reactorraft.spring.internal.json.Dialect;
 import io.reactorraft.spring.internal.json.JsonBinding;
@@ -87,7 +89,8 @@ final class StoredFormat {
 
     /** Like {@link #codec}, for the tables. */
     <T> Codec<T> rowCodec(Class<T> type) {
-        return new JsonRowCodec<>(trip(type, false), shape(type).get(), exact.main());
+        RoundTrip<T> trip = trip(type, false);
+return new JsonRowCodec<>(trip.typeName(), trip::writeRow, trip.exact(), exact.main(), shape(type).get().nodes());
     }
 
     private <T> RoundTrip<T> trip(Type type, boolean isState) {

@@ -1,5 +1,8 @@
 package io.reactorraft.spring;
 
+import java.util.stream.Stream;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -221,11 +224,14 @@ class JsonRowsTest {
         assertThatIllegalStateException()
                 .isThrownBy(() -> rewritten(json, ORDER, order -> order.with(new Line("tea"), new Line("ham"))))
                 .withMessage(
-                        "an element of Order.lines is changed, and would lose properties that a later release has added");
+                        "Order.lines[] is changed or moved, and would lose properties that a later release has added");
         assertThatIllegalStateException()
                 .isThrownBy(() -> rewritten(
                         json, ORDER, order -> new Order(Size.SMALL, new Payment.Cash(), order.lines, order.parcels)))
-                .withMessageStartingWith("Order.payment gets another subtype");
+                .withMessageStartingWith("Order.payment is changed or moved");
+        Order2 packed = new Order2(Size2.SMALL, new Payment2.Cash(), List.of(TEA), Map.of());
+        assertThatIllegalStateException()
+                .isThrownBy(() -> rewritten(json, packed, order -> new Order(Size.SMALL, order.payment, List.of(), Map.of("a", order.lines.getFirst()))));
         Order2 alike = new Order2(Size2.SMALL, new Payment2.Cash(), List.of(TEA, new Line2("tea", "black")), Map.of());
         assertThatIllegalStateException()
                 .isThrownBy(() -> rewritten(json, alike, order -> order.with(new Line("tea"))));
@@ -249,6 +255,40 @@ class JsonRowsTest {
         assertThat(codec(json, Flag.class).encodeCanonical(new Flag("Aa", 1)))
                 .isEqualTo(codec(json, WithOwner.class).encodeCanonical(new WithOwner("Aa", 1, null)))
                 .isNotEqualTo(codec(json, Flag.class).encodeCanonical(new Flag("BB", 1)));
+    }
+
+    record Patch(@Nullable Boolean enabled, List<String> steps, Map<String, Boolean> options, Set<String> tags) {}
+
+    @ParameterizedTest
+    @MethodSource(BOTH)
+    void differentRequestsStayDifferent(JsonCodecs json) {
+        assertThat(Stream.of(
+                                new Patch(null, List.of("a", "b"), Map.of(), Set.of()),
+                                new Patch(false, List.of("a", "b"), Map.of(), Set.of()),
+                                new Patch(null, List.of("b", "a"), Map.of(), Set.of()),
+                                new Patch(null, List.of("a", "b"), Map.of("x", false), Set.of()))
+                        .map(codec(json, Patch.class)::encodeCanonical))
+                .doesNotHaveDuplicates();
+    }
+
+    @ParameterizedTest
+    @MethodSource(BOTH)
+    void aRememberedResultSurvivesAnAdditionButIsNeverZeroAfterARename(JsonCodecs json) {
+        assertThat(codec(json, Flag.class).decodeResult(codec(json, WithOwner.class).encode(new WithOwner("beta", 5, "ada"))))
+                .isEqualTo(new Flag("beta", 5));
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> codec(json, Renamed.class).decodeResult(codec(json, Flag.class).encode(new Flag("beta", 5))))
+                .withMessageContaining("'percent'");
+    }
+
+    @ParameterizedTest
+    @MethodSource(BOTH)
+    void anErrorDoesNotQuoteTheRow(JsonCodecs json) {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> codec(json, Flag.class).decode(Codec.utf8().encode("{\"percent\":\"secret\"}")))
+                .withMessageStartingWith("Flag.percent cannot be read")
+                .withMessageNotContaining("secret")
+                .withNoCause();
     }
 
     record Hiding(String name, @JsonIgnore int secret) {}

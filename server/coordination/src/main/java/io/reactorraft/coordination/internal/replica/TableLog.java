@@ -128,8 +128,13 @@ public final class TableLog {
         return proposal.retryWhen(Retry.fixedDelay(Long.MAX_VALUE, RETRY_DELAY)
                 .scheduler(workers.owner())
                 .filter(error -> error instanceof RaftException.OutcomeUnknown
-                        && !(error.getCause() instanceof RaftException.Stopped)
+                        && !hasSessionEnded(error.getCause())
                         && workers.nanoTime().getAsLong() - deadline < 0));
+    }
+
+    /** Then nobody can tell the outcome any more, and further tries would only hold up the next batch. */
+    private static boolean hasSessionEnded(@Nullable Throwable cause) {
+        return cause instanceof RaftException.Stopped || (cause instanceof RaftException.Rejected rejected && rejected.sessionExpired());
     }
 
     /** Deletes rows whose time to live has ended, until it is cancelled. */

@@ -157,13 +157,17 @@ final class Committer {
         if (needsTick) {
             scheduleTick();
         }
-        (onlyReads ? log.linearizable() : log.local())
+        Mono<TableResult> work = (onlyReads ? log.linearizable() : log.local())
                 .zipWhen(rows -> log.group().time(), Batch::new)
                 .doOnError(this::failWaiting)
                 .onErrorComplete()
                 .publishOn(functions)
-                .flatMap(batch -> commit(round, runFunctions(round, batch)))
-                .doFinally(signal -> endRound(round))
+                .flatMap(batch -> commit(round, runFunctions(round, batch)));
+finish(round, work);
+}
+
+private void finish(Round round, Mono<TableResult> work) {
+work.doFinally(signal -> endRound(round))
                 .subscribe(nothing -> {}, bug -> LOG.error("A round of transactions has failed", bug));
     }
 
@@ -233,7 +237,7 @@ final class Committer {
             return !isSetAside;
         }
         if (isSetAside && outcome.sawPendingWrites()) {
-            waiting.addFirst(call); // its batch was dissolved
+            waiting.addFirst(call); // its batch has left without it
         } else if (!outcome.writes() && !outcome.sawPendingWrites() && call.currentAfterRound < round.number) {
             round.certain.add(outcome);
         } else if (turns.mustWait(round.proposer, outcome.transaction())) {
@@ -277,7 +281,7 @@ final class Committer {
                 default ->
                     outcome.call()
                             .fail(new RaftException.Rejected("the tables are full: their quota is " + quotaBytes
-                                    + " bytes. Remove rows, or raise the quota"));
+                                    + " bytes, for all rows, idempotency keys, timers and events"));
             }
         }
         synchronized (this) {
@@ -339,17 +343,17 @@ final class Committer {
 
     /** One timer serves all deadlines, and runs only while there are calls. */
     private void tick() {
-        List<Runnable> failures = new ArrayList<>();
-        boolean continues;
+        List<Runnable> unlocked = new ArrayList<>();
+boolean continues;
         synchronized (this) {
             long now = now();
             pausesUntilTick = false;
             turns.expire(now);
             releaseTurns();
             awaitingTurn.removeIf(outcome -> outcome.call().isLate(now) && waiting.add(outcome.call()));
-            waiting.removeIf(call -> call.isOver() || (call.isLate(now) && failures.add(() -> failLate(call))));
-            setAsideIfSlow(now);
-            setAside.forEach(round -> interruptIfLate(round, now, failures));
+            waiting.removeIf(call -> call.isOver() || (call.isLate(now) && unlocked.add(() -> failLate(call))));
+            setAsideIfSlow(now, unlocked);
+            setAside.forEach(round -> interruptIfLate(round, now, unlocked));
             continues = current != null || !waiting.isEmpty() || !awaitingTurn.isEmpty() || !setAside.isEmpty();
             isTicking = continues;
         }
@@ -357,23 +361,25 @@ final class Committer {
             scheduleTick();
         }
         beginRound();
-        failures.forEach(Runnable::run);
+        unlocked.forEach(Runnable::run);
     }
 
-    /** The functions that ran before the slow one run again in the next round. Nothing of theirs was proposed. */
-    private void setAsideIfSlow(long now) {
+    /** The functions that ran before the slow one are committed without it, as a round of their own. */
+private void setAsideIfSlow(long now, List<Runnable> unlocked) {
         Round round = current;
         if (round != null && round.running != null && now - round.runsSinceNanos >= SLOW.toNanos()) {
             Batch batch = Objects.requireNonNull(round.batch);
-            batch.outcomes().reversed().forEach(outcome -> waiting.addFirst(outcome.call()));
+            
             round.batch = new Batch(batch.snapshot(), batch.now());
             tellCertain(round);
             setAside.add(round);
-            current = null;
+Round rest = new Round(round.number, round.proposer);
+current = rest;
+unlocked.add(() -> finish(rest, commit(rest, batch)));
         }
     }
 
-    private void interruptIfLate(Round round, long now, List<Runnable> failures) {
+    private void interruptIfLate(Round round, long now, List<Runnable> unlocked) {
         Call<?> call = round.running;
         if (call != null && !round.isStuck && call.isLate(now)) {
             Thread thread = Objects.requireNonNull(round.thread);
@@ -382,7 +388,7 @@ final class Committer {
             stuck.setStackTrace(thread.getStackTrace());
             round.isStuck = true;
             thread.interrupt();
-            failures.add(() -> {
+            unlocked.add(() -> {
                 LOG.warn("{} gives up a transaction", round.proposer, stuck);
                 call.fail(stuck);
             });

@@ -1,5 +1,7 @@
 package io.reactorraft.coordination.internal.table;
 
+import com.google.protobuf.ByteString;
+
 import io.reactorraft.RaftException;
 import io.reactorraft.coordination.Election;
 import java.time.Duration;
@@ -17,6 +19,9 @@ record Duties(TableAccess access, Function<String, Election> leaderships) {
     /** The pause after a round that found nothing to do. Such a round only reads the local replica. */
     static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
+    /** A timer or an event with properties that this release does not know waits so long for an instance of a later release. */
+    static final Duration WAIT_FOR_LATER_RELEASE = Duration.ofMinutes(1);
+
     private static final Logger LOG = LoggerFactory.getLogger(Duties.class);
     private static final Duration CAMPAIGN_DELAY = Duration.ofSeconds(1);
 
@@ -26,6 +31,11 @@ record Duties(TableAccess access, Function<String, Election> leaderships) {
         AFTER_PAUSE,
         /** Another instance may have a newer release, or a better connection. */
         ON_ANOTHER_INSTANCE
+    }
+
+    /** Whether this instance leaves the value to others for now. The wait ends, because the later release may have been rolled back. */
+    static boolean isForLaterRelease(RowType<?> type, RowSource rows, ByteString payload, long dueMillis) {
+        return rows.now().toEpochMilli() - dueMillis < WAIT_FOR_LATER_RELEASE.toMillis() && type.hasUnknown(rows.snapshot(), payload);
     }
 
     /** Repeats the round until the application or the node ends. */

@@ -1,5 +1,9 @@
 package io.reactorraft.coordination.internal.table;
 
+import io.reactorraft.coordination.table.ShapeException;
+import java.util.ArrayList;
+import java.util.List;
+
 import io.reactorraft.coordination.table.Table;
 import io.reactorraft.coordination.table.Tx;
 import java.time.Instant;
@@ -10,6 +14,8 @@ final class LocalTx extends LocalView implements Tx {
     private final Attempt attempt;
     private final Timers timers;
     private final Outbox outbox;
+private final List<Class<?>> added = new ArrayList<>();
+private final List<Class<?>> removedWithUnknown = new ArrayList<>();
 
     LocalTx(Attempt attempt, Timers timers, Outbox outbox) {
         super(attempt);
@@ -21,12 +27,32 @@ final class LocalTx extends LocalView implements Tx {
     @Override
     public <K, V> void put(Table<K, V> table, K key, V row) {
         TableSchema<K, V> schema = open(table).schema();
-        schema.put(attempt, schema.keyOf(key), row);
+        byte[] bytes = schema.keyOf(key);
+        if (attempt.get(bytes) == null) {
+            noteMove(schema.rowClass(), added, removedWithUnknown);
+        }
+        schema.put(attempt, bytes, row);
     }
 
     @Override
     public <K> boolean remove(Table<K, ?> table, K key) {
-        return attempt.remove(open(table).schema().keyOf(key));
+        TableSchema<K, ?> schema = open(table).schema();
+        byte[] bytes = schema.keyOf(key);
+        if (schema.type().hasUnknown(attempt.snapshot(), attempt.get(bytes))) {
+            noteMove(schema.rowClass(), removedWithUnknown, added);
+        }
+        return attempt.remove(bytes);
+    }
+
+    /** Unknown properties stay with their key. So a removal and an addition of one class may be a move that loses them. */
+    private static void noteMove(Class<?> rowClass, List<Class<?>> half, List<Class<?>> otherHalf) {
+        if (otherHalf.contains(rowClass)) {
+            throw new ShapeException("This release cannot remove a row of " + rowClass.getName() + " and add another in one"
+                    + " transaction, because a later release has added properties to the removed row, which a move would lose", null);
+        }
+        if (!half.contains(rowClass)) {
+            half.add(rowClass);
+        }
     }
 
     @Override

@@ -14,7 +14,9 @@ import org.reactivestreams.Publisher;
 /** The typed face of the rows that one function sees. Its methods are for that function's thread. */
 class LocalView implements View {
 
-    private final RowSource source;
+    private static final ScopedValue<LocalView> RUNNING = ScopedValue.newInstance();
+
+private final RowSource source;
     private volatile boolean isOver;
 
     LocalView(RowSource source) {
@@ -24,7 +26,7 @@ class LocalView implements View {
     /** Runs the function, and ends the view, so that a write from a later callback fails instead of getting lost. */
     static <T extends LocalView, R> @Nullable R run(T view, Function<? super T, ? extends @Nullable R> function) {
         try {
-            R result = function.apply(view);
+            R result = ScopedValue.where(RUNNING, view).call(() -> function.apply(view));
             if (result instanceof Publisher<?>) {
                 throw new IllegalArgumentException(
                         "the function of a transaction has returned a publisher, which would run"
@@ -33,6 +35,14 @@ class LocalView implements View {
             return result;
         } finally {
             ((LocalView) view).isOver = true;
+        }
+    }
+
+    /** A publisher that a function makes and drops would do nothing, and its transaction would succeed all the same. */
+    static void requireOutsideFunction() {
+        if (RUNNING.isBound()) {
+            throw new IllegalStateException("the function of a transaction must use its argument, as in tx.put(table, key, row):"
+                    + " the publishers of tables are for use outside transactions");
         }
     }
 

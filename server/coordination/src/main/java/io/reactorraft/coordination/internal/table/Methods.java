@@ -77,9 +77,7 @@ final class Methods<M> {
         return byName.get(name);
     }
 
-    Stream<RowType<Object>> types() {
-        return byName.values().stream()
-                .sorted(Comparator.comparing(Bound::name))
-                .map(Bound::type);
+    Stream<Bound<M>> all() {
+        return byName.values().stream().sorted(Comparator.comparing(Bound::name));
     }
 }

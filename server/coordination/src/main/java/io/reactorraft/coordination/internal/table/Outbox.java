@@ -48,7 +48,7 @@ final class Outbox {
     }
 
     Stream<RowType<Object>> types() {
-        return methods.types();
+        return methods.all().map(Methods.Bound::type);
     }
 
     void addMethod(Class<?> type, BiFunction<Object, String, ? extends Publisher<?>> method) {
@@ -103,7 +103,12 @@ final class Outbox {
     }
 
     private Mono<Duties.Next> deliverAll(RowSource rows) {
-        List<StoreView.Entry> events = rows.list(Keyspace.EVENTS.all(), MAX_AT_ONCE, false);
+        List<StoreView.Entry> events = rows.list(Keyspace.EVENTS.all(), MAX_AT_ONCE, false).stream()
+                .takeWhile(event -> !isForLaterRelease(rows, Stored.message(event.value().value())))
+                .toList();
+        if (events.isEmpty()) {
+            return Mono.just(Duties.Next.ON_ANOTHER_INSTANCE);
+        }
         LongSupplier clock = access.workers().nanoTime();
         long began = clock.getAsLong();
         AtomicInteger delivered = new AtomicInteger();
@@ -119,6 +124,22 @@ final class Outbox {
                             error));
                     return settle(events, delivered.get(), failure.orElse(null));
                 });
+    }
+
+    private boolean isForLaterRelease(RowSource rows, StoredMessage event) {
+        var bound = methods.named(event.getType());
+        return bound != null && Duties.isForLaterRelease(bound.type(), rows, event.getPayload(), event.getDueMillis());
+    }
+
+    /** As {@link TableSchema#requireReadable}. */
+    void requireReadable(RowSnapshot rows) {
+        Keyspace.EVENTS.all().in(rows.tree()).ascending().forEach(entry -> {
+            StoredMessage event = Stored.message(entry.value().value());
+            var bound = methods.named(event.getType());
+            if (bound != null && !bound.type().isRecorded(rows)) {
+                bound.type().decode(rows, event.getPayload());
+            }
+        });
     }
 
     private Mono<Void> deliver(RowSnapshot rows, StoreView.Entry entry) {

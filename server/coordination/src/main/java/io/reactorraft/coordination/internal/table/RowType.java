@@ -138,6 +138,12 @@ final class RowType<V> {
         return stored(shapeOf(replaced), merged);
     }
 
+    /** Whether a later release has written the value, with data that this release passes over. */
+    boolean hasUnknown(RowSnapshot rows, @Nullable ByteString stored) {
+        RowCodec.LaterRows<V> later = stored == null ? null : laterRowsOf(rows, stored);
+        return stored != null && later != null && later.hasUnknown(contentOf(stored));
+    }
+
     /** Returns null if the value has this shape or an earlier one. */
     private RowCodec.@Nullable LaterRows<V> laterRowsOf(RowSnapshot rows, ByteString stored) {
         long id = shapeOf(stored);

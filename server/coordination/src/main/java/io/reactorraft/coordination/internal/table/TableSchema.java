@@ -46,7 +46,11 @@ final class TableSchema<K, V> {
         return classes;
     }
 
-    RowType<V> type() {
+    Class<?> rowClass() {
+return classes.getLast();
+}
+
+RowType<V> type() {
         return type;
     }
 

@@ -1,5 +1,9 @@
 package io.reactorraft.coordination.internal.table;
 
+import io.reactorraft.coordination.internal.state.RowSnapshot;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
 import com.google.protobuf.ByteString;
 import io.reactorraft.coordination.internal.store.StoreView;
 import io.reactorraft.coordination.proto.StoredMessage;
@@ -29,6 +33,7 @@ final class Timers {
 
     private final TableAccess access;
     private final Duties duties;
+private final Set<String> running = ConcurrentHashMap.newKeySet();
     private final Methods<BiConsumer<Object, Attempt>> methods;
 
     Timers(TableAccess access, Duties duties, Codecs codecs) {
@@ -38,7 +43,7 @@ final class Timers {
     }
 
     Stream<RowType<Object>> types() {
-        return methods.types();
+        return methods.all().map(Methods.Bound::type);
     }
 
     void addMethod(Class<?> type, BiConsumer<Object, Attempt> method) {
@@ -102,13 +107,29 @@ final class Timers {
         return KeyBytes.readText(timer.key().substring(keyAt(type, 0).length).asReadOnlyByteBuffer());
     }
 
+    private static long dueMillisOf(String type, StoreView.Entry timer) {
+        return KeyBytes.readNumber(timer.key().substring(Keyspace.TIMERS.key(type).length).asReadOnlyByteBuffer());
+    }
+
+    /** As {@link TableSchema#requireReadable}. */
+    void requireReadable(RowSnapshot rows) {
+        methods.all().filter(bound -> !bound.type().isRecorded(rows)).forEach(bound -> Span.under(Keyspace.TIMERS.key(bound.name()))
+                .in(rows.tree())
+                .ascending()
+                .forEach(timer -> bound.type().decode(rows, timer.value().value())));
+    }
+
     private Mono<Duties.Next> runDue(Methods.Bound<BiConsumer<Object, Attempt>> bound) {
         return access.local().flatMap(rows -> {
             List<StoreView.Entry> due = rows.list(due(bound.name(), rows.now()), MAX_AT_ONCE, false);
+            List<StoreView.Entry> own = due.stream()
+                    .filter(timer -> !Duties.isForLaterRelease(bound.type(), rows, timer.value().value(), dueMillisOf(bound.name(), timer)))
+                    .toList();
+            Duties.Next next = own.size() < due.size() ? Duties.Next.ON_ANOTHER_INSTANCE : Duties.Next.AT_ONCE;
             AtomicBoolean isLogged = new AtomicBoolean();
-            return Flux.fromIterable(due)
+            return Flux.fromIterable(own)
                     .flatMap(timer -> run(bound, timer, isLogged), MAX_AT_ONCE)
-                    .then(Mono.just(due.isEmpty() ? Duties.Next.AFTER_PAUSE : Duties.Next.AT_ONCE));
+                    .then(Mono.just(due.isEmpty() ? Duties.Next.AFTER_PAUSE : next));
         });
     }
 
@@ -119,7 +140,7 @@ final class Timers {
         return access.<Void>transact(attempt -> {
                     ByteString payload = attempt.get(key);
                     if (payload != null && cancel(attempt, id)) {
-                        bound.method().accept(bound.type().decode(attempt.snapshot(), payload), attempt);
+                        runAlone(id, () -> bound.method().accept(bound.type().decode(attempt.snapshot(), payload), attempt));
                     }
                     return null;
                 })
@@ -129,6 +150,18 @@ final class Timers {
                     }
                     return postpone(key, id, error);
                 });
+    }
+
+    /** A method that loops would otherwise take one more thread at each attempt, until no transaction could run. */
+    private void runAlone(String id, Runnable method) {
+        if (!running.add(id)) {
+            throw new IllegalStateException("the method has not returned from its earlier attempt");
+        }
+        try {
+            method.run();
+        } finally {
+            running.remove(id);
+        }
     }
 
     /** If the timer has run after all, or was set again for another time, its key is gone. */

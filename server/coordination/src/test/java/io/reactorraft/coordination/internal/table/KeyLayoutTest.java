@@ -123,7 +123,9 @@ class KeyLayoutTest {
     void aKeyMayChangeOnlyIfStoredKeysKeepTheirMeaning() {
         assertThat(continues(Named.class, Renamed.class)).isTrue();
         assertThat(continues(Two.class, Appended.class)).isTrue();
-        assertThat(continues(Named.class, Swapped.class)).isFalse();
+        assertThat(continues(Integer.class, Long.class)).isTrue();
+assertThat(continues(Long.class, Integer.class)).isFalse();
+assertThat(continues(Named.class, Swapped.class)).isFalse();
         assertThat(continues(Named.class, String.class)).isFalse();
         assertThat(continues(Two.class, Inserted.class)).isFalse();
         assertThat(continues(Appended.class, Two.class)).isFalse();

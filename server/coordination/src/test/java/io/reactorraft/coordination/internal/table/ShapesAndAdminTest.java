@@ -1,5 +1,13 @@
 package io.reactorraft.coordination.internal.table;
 
+import java.time.Duration;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.IntFunction;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import static io.reactorraft.coordination.internal.table.TestTables.await;
 import static io.reactorraft.coordination.internal.table.TestTables.complete;
 import static io.reactorraft.coordination.internal.table.TestTables.refused;
@@ -58,6 +66,11 @@ class ShapesAndAdminTest {
                 }
 
                 @Override
+                public boolean hasUnknown(ByteBuffer row) {
+                    return !Codec.utf8().decode(row).equals("plain");
+                }
+
+                @Override
                 public ByteBuffer rewrite(ByteBuffer row, String value) {
                     return encode(value + " over " + Codec.utf8().decode(row));
                 }
@@ -84,6 +97,64 @@ class ShapesAndAdminTest {
         complete(second.put(1, "new").then(first.put(1, "blind")));
         assertThat(await(second.get(1))).isEqualTo("blind over new");
         assertThat(await(textsOf(release("a")).get(1))).isEqualTo("blind over new of ab");
+    }
+
+    @Test
+    void anEarlierReleaseMovesOnlyRowsThatItKnowsWhole() {
+        Tables first = release("a");
+        Table<Integer, String> texts = textsOf(first);
+        Table<Integer, String> archive = first.table("archive", Integer.class, String.class);
+        complete(first.verify().then(textsOf(release("ab")).put(1, "new")).then(textsOf(release("ab")).put(2, "plain")));
+        IntFunction<Mono<Void>> move = key -> first.execute(tx -> {
+            tx.put(archive, key, tx.get(texts, key).orElseThrow());
+            tx.remove(texts, key);
+        });
+        refused(move.apply(1), ShapeException.class, "which a move would lose");
+        complete(move.apply(2));
+        assertThat(await(first.<Boolean>transact(tx -> tx.remove(texts, 1)))).isTrue();
+    }
+
+    /** Notes the timers and events that the release gets. Without {@code works}, it only stores them. */
+    private Tables releaseWithMethods(String shape, boolean works, Queue<String> got) {
+        Tables tables = ((TableSource) group.coordination).tables(TableSettings.DEFAULTS.withCodec(String.class, new Shaped(shape)), new TableHost() {
+            @Override
+            public Mono<Void> workBegins() {
+                return works ? Mono.empty() : Mono.never();
+            }
+        });
+        tables.onTimer(String.class, (payload, tx) -> got.add(shape + " got " + payload));
+        tables.onEvent(String.class, (event, id) -> Mono.fromRunnable(() -> got.add(shape + " got " + event)));
+        complete(tables.verify());
+        return tables;
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void timersAndEventsOfALaterReleaseWaitForThatReleaseButNotForEver(boolean isRolledBack) {
+        Queue<String> got = new ConcurrentLinkedQueue<>();
+        releaseWithMethods("a", true, got);
+        complete(releaseWithMethods("ab", !isRolledBack, got).execute(tx -> {
+            tx.after(Duration.ZERO, "id", "timer");
+            tx.emit("event");
+        }));
+        if (isRolledBack) {
+            group.raft.advanceTime(Duties.WAIT_FOR_LATER_RELEASE);
+        }
+        group.awaitStatus(status -> status.timers().size() + status.events().size() == 0);
+        assertThat(got).containsOnly(
+                isRolledBack ? "a got timer of ab" : "ab got timer", isRolledBack ? "a got event of ab" : "ab got event");
+    }
+
+    @Test
+    void aNewShapeMustReadEveryWaitingTimerAndEvent() {
+        Queue<String> got = new ConcurrentLinkedQueue<>();
+        complete(releaseWithMethods("a", false, got).execute(tx -> {
+            tx.after(Duration.ZERO, "id", "unreadable in ab");
+            tx.emit("unreadable in ac");
+        }));
+        for (String shape : List.of("ab", "ac")) {
+            assertThatThrownBy(() -> releaseWithMethods(shape, false, got)).isInstanceOf(ShapeException.class);
+        }
     }
 
     @Test

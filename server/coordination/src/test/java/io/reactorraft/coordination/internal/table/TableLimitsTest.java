@@ -1,5 +1,8 @@
 package io.reactorraft.coordination.internal.table;
 
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicInteger;
+
 import static io.reactorraft.coordination.internal.table.TestTables.PATIENCE;
 import static io.reactorraft.coordination.internal.table.TestTables.await;
 import static io.reactorraft.coordination.internal.table.TestTables.complete;
@@ -125,6 +128,39 @@ class TableLimitsTest {
         release.complete(null);
         assertThat(slow).succeedsWithin(PATIENCE);
         assertThat(await(numbers.get(1))).isEqualTo(1);
+    }
+
+    @Test
+    void aFunctionThatRanBeforeASlowOneIsCommittedWithoutRunningAgain() {
+        complete(numbers.put(0, 0L));
+        AtomicInteger runs = new AtomicInteger();
+        CompletableFuture<Void> isQueued = new CompletableFuture<>();
+        CompletableFuture<Void> fast = tables.execute(tx -> {
+                    tx.put(numbers, 1, (long) runs.incrementAndGet());
+                    isQueued.join();
+                })
+                .toFuture();
+        CompletableFuture<Void> slow = tables.execute(tx -> release.join()).toFuture();
+        isQueued.complete(null);
+        assertThat(fast).succeedsWithin(PATIENCE);
+        assertThat(await(numbers.get(1))).isEqualTo(1);
+        assertThat(slow).isNotDone();
+    }
+
+    @Test
+    void aTimerThatNeverReturnsKeepsOneThread() {
+        AtomicInteger runs = new AtomicInteger();
+        CompletableFuture<Void> entered = new CompletableFuture<>();
+        tables.onTimer(Long.class, (payload, tx) -> {
+            runs.incrementAndGet();
+            entered.complete(null);
+            release.join();
+        });
+        complete(tables.execute(tx -> tx.after(Duration.ZERO, "id", 1L)));
+        assertThat(entered).succeedsWithin(PATIENCE);
+        group.skip(TableLog.TIMEOUT);
+        group.awaitStatus(status -> status.timers().troubles().stream().anyMatch(trouble -> trouble.error().contains("earlier attempt")));
+        assertThat(runs).hasValue(1);
     }
 
     @Test

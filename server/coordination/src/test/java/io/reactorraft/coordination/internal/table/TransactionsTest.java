@@ -136,7 +136,9 @@ class TransactionsTest {
                 IllegalArgumentException.class,
                 "returned a publisher");
         refused(tables.transact(tx -> tx).map(this::increment), IllegalStateException.class, "has returned");
-        refused(tables.transact(tx -> numbers.get(1).block()), IllegalStateException.class, "blocking");
+        refused(tables.execute(tx -> numbers.put(1, 1L)), IllegalStateException.class, "as in tx.put(table, key, row)");
+        Mono<Long> read = numbers.get(1);
+        refused(tables.transact(tx -> read.block()), IllegalStateException.class, "blocking");
     }
 
     @Test

@@ -96,10 +96,6 @@ public final class JsonSchema {
         return node.containsKey(SAME_AS) ? node(node.get(SAME_AS)) : node;
     }
 
-    boolean hasSets() {
-        return nodes.stream().anyMatch(node -> ((Map<?, ?>) node).containsKey(SET));
-    }
-
     public String description() {
         return HEADER + new String(mapping.bind(Object.class).writeTree(nodes), StandardCharsets.UTF_8);
     }
@@ -257,10 +253,7 @@ public final class JsonSchema {
         return true;
     }
 
-    static boolean hasData(@Nullable Object value) {
-        if (value == null) {
-            return false;
-        }
+    static boolean hasData(Object value) {
         return (value instanceof Map<?, ?> || value instanceof List<?>)
                 ? Narrowing.size(value) > 0
                 : !StoredJson.isEmpty(value.toString(), value instanceof String);

@@ -10,7 +10,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Finds what a later shape of a class has removed or retyped. Additions are no changes, since they lose nothing. */
-public final class ShapeChanges {
+final class ShapeChanges {
 
     /** Each of these holds all values of those before it. An earlier release refuses a number that is too large for it. */
     private static final List<String> INTEGERS =
@@ -39,14 +39,14 @@ public final class ShapeChanges {
      * @param isDeclared whether the later class says how to read the earlier form
      * @param misleadsEarlier whether the earlier release would misread a row of the later one
      */
-    public record Change(String what, String cure, boolean isDeclared, boolean misleadsEarlier) {}
+    record Change(String what, String cure, boolean isDeclared, boolean misleadsEarlier) {}
 
     private ShapeChanges(JsonSchema earlier, JsonSchema later) {
         this.earlier = earlier;
         this.later = later;
     }
 
-    public static List<Change> between(JsonSchema earlier, JsonSchema later, String typeName) {
+    static List<Change> between(JsonSchema earlier, JsonSchema later, String typeName) {
         ShapeChanges comparison = new ShapeChanges(earlier, later);
         comparison.compare(0, 0, typeName, false);
         return comparison.changes;

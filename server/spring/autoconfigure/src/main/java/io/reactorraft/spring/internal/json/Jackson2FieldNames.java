@@ -1,4 +1,4 @@
-package io.reactorraft.spring;
+package io.reactorraft.spring.internal.json;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.databind.BeanDescription;
@@ -21,13 +21,13 @@ import org.jspecify.annotations.Nullable;
  * Names the property of {@code getXPlace()} after its field {@code xPlace}. From 2.20 on Jackson has a feature for that. Earlier versions
  * would write {@code XPlace}, and members on different versions of Spring Boot share one log.
  */
-final class Jackson2FieldNames extends DefaultAccessorNamingStrategy.Provider {
+public final class Jackson2FieldNames extends DefaultAccessorNamingStrategy.Provider {
     private static final long serialVersionUID = 1;
     private static final String FEATURE = "FIX_FIELD_NAME_UPPER_CASE_PREFIX";
 
     private Jackson2FieldNames() {}
 
-    static JsonMapper.Builder applyTo(JsonMapper.Builder mapper) {
+    public static JsonMapper.Builder applyTo(JsonMapper.Builder mapper) {
         return Stream.of(MapperFeature.values())
                 .filter(feature -> feature.name().equals(FEATURE))
                 .findFirst()

@@ -1,12 +1,9 @@
-package io.reactorraft.spring;
+package io.reactorraft.spring.internal.json;
+
+import java.util.function.Function;
+import org.springframework.core.NestedExceptionUtils;
 
 import io.reactorraft.coordination.table.RowCodec;
-import io.reactorraft.spring.internal.json.JsonBinding;
-import io.reactorraft.spring.internal.json.JsonMapping;
-import io.reactorraft.spring.internal.json.JsonMark;
-import io.reactorraft.spring.internal.json.JsonSchema;
-import io.reactorraft.spring.internal.json.RowTrees;
-import io.reactorraft.spring.internal.json.ShapeChanges;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
@@ -17,44 +14,69 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Threads.</b> Any.
  */
-final class JsonRowCodec<T> implements RowCodec<T> {
+public final class JsonRowCodec<T> implements RowCodec<T> {
 
-    private final RoundTrip<T> trip;
+    private final String typeName;
+    private final Function<T, byte[]> writer;
+    private final JsonReader<T> reader;
     private final JsonMapping mapping;
     private final JsonSchema own;
+    private final RowTrees trees;
 
-    JsonRowCodec(RoundTrip<T> trip, JsonShape shape, JsonMapping mapping) {
-        this.trip = trip;
+    /** @param writer throws if a value would not come back */
+    public JsonRowCodec(String typeName, Function<T, byte[]> writer, JsonReader<T> reader, JsonMapping mapping, List<?> nodes) {
+        this.typeName = typeName;
+        this.writer = writer;
+        this.reader = reader;
         this.mapping = mapping;
-        this.own = new JsonSchema(shape.nodes(), mapping, false);
+        this.own = new JsonSchema(nodes, mapping, false);
+        this.trees = new RowTrees(own);
     }
 
     @Override
     public ByteBuffer encode(T value) {
-        return ByteBuffer.wrap(trip.writeRow(value));
+        return ByteBuffer.wrap(writer.apply(value));
     }
 
+    /** Jackson's message may quote the row, and this error reaches logs and callers. So only our own messages are passed on. */
     @Override
     public T decode(ByteBuffer bytes) {
-        return trip.exact().read(JsonMark.NONE.removeFrom(bytes), JsonBinding.Surplus.REFUSE);
+        try {
+            return reader.read(JsonMark.NONE.removeFrom(bytes), JsonBinding.Surplus.REFUSE);
+        } catch (JsonFailure unreadable) {
+            Throwable root = NestedExceptionUtils.getMostSpecificCause(unreadable);
+            throw new IllegalArgumentException(typeName + unreadable.path() + " cannot be read: "
+                    + (root instanceof JsonFailure
+                            ? root.getMessage()
+                            : root.getClass().getName() + ". See its type, its constructor and its migration"));
+        }
     }
 
+    /** A result has no shape. An added property is passed over, but not if another one is missing, as after a rename. */
     @Override
     public T decodeResult(ByteBuffer bytes) {
-        return trip.exact().read(JsonMark.NONE.removeFrom(bytes), JsonBinding.Surplus.IGNORE);
+        Object stored = treeOf(bytes);
+        Object known = trees.known(stored);
+        if (!Objects.equals(known, stored)) {
+            T result = decode(bytesOf(known));
+            if (Objects.equals(treeOf(encode(result)), known)) {
+                return result;
+            }
+        }
+        return decode(bytes);
     }
 
     @Override
     public ByteBuffer encodeCanonical(T value) {
-        return bytesOf(new RowTrees(own).canonical(treeOf(encode(value))));
+        return bytesOf(trees.canonical(treeOf(encode(value))));
     }
 
     private @Nullable Object treeOf(ByteBuffer json) {
-        return trip.exact().binding().readTree(JsonMark.NONE.removeFrom(json));
+        return reader.binding().readTree(JsonMark.NONE.removeFrom(json));
     }
 
     private ByteBuffer bytesOf(@Nullable Object tree) {
-        return ByteBuffer.wrap(trip.exact().binding().writeTree(tree));
+        return ByteBuffer.wrap(reader.binding().writeTree(tree));
     }
 
     @Override
@@ -68,7 +90,7 @@ final class JsonRowCodec<T> implements RowCodec<T> {
         JsonSchema before = JsonSchema.parse(earlier, mapping, false);
         return before == null
                 ? List.of()
-                : ShapeChanges.between(before, own, trip.typeName()).stream()
+                : ShapeChanges.between(before, own, typeName).stream()
                         .filter(change -> !change.isDeclared())
                         .map(change -> change.what() + ": " + change.cure())
                         .toList();
@@ -79,7 +101,7 @@ final class JsonRowCodec<T> implements RowCodec<T> {
         JsonSchema later = Objects.requireNonNullElse(JsonSchema.parse(shape, mapping, false), own);
         return new Later(
                 later,
-                ShapeChanges.between(own, later, trip.typeName()).stream()
+                ShapeChanges.between(own, later, typeName).stream()
                         .filter(ShapeChanges.Change::misleadsEarlier)
                         .map(ShapeChanges.Change::what)
                         .toList());
@@ -87,7 +109,6 @@ final class JsonRowCodec<T> implements RowCodec<T> {
 
     private final class Later implements LaterRows<T> {
 
-        private final RowTrees trees = new RowTrees(own);
         private final JsonSchema later;
         private final List<String> obstacles;
 
@@ -99,6 +120,11 @@ final class JsonRowCodec<T> implements RowCodec<T> {
         @Override
         public T decode(ByteBuffer row) {
             return decodeKnown(treeOf(row));
+        }
+
+        @Override
+        public boolean hasUnknown(ByteBuffer row) {
+            return trees.hasUnknown(treeOf(row));
         }
 
         /** The read is strict, so it fails on whatever a rewrite would not keep. */
@@ -119,7 +145,7 @@ final class JsonRowCodec<T> implements RowCodec<T> {
         public ByteBuffer rewrite(ByteBuffer row, T value) {
             Object before = treeOf(row);
             decodeKnown(before);
-            return bytesOf(trees.merge(before, treeOf(encode(value)), trip.typeName()));
+            return bytesOf(trees.merge(before, treeOf(encode(value)), typeName));
         }
     }
 }

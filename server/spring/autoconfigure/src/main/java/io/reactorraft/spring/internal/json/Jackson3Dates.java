@@ -1,4 +1,4 @@
-package io.reactorraft.spring;
+package io.reactorraft.spring.internal.json;
 
 import java.text.FieldPosition;
 import java.util.Date;
@@ -9,14 +9,14 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.util.StdDateFormat;
 
 /** Writes the UTC offset of a {@link Date} as {@code +00:00}. Otherwise Jackson 3.0 would write {@code Z}, and no setting changes that. */
-final class Jackson3Dates extends StdDateFormat {
+public final class Jackson3Dates extends StdDateFormat {
     private static final long serialVersionUID = 1;
 
     private Jackson3Dates(TimeZone zone, Locale locale) {
         super(zone, locale, true, true);
     }
 
-    static JsonMapper.Builder applyTo(JsonMapper.Builder mapper) {
+    public static JsonMapper.Builder applyTo(JsonMapper.Builder mapper) {
         return PackageVersion.VERSION.getMinorVersion() == 0
                 ? mapper.defaultDateFormat(new Jackson3Dates(DEFAULT_TIMEZONE, DEFAULT_LOCALE))
                 : mapper;
