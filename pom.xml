@@ -46,6 +46,7 @@
     <module>server/spring/starter-client</module>
     <module>server/spring/starter-test</module>
     <module>tests/examples</module>
+    <module>tests/examples/flags-and-quotas</module>
     <module>tests/examples/hello-leadership</module>
     <module>tests/examples/sqlite-accounts</module>
     <module>tests/examples/webflux-leadership</module>
