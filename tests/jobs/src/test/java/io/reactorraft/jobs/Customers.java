@@ -3,7 +3,7 @@ package io.reactorraft.jobs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.harness.Pauses;
-import io.reactorraft.jobs.SeatServer.Answer;
+import io.reactorraft.jobs.WebInstance.Answer;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;

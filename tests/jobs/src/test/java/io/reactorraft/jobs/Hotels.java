@@ -1,13 +1,8 @@
 package io.reactorraft.jobs;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.reactorraft.harness.Java;
 import io.reactorraft.testkit.internal.fixtures.FreePorts;
 import java.io.File;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -17,7 +12,6 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import javax.tools.ToolProvider;
 
 /** Three processes of the application in {@code Hotel.java.txt}. Its releases have the same class names, so each is compiled on its own. */
 final class Hotels implements AutoCloseable {
@@ -39,22 +33,8 @@ final class Hotels implements AutoCloseable {
 
     /** Compiles the application, after replacing each key of {@code changes} with its value. */
     Release release(Path libraries, Map<String, String> changes) {
-        try {
-            String source = Files.readString(Path.of("src/test/resources/Hotel.java.txt"));
-            for (Map.Entry<String, String> change : changes.entrySet()) {
-                assertThat(source).contains(change.getKey());
-                source = source.replace(change.getKey(), change.getValue());
-            }
-            Path classes = Files.createTempDirectory(directory, "release");
-            String file =
-                    Files.writeString(classes.resolve("Hotel.java"), source).toString();
-            int status = ToolProvider.getSystemJavaCompiler()
-                    .run(null, null, null, "-proc:none", "-cp", Java.classPath(), "-d", classes.toString(), file);
-            assertThat(status).as("the compiler's exit status").isZero();
-            return new Release(classes, libraries);
-        } catch (IOException failed) {
-            throw new UncheckedIOException(failed);
-        }
+        Path source = Path.of("src/test/resources/Hotel.java.txt");
+        return new Release(ChangedSource.compile(source, changes, directory), libraries);
     }
 
     /** Stops the member in this place if it runs, and starts it with the release. */

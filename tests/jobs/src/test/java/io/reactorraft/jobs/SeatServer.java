@@ -1,92 +1,11 @@
 package io.reactorraft.jobs;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
-import io.reactorraft.harness.Pauses;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
-import java.net.http.HttpResponse.BodyHandlers;
-import java.time.Duration;
-import java.util.List;
-import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicReference;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
-
-/** One process of the seat application, as its customers and its operator see it over HTTP. */
-record SeatServer(Instance instance, Class<?> release, int port) {
-    private static final HttpClient HTTP =
-            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-    private static final JsonMapper JSON = new JsonMapper();
-
-    /** The status is 0 if no answer came. */
-    record Answer(int status, String body) {}
-
-    CompletableFuture<Answer> post(String path, String json) {
-        return send(request(path).header("Content-Type", "application/json").POST(BodyPublishers.ofString(json)));
-    }
-
-    Answer get(String path) {
-        assertThat(instance.process().isAlive())
-                .as("the process of %s runs", instance.log())
-                .isTrue();
-        return send(request(path)).join();
-    }
-
-    /** Asks until the request succeeds. */
-    String read(String path) {
-        AtomicReference<Answer> answer = new AtomicReference<>(new Answer(0, ""));
-        Instance.await(path + " of " + instance.log(), () -> {
-            answer.set(get(path));
-            return Objects.requireNonNull(answer.get()).status() == 200;
-        });
-        return Objects.requireNonNull(answer.get()).body();
-    }
-
-    JsonNode status() {
-        return JSON.readTree(read("/actuator/raft"));
-    }
-
-    String id() {
-        return status().required("id").asString();
-    }
-
-    List<String> alarms() {
-        return status().required("alarms").findValuesAsString("kind");
-    }
-
-    int readiness() {
-        return get("/actuator/health/readiness").status();
-    }
+/** One process of the seat application. */
+record SeatServer(Instance instance, Class<?> release, int port) implements WebInstance {
 
     /** Until the probe succeeds, and the instance has all that was acknowledged. */
     void awaitServing() {
-        long began = System.nanoTime();
-        Instance.await("the readiness of " + instance.log(), () -> {
-            Pauses.betweenPolls(began);
-            return readiness() == 200;
-        });
+        awaitReady();
         read("/sales");
-    }
-
-    void lead() {
-        String id = id();
-        Instance.await(
-                "the leadership of " + instance.log(),
-                () -> post("/actuator/raft/leader/" + id, "{}").join().status() == 200);
-    }
-
-    private HttpRequest.Builder request(String path) {
-        return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path))
-                .timeout(Duration.ofMinutes(2));
-    }
-
-    private static CompletableFuture<Answer> send(HttpRequest.Builder request) {
-        return HTTP.sendAsync(request.build(), BodyHandlers.ofString())
-                .thenApply(response -> new Answer(response.statusCode(), response.body()))
-                .exceptionally(failure -> new Answer(0, failure.toString()));
     }
 }

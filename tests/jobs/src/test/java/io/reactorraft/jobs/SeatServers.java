@@ -8,37 +8,29 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
 
-/**
- * The processes of the seat application in numbered places: three fixed members, or two instances that meet in PostgreSQL. The starter has
- * its default settings. For one thread, but for {@link #balanced} and {@link #isAwaitingStart}.
- */
+/** The processes of the seat application. For one thread, but for {@link #balanced} and {@link #isAwaitingStart}. */
 final class SeatServers implements AutoCloseable {
-    private final Path directory;
-    private final @Nullable Database database;
-    private final List<String> addresses = Application.freeAddresses();
+    private final Places places;
     private final List<SeatServer> started = new ArrayList<>();
     private final Map<Integer, SeatServer> balanced = new ConcurrentSkipListMap<>();
     private volatile boolean isAwaitingStart;
 
-    private SeatServers(Path directory, @Nullable Database database) {
-        this.directory = directory;
-        this.database = database;
+    private SeatServers(Places places) {
+        this.places = places;
     }
 
     static SeatServers fixed(Path directory) {
-        return new SeatServers(directory, null);
+        return new SeatServers(Places.fixed(directory));
     }
 
     static SeatServers inDatabase(Path directory) {
-        return new SeatServers(directory, new Database(Setup.POSTGRES_JDBC, directory.resolve("database")));
+        return new SeatServers(Places.inDatabase(directory));
     }
 
     int size() {
-        return database == null ? addresses.size() : 2;
+        return places.size();
     }
 
     /** The instances to which a load balancer sends requests. */
@@ -65,7 +57,7 @@ final class SeatServers implements AutoCloseable {
 
     /** A fixed member stops before its successor starts, as in a StatefulSet. Any other instance stops afterwards, as in a Deployment. */
     void replace(int place, Class<?> release) {
-        if (database == null) {
+        if (places.areFixed()) {
             stop(place);
             start(place, release);
         } else {
@@ -92,41 +84,16 @@ final class SeatServers implements AutoCloseable {
     /** Does not wait for the start, and gives the instance no requests. */
     SeatServer launch(int place, Class<?> release, int limit) {
         int port = FreePorts.one();
-        Form form = database == null ? Form.WEB_MEMBER : Form.WEB_JDBC_MEMBER;
+        Path directory = places.directory();
         List<String> command = Java.quick()
-                .with("-Djava.io.tmpdir=" + directory, "-cp", form.classPath(Form.TODAY))
-                .command(
-                        release.getName(),
-                        "--spring.application.name=seats",
-                        "--server.address=127.0.0.1",
-                        "--server.port=" + port,
-                        "--spring.reactor.netty.shutdown-quiet-period=0s", // saves 2 s at each stop
-                        "--management.endpoints.web.exposure.include=health,raft",
-                        "--management.endpoint.raft.access=unrestricted",
-                        "--" + Hall.LIMIT + "=" + limit);
-        command.addAll(membership(place));
+                .with("-Djava.io.tmpdir=" + directory, "-cp", places.form().classPath(Form.TODAY))
+                .command(release.getName(), "--spring.application.name=seats", "--" + Hall.LIMIT + "=" + limit);
+        command.add("--management.endpoint.raft.access=unrestricted");
+        command.addAll(places.arguments(place, port));
         String log = "start-%02d-place-%d-%s.log".formatted(started.size(), place, release.getSimpleName());
         SeatServer server = new SeatServer(Instance.start(command, directory.resolve(log)), release, port);
         started.add(server);
         return server;
-    }
-
-    @SuppressWarnings("MixedMutabilityReturnType") // callers only read the result
-    private List<String> membership(int place) {
-        if (database == null) {
-            String members = IntStream.range(0, size())
-                    .mapToObj(each -> "n" + each + "=" + addresses.get(each))
-                    .collect(Collectors.joining(","));
-            return List.of(
-                    "--reactor-raft.id=n" + place,
-                    "--reactor-raft.members=" + members,
-                    "--reactor-raft.data-dir=" + directory.resolve("n" + place));
-        }
-        List<String> properties = new ArrayList<>(database.properties());
-        properties.add("--reactor-raft.discovery.database=true");
-        properties.add("--reactor-raft.discovery.state-may-be-lost=true"); // for release 0.7
-        properties.add("--reactor-raft.listen=127.0.0.1:0");
-        return properties;
     }
 
     @Override
@@ -137,8 +104,6 @@ final class SeatServers implements AutoCloseable {
                     .forEach(line -> System.out.println(instance.log().getFileName() + ": " + line));
             instance.close();
         }
-        if (database != null) {
-            database.close();
-        }
+        places.close();
     }
 }

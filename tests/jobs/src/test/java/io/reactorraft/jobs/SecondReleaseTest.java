@@ -2,7 +2,7 @@ package io.reactorraft.jobs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.reactorraft.jobs.SeatServer.Answer;
+import io.reactorraft.jobs.WebInstance.Answer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
