@@ -12,12 +12,14 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The code blocks of the tutorial. Each can be taken once, so a test can tell whether it has left one out. */
+/** The code blocks of the tutorial, and the file that it says to copy. Each can be taken once, so a test can tell whether it has left one out. */
 final class Page {
     static final Path ROOT = Path.of("../../..");
 
+    private static final Path PAGE = ROOT.resolve("server/docs/embedding/tutorial.md");
     private static final Pattern BLOCK = Pattern.compile("(?s)(.*?)```(\\w+)\\n(.*?)```");
     private static final Pattern HEADING = Pattern.compile("(?m)^## (.*)");
+    private static final Pattern COPY = Pattern.compile("Copy \\[[^]]+]\\(([^)]+)\\) to `([^`]+)`");
     private static final Pattern FILE = Pattern.compile("(?:[Ss]ave|Change)\\s+(?:this\\s+)?`([^`]+)`");
 
     private final List<Block> left = new ArrayList<>();
@@ -35,9 +37,14 @@ final class Page {
     }
 
     Page() throws IOException {
-        Matcher block = BLOCK.matcher(Files.readString(ROOT.resolve("server/docs/embedding/tutorial.md")));
+        Matcher block = BLOCK.matcher(Files.readString(PAGE));
         String section = "";
         while (block.find()) {
+            Matcher copy = COPY.matcher(block.group(1));
+            if (copy.find()) { // It follows the last block of its section.
+                left.add(new Block(
+                        section, "html", copy.group(2), Files.readString(PAGE.resolveSibling(copy.group(1)))));
+            }
             section = last(HEADING, block.group(1), section);
             left.add(new Block(section, block.group(2), last(FILE, block.group(1), ""), block.group(3)));
         }

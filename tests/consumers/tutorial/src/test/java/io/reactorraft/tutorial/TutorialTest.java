@@ -26,11 +26,13 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Follows the tutorial with the page's own files and commands, while Chromium shows the application behind nginx. The window must survive
- * a quiet time, a killed instance, a lost majority and a rolling restart without a reload. Run {@code mvn -Dquick install} first.
+ * a quiet time, a killed instance, a lost majority, a second release and its rollback without a reload. Run
+ * {@code mvn -Dquick install} first.
  */
 class TutorialTest {
     private static final Duration QUIET = Duration.ofSeconds(Campaigns.share(180, 20));
     private static final Pattern LEADS = Pattern.compile("INFO (\\d+) .*/n(\\d) is leader in term (\\d+)");
+    private static final Pattern TICKET = Pattern.compile("Ticket \\S+ for Ada");
     private static final String MARKUP = "<img src=x onerror=alert(1)>&<b>WWWWWWWW";
 
     private final Map<Integer, Terminal> running = new TreeMap<>();
@@ -55,6 +57,10 @@ class TutorialTest {
             List<String> firstRelease = buildTheFirstRelease();
             startAll(firstRelease);
             page.takeCommands("Write and read").forEach(this::check);
+            await(
+                    "an instance prints the ticket",
+                    () -> running.values().stream()
+                            .anyMatch(each -> TICKET.matcher(each.output()).find()));
 
             Terminal nginx = laptop.startNginx(page.take("Add a load balancer", "nginx"));
             await("nginx answers", () -> answers(0));
@@ -63,11 +69,11 @@ class TutorialTest {
             watchWithCurlAndReserveInThe(window);
 
             nothingHappensIn(window);
-            List<String> secondRelease = testAndBuildTheSecondRelease();
+            List<String> secondRelease = buildTheSecondRelease();
             killTheLeaderWhichServes(window);
             loseTheMajority(window);
             restartAll(firstRelease, window);
-            rollOut(secondRelease, window);
+            rollOutAndBack(firstRelease, secondRelease.getFirst(), window);
             if (Campaigns.areFull()) {
                 aSilentConnectionIsNoticed(nginx, window);
             }
@@ -78,21 +84,21 @@ class TutorialTest {
     private List<String> buildTheFirstRelease() throws IOException {
         for (String section : List.of(
                 "Make a project",
-                "Write the rules",
+                "Write the transactions",
                 "Write the endpoints",
-                "Write the page",
+                "Test it",
                 "Start three instances")) {
             laptop.save(page.takeFiles(section));
         }
         return build("Start three instances");
     }
 
-    /** Runs the section's first command, and answers the three others, which start the instances. */
+    /** Runs the section's first command, which also runs the page's test. Returns the other commands, which start instances. */
     private List<String> build(String section) {
         List<String> commands = page.take(section, "sh").lines().toList();
-        assertThat(commands).hasSize(4);
-        assertThat(laptop.run(commands.get(0))).contains("BUILD SUCCESS");
-        return commands.subList(1, 4);
+        assertThat(laptop.run(commands.getFirst()))
+                .contains("Tests run: 1, Failures: 0, Errors: 0, Skipped: 0", "BUILD SUCCESS");
+        return commands.subList(1, commands.size());
     }
 
     private void startAll(List<String> release) {
@@ -106,19 +112,19 @@ class TutorialTest {
         Command watch = page.takeCommands("Watch").get(0);
         Terminal curl = laptop.start(watch.line());
         await(
-                "curl shows the hall",
+                "curl shows the seats",
                 () -> watch.expected().matcher(curl.output()).find());
 
-        window.reserve(MARKUP);
-        window.awaitText("2 · " + MARKUP);
+        window.reserve(12, MARKUP);
+        window.awaitText("12 · " + MARKUP);
         await("curl shows the change", () -> curl.output().contains(MARKUP));
         curl.stop();
         assertThat(window.is("document.querySelector('img, b')")).isFalse();
-        window.reserve(" ");
+        window.reserve(11, " ");
         window.awaitText("a name has 1 to 40 characters");
         window.checkWidths("live");
-        window.click(2);
-        window.awaitText("2 · free");
+        window.click(12);
+        window.awaitText(MARKUP + " · paid");
     }
 
     private void nothingHappensIn(Window window) {
@@ -132,10 +138,7 @@ class TutorialTest {
         window.awaitLive();
     }
 
-    private List<String> testAndBuildTheSecondRelease() throws IOException {
-        laptop.save(page.takeFiles("Test it"));
-        assertThat(laptop.run(page.take("Test it", "sh").strip()))
-                .contains("Tests run: 2, Failures: 0, Errors: 0, Skipped: 0", "BUILD SUCCESS");
+    private List<String> buildTheSecondRelease() throws IOException {
         laptop.save(page.takeFiles("Ship a second release"));
         return build("Ship a second release");
     }
@@ -152,6 +155,10 @@ class TutorialTest {
         window.awaitText("2 · Grace");
         window.awaitLive();
         assertThat(window.streams()).isGreaterThan(streams);
+        assertThat(window.is("streams.at(-1).lastId"))
+                .as("the stream was resumed")
+                .isTrue();
+        window.awaitText("1 · Ada · paid");
     }
 
     /** The window's own instance stays, so only that instance can end the stream. */
@@ -180,34 +187,26 @@ class TutorialTest {
         await("nginx has no instance", () -> window.is("streams.at(-1).status === 502"));
         startAll(release);
         window.awaitLive();
-        window.awaitText("1 · Ada");
+        window.awaitText("1 · Ada · paid");
         window.awaitText("2 · Grace");
     }
 
-    private void rollOut(List<String> release, Window window) {
-        for (int instance = 1; instance <= 3; instance++) {
-            requireNonNull(running.get(instance)).stop();
-            running.put(instance, laptop.start(release.get(instance - 1)));
-            if (instance == 1) {
-                // The old rules still hold, and later instances must apply these requests as the old release did.
-                List.of("3", "4").forEach(seat -> check(reserve(2, "Grace", seat)));
-            }
-            awaitAllAnswers();
-        }
-        await("version 2 is in force", this::graceGetsNoMoreSeats);
-        check(new Command("curl -X POST localhost:8081/seats/3/cancel", "3"));
+    private void rollOutAndBack(List<String> firstRelease, String secondRelease, Window window) {
+        replace(1, secondRelease);
         page.takeCommands("Ship a second release").forEach(this::check);
-        window.awaitText("3 · Ada");
-        window.awaitText("4 · Grace");
+        window.awaitText("3 · Ada · paid");
+
+        replace(1, firstRelease.getFirst());
+        check(new Command(
+                "curl -X POST 'localhost:8081/shows/hamlet/seats/4?guest=Ada'", "{\"guest\":\"Ada\",\"paid\":false}"));
+        window.awaitText("4 · Ada");
         window.awaitLive();
     }
 
-    private boolean graceGetsNoMoreSeats() {
-        String answer = laptop.run(reserve(1, "Grace", "").line());
-        if (answer.matches("\\d+")) {
-            check(new Command("curl -X POST localhost:8081/seats/" + answer + "/cancel", answer));
-        }
-        return answer.contains("Grace has two seats already");
+    private void replace(int instance, String command) {
+        requireNonNull(running.get(instance)).stop();
+        running.put(instance, laptop.start(command));
+        awaitAllAnswers();
     }
 
     /** A frozen nginx closes no connection, as when a cable is pulled. */
@@ -216,10 +215,6 @@ class TutorialTest {
         window.awaitText("Not live");
         laptop.run("kill -CONT " + nginx.process().pid());
         window.awaitLive();
-    }
-
-    private static Command reserve(int instance, String name, String seat) {
-        return new Command("curl -X POST 'localhost:808" + instance + "/seats?name=" + name + "'", seat);
     }
 
     private void checkAtASurvivor(String section) {
@@ -266,7 +261,7 @@ class TutorialTest {
 
     /** Instance 0 is nginx. */
     private boolean answers(int instance) {
-        return laptop.run("curl 127.0.0.1:808" + instance + "/seats").contains("\"guests\"");
+        return laptop.run("curl 127.0.0.1:808" + instance + "/shows/none/seats").equals("[]");
     }
 
     private String address(int instance) {

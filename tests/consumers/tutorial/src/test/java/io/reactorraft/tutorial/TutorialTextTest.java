@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 /** What holds for the tutorial's code without running it. */
 class TutorialTextTest {
     @Test
-    void besideItsRulesTheApplicationHasThirtyLinesAtMostAndNoneForSnapshotsPositionsOrGaps() throws IOException {
+    void besideItsRulesTheApplicationHasAboutThirtyLinesAndNoneForSnapshotsPositionsOrGaps() throws IOException {
         List<Page.Block> application = new Page()
                 .left().stream()
                         .filter(each -> each.file().matches("src/main/.*\\.(java|properties)"))
@@ -19,10 +19,10 @@ class TutorialTextTest {
                 .allSatisfy(each ->
                         assertThat(each.text()).doesNotContainPattern("(?i:snapshot|restore|position)|gap|Gap"));
         assertThat(application.stream()
-                        .filter(each -> !each.file().matches(".*/(Hall|Seats)\\.java"))
+                        .filter(each -> !each.file().matches(".*/Seats\\.java"))
                         .flatMap(each -> each.text().lines())
                         .filter(line -> !line.isBlank() && !line.startsWith("import ")))
-                .hasSizeBetween(10, 30);
+                .hasSizeBetween(10, 32);
     }
 
     @Test

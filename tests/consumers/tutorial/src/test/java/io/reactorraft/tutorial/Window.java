@@ -17,13 +17,14 @@ import java.util.Map;
 final class Window {
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    /** Notes the status and the instance of each stream that the page opens, and how often the page says that it is live. */
+    /** Notes the status, the instance and the id of each stream that the page opens, and how often the page says that it is live. */
     private static final String OBSERVER = """
             const realFetch = fetch;
             window.streams = [];
             window.fetch = async (url, options) => {
               const response = await realFetch(url, options);
-              if (url.endsWith('live')) streams.push({status: response.status, instance: response.headers.get('X-Instance')});
+              if (url.endsWith('live')) streams.push({status: response.status, instance: response.headers.get('X-Instance'),
+                  lastId: options.headers['Last-Event-ID']});
               return response;
             };
             window.timesLive = 0;
@@ -75,8 +76,9 @@ final class Window {
         return evaluate("streams.at(-1).instance").asText().endsWith(address);
     }
 
-    void reserve(String name) {
-        evaluate("guest.value = " + JSON.valueToTree(name) + ", form.requestSubmit()");
+    void reserve(int seat, String name) {
+        evaluate("guest.value = " + JSON.valueToTree(name));
+        click(seat);
     }
 
     void click(int seat) {

@@ -118,6 +118,36 @@ class DocumentedControllerTest {
                 }
             """;
 
+    /** Uses the table with an index, and the JSON machine. */
+    private static final String USERS_AND_SEATS = """
+            import io.reactorraft.*;
+            import java.util.UUID;
+            import org.springframework.web.bind.annotation.*;
+            import reactor.core.publisher.Mono;
+
+            @RestController
+            record Routes(Users users, RaftNode<Seats.Reserve, Integer> node, Seats seats) {
+                @PostMapping("/users/{id}/{email}")
+                Mono<String> save(@PathVariable int id, @PathVariable String email) {
+                    return users.save(new UUID(0, id), new Users.User("user" + id, email))
+                            .thenReturn("saved")
+                            .onErrorResume(RaftException.Rejected.class, no -> Mono.just(no.getMessage()));
+                }
+
+                @GetMapping("/users/{email}")
+                Mono<String> find(@PathVariable String email) {
+                    return users.find(email).map(Users.User::name).defaultIfEmpty("nobody");
+                }
+
+                @PostMapping("/seats/{name}")
+                Mono<String> reserve(@PathVariable String name) {
+                    return node.propose(new Seats.Reserve(name))
+                            .map(Applied::result)
+                            .zipWhen(seat -> node.read(seats::state), (seat, hall) -> seat + " of " + hall.guests());
+                }
+            }
+            """;
+
     private static final Duration SOON = Duration.ofSeconds(60);
 
     private static final ParameterizedTypeReference<ServerSentEvent<Map<String, Object>>> EVENTS =
@@ -209,6 +239,28 @@ class DocumentedControllerTest {
                     .then(() -> node.stop().block(SOON))
                     .expectComplete()
                     .verify(SOON);
+        }
+    }
+
+    @Test
+    void theIndexStaysUniqueAndTheJsonMachineReserves() throws Exception {
+        write("Users", programNamed("Users", "tables.md"));
+        write("Seats", programNamed("Seats", "json.md"));
+        write("Routes", USERS_AND_SEATS);
+        compile("Users", "Seats", "Routes");
+        try (URLClassLoader shown = new URLClassLoader(
+                        new URL[] {directory.toUri().toURL()}, getClass().getClassLoader());
+                ConfigurableApplicationContext application =
+                        application(shown.loadClass("Users"), shown.loadClass("Seats"), shown.loadClass("Routes"))) {
+            WebClient http = WebClient.create(
+                    "http://localhost:" + application.getEnvironment().getProperty("local.server.port"));
+            assertThat(answer(http.post().uri("/users/1/old"))).isEqualTo("200 saved");
+            assertThat(answer(http.post().uri("/users/2/old"))).isEqualTo("200 the address is in use");
+            assertThat(answer(http.post().uri("/users/1/new"))).isEqualTo("200 saved");
+            assertThat(answer(http.get().uri("/users/old"))).isEqualTo("200 nobody");
+            assertThat(answer(http.get().uri("/users/new"))).isEqualTo("200 user1");
+
+            assertThat(answer(http.post().uri("/seats/Ada"))).isEqualTo("200 1 of {1=Ada}");
         }
     }
 
