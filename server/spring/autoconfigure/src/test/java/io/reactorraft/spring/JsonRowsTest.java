@@ -208,12 +208,12 @@ class JsonRowsTest {
                                 Size.SMALL,
                                 new Payment.Card(5),
                                 List.of(new Line("jam"), new Line("egg"), new Line("tea")),
-                                Map.of("a", new Line("tin")))))
+                                Map.of("a", new Line("tin"), "b", new Line("jam")))))
                 .isEqualTo(new Order2(
                         Size2.SMALL,
                         new Payment2.Card(5, "bank"),
                         List.of(JAM, new Line2("egg", null), TEA),
-                        Map.of("a", new Line2("tin", "green"))));
+                        Map.of("a", new Line2("tin", "green"), "b", JAM)));
         assertThat(rewritten(json, ORDER, order -> order.with(new Line("jam"))).lines())
                 .containsExactly(JAM);
     }

@@ -1,5 +1,6 @@
 package io.reactorraft.coordination.internal.table;
 
+import io.reactorraft.RaftException;
 import io.reactorraft.coordination.internal.state.RowSnapshot;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -29,7 +30,8 @@ final class Timers {
     static final int MAX_AT_ONCE = 256;
 
     private static final Logger LOG = LoggerFactory.getLogger(Timers.class);
-    private static final String ID = "the id of a timer";
+    private static final Instant LATEST = Instant.parse("9999-12-31T23:59:59Z");
+private static final String ID = "the id of a timer";
 
     private final TableAccess access;
     private final Duties duties;
@@ -52,6 +54,9 @@ private final Set<String> running = ConcurrentHashMap.newKeySet();
 
     void set(Attempt attempt, Instant time, String id, Object payload) {
         Methods.Bound<?> bound = methods.of(payload);
+        if (time.isBefore(Instant.EPOCH) || time.isAfter(LATEST)) {
+            throw new RaftException.Rejected("the time of a timer must be in the years 1970 to 9999, got " + time);
+        }
         ByteString encoded = bound.type().encode(attempt, payload, null);
         // Rounded up, so that a timer never runs early.
         long dueMillis = time.plusNanos(TimeUnit.MILLISECONDS.toNanos(1) - 1).toEpochMilli();

@@ -1,5 +1,7 @@
 package io.reactorraft.coordination.internal.table;
 
+import java.time.Instant;
+import io.reactorraft.RaftException;
 import static io.reactorraft.coordination.internal.table.TestTables.await;
 import static io.reactorraft.coordination.internal.table.TestTables.complete;
 import static io.reactorraft.coordination.internal.table.TestTables.refused;
@@ -106,7 +108,7 @@ class TimersAndOutboxTest {
     }
 
     @Test
-    void whatHasNoMethodIsNotStored() {
+    void whatCouldNeverRunIsNotStored() {
         refused(
                 tables.execute(tx -> tx.emit("lost")),
                 IllegalArgumentException.class,
@@ -116,7 +118,8 @@ class TimersAndOutboxTest {
                 IllegalArgumentException.class,
                 "@OnTimer");
         tables.onTimer(Long.class, this::add);
-        assertThatIllegalArgumentException()
+refused(tables.execute(tx -> tx.at(Instant.MAX, "id", 1L)), RaftException.Rejected.class, "1970 to 9999");
+assertThatIllegalArgumentException()
                 .isThrownBy(() -> tables.onTimer(Long.class, this::add))
                 .withMessageContaining("already");
         assertThatIllegalArgumentException()
