@@ -151,7 +151,8 @@ final class HouseRules {
             .that()
             .resideInAPackage("io.reactorraft.coordination..")
             .should()
-            .dependOnClassesThat(residesInOurs("io.reactorraft", "io.reactorraft.evolution", "io.reactorraft.stream", FOR_OUR_MODULES)
+            .dependOnClassesThat(residesInOurs(
+                            "io.reactorraft", "io.reactorraft.evolution", "io.reactorraft.stream", FOR_OUR_MODULES)
                     .and(JavaClass.Predicates.resideOutsideOfPackage("io.reactorraft.coordination..")))
             .because("it is an application of the library");
 

@@ -52,7 +52,9 @@ final class MemberSession<C, R> implements Session<C, R> {
                 .onErrorMap(
                         error -> requests.isEndOf(member, error),
                         stopped -> triesInDoubt.get() > 0
-                                ? new RaftException.OutcomeUnknown(ENDED + "; an earlier try may have been applied", RaftException.Rejected.expired(ENDED))
+                                ? new RaftException.OutcomeUnknown(
+                                        ENDED + "; an earlier try may have been applied",
+                                        RaftException.Rejected.expired(ENDED))
                                 : RaftException.Rejected.expired(ENDED));
     }
 

@@ -1,7 +1,5 @@
 package io.reactorraft.spring;
 
-import io.reactorraft.spring.internal.json.Jackson2FieldNames;
-
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamReadFeature;
@@ -18,6 +16,7 @@ import com.fasterxml.jackson.databind.introspect.Annotated;
 import com.fasterxml.jackson.databind.introspect.AnnotatedMethod;
 import com.fasterxml.jackson.databind.introspect.JacksonAnnotationIntrospector;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.reactorraft.spring.internal.json.Jackson2FieldNames;
 import io.reactorraft.spring.internal.json.JsonMapping;
 import io.reactorraft.spring.internal.json.ReadLimits;
 import io.reactorraft.spring.internal.json.StoredJson;

@@ -1,8 +1,7 @@
 package io.reactorraft.spring;
 
-import io.reactorraft.spring.internal.json.Jackson3Dates;
-
 import com.fasterxml.jackson.annotation.JsonFormat;
+import io.reactorraft.spring.internal.json.Jackson3Dates;
 import io.reactorraft.spring.internal.json.JsonMapping;
 import io.reactorraft.spring.internal.json.ReadLimits;
 import io.reactorraft.spring.internal.json.StoredJson;

@@ -1,12 +1,11 @@
 package io.reactorraft.spring;
 
-import io.reactorraft.spring.internal.json.JsonRowCodec;
-
 import io.reactorraft.Codec;
 import io.reactorraft.spring.internal.json.Dialect;
 import io.reactorraft.spring.internal.json.JsonBinding;
 import io.reactorraft.spring.internal.json.JsonMapping;
 import io.reactorraft.spring.internal.json.JsonReader;
+import io.reactorraft.spring.internal.json.JsonRowCodec;
 import io.reactorraft.spring.internal.json.JsonTypes;
 import java.lang.reflect.Type;
 import java.util.List;
@@ -90,7 +89,12 @@ final class StoredFormat {
     /** Like {@link #codec}, for the tables. */
     <T> Codec<T> rowCodec(Class<T> type) {
         RoundTrip<T> trip = trip(type, false);
-return new JsonRowCodec<>(trip.typeName(), trip::writeRow, trip.exact(), exact.main(), shape(type).get().nodes());
+        return new JsonRowCodec<>(
+                trip.typeName(),
+                trip::writeRow,
+                trip.exact(),
+                exact.main(),
+                shape(type).get().nodes());
     }
 
     private <T> RoundTrip<T> trip(Type type, boolean isState) {

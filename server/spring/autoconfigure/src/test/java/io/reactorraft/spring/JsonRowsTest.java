@@ -1,9 +1,7 @@
 package io.reactorraft.spring;
 
-import java.util.stream.Stream;
-import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
-
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -23,6 +21,7 @@ import java.util.SequencedMap;
 import java.util.SequencedSet;
 import java.util.Set;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -231,7 +230,10 @@ class JsonRowsTest {
                 .withMessageStartingWith("Order.payment is changed or moved");
         Order2 packed = new Order2(Size2.SMALL, new Payment2.Cash(), List.of(TEA), Map.of());
         assertThatIllegalStateException()
-                .isThrownBy(() -> rewritten(json, packed, order -> new Order(Size.SMALL, order.payment, List.of(), Map.of("a", order.lines.getFirst()))));
+                .isThrownBy(() -> rewritten(
+                        json,
+                        packed,
+                        order -> new Order(Size.SMALL, order.payment, List.of(), Map.of("a", order.lines.getFirst()))));
         Order2 alike = new Order2(Size2.SMALL, new Payment2.Cash(), List.of(TEA, new Line2("tea", "black")), Map.of());
         assertThatIllegalStateException()
                 .isThrownBy(() -> rewritten(json, alike, order -> order.with(new Line("tea"))));
@@ -274,10 +276,12 @@ class JsonRowsTest {
     @ParameterizedTest
     @MethodSource(BOTH)
     void aRememberedResultSurvivesAnAdditionButIsNeverZeroAfterARename(JsonCodecs json) {
-        assertThat(codec(json, Flag.class).decodeResult(codec(json, WithOwner.class).encode(new WithOwner("beta", 5, "ada"))))
+        assertThat(codec(json, Flag.class)
+                        .decodeResult(codec(json, WithOwner.class).encode(new WithOwner("beta", 5, "ada"))))
                 .isEqualTo(new Flag("beta", 5));
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> codec(json, Renamed.class).decodeResult(codec(json, Flag.class).encode(new Flag("beta", 5))))
+                .isThrownBy(() -> codec(json, Renamed.class)
+                        .decodeResult(codec(json, Flag.class).encode(new Flag("beta", 5))))
                 .withMessageContaining("'percent'");
     }
 

@@ -134,7 +134,8 @@ public final class TableLog {
 
     /** Then nobody can tell the outcome any more, and further tries would only hold up the next batch. */
     private static boolean hasSessionEnded(@Nullable Throwable cause) {
-        return cause instanceof RaftException.Stopped || (cause instanceof RaftException.Rejected rejected && rejected.sessionExpired());
+        return cause instanceof RaftException.Stopped
+                || (cause instanceof RaftException.Rejected rejected && rejected.sessionExpired());
     }
 
     /** Deletes rows whose time to live has ended, until it is cancelled. */

@@ -163,11 +163,11 @@ final class Committer {
                 .onErrorComplete()
                 .publishOn(functions)
                 .flatMap(batch -> commit(round, runFunctions(round, batch)));
-finish(round, work);
-}
+        finish(round, work);
+    }
 
-private void finish(Round round, Mono<TableResult> work) {
-work.doFinally(signal -> endRound(round))
+    private void finish(Round round, Mono<TableResult> work) {
+        work.doFinally(signal -> endRound(round))
                 .subscribe(nothing -> {}, bug -> LOG.error("A round of transactions has failed", bug));
     }
 
@@ -344,7 +344,7 @@ work.doFinally(signal -> endRound(round))
     /** One timer serves all deadlines, and runs only while there are calls. */
     private void tick() {
         List<Runnable> unlocked = new ArrayList<>();
-boolean continues;
+        boolean continues;
         synchronized (this) {
             long now = now();
             pausesUntilTick = false;
@@ -365,17 +365,17 @@ boolean continues;
     }
 
     /** The functions that ran before the slow one are committed without it, as a round of their own. */
-private void setAsideIfSlow(long now, List<Runnable> unlocked) {
+    private void setAsideIfSlow(long now, List<Runnable> unlocked) {
         Round round = current;
         if (round != null && round.running != null && now - round.runsSinceNanos >= SLOW.toNanos()) {
             Batch batch = Objects.requireNonNull(round.batch);
-            
+
             round.batch = new Batch(batch.snapshot(), batch.now());
             tellCertain(round);
             setAside.add(round);
-Round rest = new Round(round.number, round.proposer);
-current = rest;
-unlocked.add(() -> finish(rest, commit(rest, batch)));
+            Round rest = new Round(round.number, round.proposer);
+            current = rest;
+            unlocked.add(() -> finish(rest, commit(rest, batch)));
         }
     }
 

@@ -1,7 +1,6 @@
 package io.reactorraft.coordination.internal.table;
 
 import com.google.protobuf.ByteString;
-
 import io.reactorraft.RaftException;
 import io.reactorraft.coordination.Election;
 import java.time.Duration;
@@ -35,7 +34,8 @@ record Duties(TableAccess access, Function<String, Election> leaderships) {
 
     /** Whether this instance leaves the value to others for now. The wait ends, because the later release may have been rolled back. */
     static boolean isForLaterRelease(RowType<?> type, RowSource rows, ByteString payload, long dueMillis) {
-        return rows.now().toEpochMilli() - dueMillis < WAIT_FOR_LATER_RELEASE.toMillis() && type.hasUnknown(rows.snapshot(), payload);
+        return rows.now().toEpochMilli() - dueMillis < WAIT_FOR_LATER_RELEASE.toMillis()
+                && type.hasUnknown(rows.snapshot(), payload);
     }
 
     /** Repeats the round until the application or the node ends. */

@@ -59,7 +59,8 @@ final class KeyLayout<K> {
             throw new IllegalArgumentException("a key cannot be or contain " + type.getName()
                     + ": use a String, Integer, Long, Boolean, UUID, Instant, LocalDate or enum, or a record of these");
         }
-        KeyColumn.Builder column = KeyColumn.newBuilder().setName(name).setType(kind).setIsInt(type == Integer.class);
+        KeyColumn.Builder column =
+                KeyColumn.newBuilder().setName(name).setType(kind).setIsInt(type == Integer.class);
         if (type.isEnum()) {
             Stream.of(type.getEnumConstants()).forEach(each -> column.addConstants(((Enum<?>) each).name()));
         }
@@ -176,7 +177,8 @@ final class KeyLayout<K> {
                 && IntStream.range(0, later.size()).allMatch(i -> {
                     KeyColumn now = later.get(i);
                     List<String> constants = earlier.get(i).getConstantsList();
-                    return now.getType() == earlier.get(i).getType() && (!now.getIsInt() || earlier.get(i).getIsInt())
+                    return now.getType() == earlier.get(i).getType()
+                            && (!now.getIsInt() || earlier.get(i).getIsInt())
                             && (!names.contains(now.getName()) || names.get(i).equals(now.getName()))
                             && Collections.indexOfSubList(now.getConstantsList(), constants) == 0;
                 });
@@ -184,7 +186,10 @@ final class KeyLayout<K> {
 
     static String describe(List<KeyColumn> columns) {
         return columns.stream()
-                .map(column -> column.getName() + " " + (column.getType() == KeyColumn.Type.INTEGER && !column.getIsInt() ? "long" : column.getType().name().toLowerCase(Locale.ROOT))
+                .map(column -> column.getName() + " "
+                        + (column.getType() == KeyColumn.Type.INTEGER && !column.getIsInt()
+                                ? "long"
+                                : column.getType().name().toLowerCase(Locale.ROOT))
                         + (column.getConstantsCount() == 0 ? "" : " " + column.getConstantsList()))
                 .collect(Collectors.joining(", ", "(", ")"));
     }

@@ -145,8 +145,8 @@ public final class LocalTables implements Tables {
                 .doOnNext(rows -> {
                     types().forEach(type -> type.requireFit(rows));
                     tables.values().forEach(table -> table.schema().requireReadable(rows));
-timers.requireReadable(rows);
-outbox.requireReadable(rows);
+                    timers.requireReadable(rows);
+                    outbox.requireReadable(rows);
                 })
                 .thenMany(Flux.fromStream(this::types))
                 .flatMap(type -> access.transact(attempt -> {

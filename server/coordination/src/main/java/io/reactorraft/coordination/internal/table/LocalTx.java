@@ -1,12 +1,11 @@
 package io.reactorraft.coordination.internal.table;
 
 import io.reactorraft.coordination.table.ShapeException;
-import java.util.ArrayList;
-import java.util.List;
-
 import io.reactorraft.coordination.table.Table;
 import io.reactorraft.coordination.table.Tx;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 
 /** The typed face of an {@link Attempt}. */
 final class LocalTx extends LocalView implements Tx {
@@ -14,8 +13,8 @@ final class LocalTx extends LocalView implements Tx {
     private final Attempt attempt;
     private final Timers timers;
     private final Outbox outbox;
-private final List<Class<?>> added = new ArrayList<>();
-private final List<Class<?>> removedWithUnknown = new ArrayList<>();
+    private final List<Class<?>> added = new ArrayList<>();
+    private final List<Class<?>> removedWithUnknown = new ArrayList<>();
 
     LocalTx(Attempt attempt, Timers timers, Outbox outbox) {
         super(attempt);
@@ -47,8 +46,10 @@ private final List<Class<?>> removedWithUnknown = new ArrayList<>();
     /** Unknown properties stay with their key. So a removal and an addition of one class may be a move that loses them. */
     private static void noteMove(Class<?> rowClass, List<Class<?>> half, List<Class<?>> otherHalf) {
         if (otherHalf.contains(rowClass)) {
-            throw new ShapeException("This release cannot remove a row of " + rowClass.getName() + " and add another in one"
-                    + " transaction, because a later release has added properties to the removed row, which a move would lose", null);
+            throw new ShapeException(
+                    "This release cannot remove a row of " + rowClass.getName() + " and add another in one"
+                            + " transaction, because a later release has added properties to the removed row, which a move would lose",
+                    null);
         }
         if (!half.contains(rowClass)) {
             half.add(rowClass);

@@ -16,7 +16,7 @@ class LocalView implements View {
 
     private static final ScopedValue<LocalView> RUNNING = ScopedValue.newInstance();
 
-private final RowSource source;
+    private final RowSource source;
     private volatile boolean isOver;
 
     LocalView(RowSource source) {
@@ -41,8 +41,9 @@ private final RowSource source;
     /** A publisher that a function makes and drops would do nothing, and its transaction would succeed all the same. */
     static void requireOutsideFunction() {
         if (RUNNING.isBound()) {
-            throw new IllegalStateException("the function of a transaction must use its argument, as in tx.put(table, key, row):"
-                    + " the publishers of tables are for use outside transactions");
+            throw new IllegalStateException(
+                    "the function of a transaction must use its argument, as in tx.put(table, key, row):"
+                            + " the publishers of tables are for use outside transactions");
         }
     }
 

@@ -104,7 +104,8 @@ final class Outbox {
 
     private Mono<Duties.Next> deliverAll(RowSource rows) {
         List<StoreView.Entry> events = rows.list(Keyspace.EVENTS.all(), MAX_AT_ONCE, false).stream()
-                .takeWhile(event -> !isForLaterRelease(rows, Stored.message(event.value().value())))
+                .takeWhile(event ->
+                        !isForLaterRelease(rows, Stored.message(event.value().value())))
                 .toList();
         if (events.isEmpty()) {
             return Mono.just(Duties.Next.ON_ANOTHER_INSTANCE);

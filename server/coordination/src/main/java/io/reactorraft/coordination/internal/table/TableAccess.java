@@ -50,17 +50,18 @@ final class TableAccess {
 
     <R> Mono<R> transact(Function<Attempt, ? extends @Nullable R> function) {
         LocalView.requireOutsideFunction();
-return host.request(writer.submit(function));
+        return host.request(writer.submit(function));
     }
 
     <R> Mono<R> read(Function<RowSource, ? extends @Nullable R> function) {
         LocalView.requireOutsideFunction();
-return host.request(reader.submit(attempt -> function.apply(new RowSource.Committed(attempt.snapshot(), attempt.now()))));
+        return host.request(
+                reader.submit(attempt -> function.apply(new RowSource.Committed(attempt.snapshot(), attempt.now()))));
     }
 
     Mono<RowSnapshot> linearizable() {
         LocalView.requireOutsideFunction();
-return host.request(log.linearizable());
+        return host.request(log.linearizable());
     }
 
     /** Emits the rows of this replica with the group's time. */

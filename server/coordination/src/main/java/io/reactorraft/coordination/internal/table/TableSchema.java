@@ -47,10 +47,10 @@ final class TableSchema<K, V> {
     }
 
     Class<?> rowClass() {
-return classes.getLast();
-}
+        return classes.getLast();
+    }
 
-RowType<V> type() {
+    RowType<V> type() {
         return type;
     }
 

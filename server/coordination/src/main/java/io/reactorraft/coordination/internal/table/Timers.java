@@ -1,15 +1,14 @@
 package io.reactorraft.coordination.internal.table;
 
+import com.google.protobuf.ByteString;
 import io.reactorraft.RaftException;
 import io.reactorraft.coordination.internal.state.RowSnapshot;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-
-import com.google.protobuf.ByteString;
 import io.reactorraft.coordination.internal.store.StoreView;
 import io.reactorraft.coordination.proto.StoredMessage;
 import java.time.Instant;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
@@ -31,11 +30,11 @@ final class Timers {
 
     private static final Logger LOG = LoggerFactory.getLogger(Timers.class);
     private static final Instant LATEST = Instant.parse("9999-12-31T23:59:59Z");
-private static final String ID = "the id of a timer";
+    private static final String ID = "the id of a timer";
 
     private final TableAccess access;
     private final Duties duties;
-private final Set<String> running = ConcurrentHashMap.newKeySet();
+    private final Set<String> running = ConcurrentHashMap.newKeySet();
     private final Methods<BiConsumer<Object, Attempt>> methods;
 
     Timers(TableAccess access, Duties duties, Codecs codecs) {
@@ -113,22 +112,27 @@ private final Set<String> running = ConcurrentHashMap.newKeySet();
     }
 
     private static long dueMillisOf(String type, StoreView.Entry timer) {
-        return KeyBytes.readNumber(timer.key().substring(Keyspace.TIMERS.key(type).length).asReadOnlyByteBuffer());
+        return KeyBytes.readNumber(
+                timer.key().substring(Keyspace.TIMERS.key(type).length).asReadOnlyByteBuffer());
     }
 
     /** As {@link TableSchema#requireReadable}. */
     void requireReadable(RowSnapshot rows) {
-        methods.all().filter(bound -> !bound.type().isRecorded(rows)).forEach(bound -> Span.under(Keyspace.TIMERS.key(bound.name()))
-                .in(rows.tree())
-                .ascending()
-                .forEach(timer -> bound.type().decode(rows, timer.value().value())));
+        methods.all()
+                .filter(bound -> !bound.type().isRecorded(rows))
+                .forEach(bound -> Span.under(Keyspace.TIMERS.key(bound.name()))
+                        .in(rows.tree())
+                        .ascending()
+                        .forEach(
+                                timer -> bound.type().decode(rows, timer.value().value())));
     }
 
     private Mono<Duties.Next> runDue(Methods.Bound<BiConsumer<Object, Attempt>> bound) {
         return access.local().flatMap(rows -> {
             List<StoreView.Entry> due = rows.list(due(bound.name(), rows.now()), MAX_AT_ONCE, false);
             List<StoreView.Entry> own = due.stream()
-                    .filter(timer -> !Duties.isForLaterRelease(bound.type(), rows, timer.value().value(), dueMillisOf(bound.name(), timer)))
+                    .filter(timer -> !Duties.isForLaterRelease(
+                            bound.type(), rows, timer.value().value(), dueMillisOf(bound.name(), timer)))
                     .toList();
             Duties.Next next = own.size() < due.size() ? Duties.Next.ON_ANOTHER_INSTANCE : Duties.Next.AT_ONCE;
             AtomicBoolean isLogged = new AtomicBoolean();
@@ -145,7 +149,9 @@ private final Set<String> running = ConcurrentHashMap.newKeySet();
         return access.<Void>transact(attempt -> {
                     ByteString payload = attempt.get(key);
                     if (payload != null && cancel(attempt, id)) {
-                        runAlone(id, () -> bound.method().accept(bound.type().decode(attempt.snapshot(), payload), attempt));
+                        runAlone(
+                                id,
+                                () -> bound.method().accept(bound.type().decode(attempt.snapshot(), payload), attempt));
                     }
                     return null;
                 })

@@ -124,8 +124,8 @@ class KeyLayoutTest {
         assertThat(continues(Named.class, Renamed.class)).isTrue();
         assertThat(continues(Two.class, Appended.class)).isTrue();
         assertThat(continues(Integer.class, Long.class)).isTrue();
-assertThat(continues(Long.class, Integer.class)).isFalse();
-assertThat(continues(Named.class, Swapped.class)).isFalse();
+        assertThat(continues(Long.class, Integer.class)).isFalse();
+        assertThat(continues(Named.class, Swapped.class)).isFalse();
         assertThat(continues(Named.class, String.class)).isFalse();
         assertThat(continues(Two.class, Inserted.class)).isFalse();
         assertThat(continues(Appended.class, Two.class)).isFalse();

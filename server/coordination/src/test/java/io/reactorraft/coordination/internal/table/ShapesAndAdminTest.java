@@ -1,18 +1,11 @@
 package io.reactorraft.coordination.internal.table;
 
-import java.time.Duration;
-import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.function.IntFunction;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-
 import static io.reactorraft.coordination.internal.table.TestTables.await;
 import static io.reactorraft.coordination.internal.table.TestTables.complete;
 import static io.reactorraft.coordination.internal.table.TestTables.refused;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.reactorraft.Codec;
 import io.reactorraft.coordination.table.Row;
@@ -23,10 +16,16 @@ import io.reactorraft.coordination.table.TableSettings;
 import io.reactorraft.coordination.table.Tables;
 import io.reactorraft.coordination.table.TablesAdmin;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.IntFunction;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -104,7 +103,9 @@ class ShapesAndAdminTest {
         Tables first = release("a");
         Table<Integer, String> texts = textsOf(first);
         Table<Integer, String> archive = first.table("archive", Integer.class, String.class);
-        complete(first.verify().then(textsOf(release("ab")).put(1, "new")).then(textsOf(release("ab")).put(2, "plain")));
+        complete(first.verify()
+                .then(textsOf(release("ab")).put(1, "new"))
+                .then(textsOf(release("ab")).put(2, "plain")));
         IntFunction<Mono<Void>> move = key -> first.execute(tx -> {
             tx.put(archive, key, tx.get(texts, key).orElseThrow());
             tx.remove(texts, key);
@@ -116,12 +117,13 @@ class ShapesAndAdminTest {
 
     /** Notes the timers and events that the release gets. Without {@code works}, it only stores them. */
     private Tables releaseWithMethods(String shape, boolean works, Queue<String> got) {
-        Tables tables = ((TableSource) group.coordination).tables(TableSettings.DEFAULTS.withCodec(String.class, new Shaped(shape)), new TableHost() {
-            @Override
-            public Mono<Void> workBegins() {
-                return works ? Mono.empty() : Mono.never();
-            }
-        });
+        Tables tables = ((TableSource) group.coordination)
+                .tables(TableSettings.DEFAULTS.withCodec(String.class, new Shaped(shape)), new TableHost() {
+                    @Override
+                    public Mono<Void> workBegins() {
+                        return works ? Mono.empty() : Mono.never();
+                    }
+                });
         tables.onTimer(String.class, (payload, tx) -> got.add(shape + " got " + payload));
         tables.onEvent(String.class, (event, id) -> Mono.fromRunnable(() -> got.add(shape + " got " + event)));
         complete(tables.verify());
@@ -141,8 +143,10 @@ class ShapesAndAdminTest {
             group.raft.advanceTime(Duties.WAIT_FOR_LATER_RELEASE);
         }
         group.awaitStatus(status -> status.timers().size() + status.events().size() == 0);
-        assertThat(got).containsOnly(
-                isRolledBack ? "a got timer of ab" : "ab got timer", isRolledBack ? "a got event of ab" : "ab got event");
+        assertThat(got)
+                .containsOnly(
+                        isRolledBack ? "a got timer of ab" : "ab got timer",
+                        isRolledBack ? "a got event of ab" : "ab got event");
     }
 
     @Test

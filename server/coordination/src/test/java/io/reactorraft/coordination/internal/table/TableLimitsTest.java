@@ -1,8 +1,5 @@
 package io.reactorraft.coordination.internal.table;
 
-import java.time.Duration;
-import java.util.concurrent.atomic.AtomicInteger;
-
 import static io.reactorraft.coordination.internal.table.TestTables.PATIENCE;
 import static io.reactorraft.coordination.internal.table.TestTables.await;
 import static io.reactorraft.coordination.internal.table.TestTables.complete;
@@ -20,9 +17,11 @@ import io.reactorraft.coordination.table.TableSettings;
 import io.reactorraft.coordination.table.Tables;
 import io.reactorraft.coordination.table.Tx;
 import io.reactorraft.coordination.table.View;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -159,7 +158,8 @@ class TableLimitsTest {
         complete(tables.execute(tx -> tx.after(Duration.ZERO, "id", 1L)));
         assertThat(entered).succeedsWithin(PATIENCE);
         group.skip(TableLog.TIMEOUT);
-        group.awaitStatus(status -> status.timers().troubles().stream().anyMatch(trouble -> trouble.error().contains("earlier attempt")));
+        group.awaitStatus(status -> status.timers().troubles().stream()
+                .anyMatch(trouble -> trouble.error().contains("earlier attempt")));
         assertThat(runs).hasValue(1);
     }
 

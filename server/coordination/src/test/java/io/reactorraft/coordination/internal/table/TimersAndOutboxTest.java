@@ -1,19 +1,19 @@
 package io.reactorraft.coordination.internal.table;
 
-import java.time.Instant;
-import io.reactorraft.RaftException;
 import static io.reactorraft.coordination.internal.table.TestTables.await;
 import static io.reactorraft.coordination.internal.table.TestTables.complete;
 import static io.reactorraft.coordination.internal.table.TestTables.refused;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.reactorraft.RaftException;
 import io.reactorraft.coordination.table.Table;
 import io.reactorraft.coordination.table.TableSettings;
 import io.reactorraft.coordination.table.Tables;
 import io.reactorraft.coordination.table.TablesStatus;
 import io.reactorraft.coordination.table.Tx;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -118,8 +118,8 @@ class TimersAndOutboxTest {
                 IllegalArgumentException.class,
                 "@OnTimer");
         tables.onTimer(Long.class, this::add);
-refused(tables.execute(tx -> tx.at(Instant.MAX, "id", 1L)), RaftException.Rejected.class, "1970 to 9999");
-assertThatIllegalArgumentException()
+        refused(tables.execute(tx -> tx.at(Instant.MAX, "id", 1L)), RaftException.Rejected.class, "1970 to 9999");
+        assertThatIllegalArgumentException()
                 .isThrownBy(() -> tables.onTimer(Long.class, this::add))
                 .withMessageContaining("already");
         assertThatIllegalArgumentException()

@@ -1,13 +1,12 @@
 package io.reactorraft.spring.internal.json;
 
-import java.util.function.Function;
-import org.springframework.core.NestedExceptionUtils;
-
 import io.reactorraft.coordination.table.RowCodec;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.springframework.core.NestedExceptionUtils;
 
 /**
  * The codec of one class in the tables. Release 0.7 never reads them, so their JSON is plain, without a {@code JsonMark}.
@@ -24,7 +23,8 @@ public final class JsonRowCodec<T> implements RowCodec<T> {
     private final RowTrees trees;
 
     /** @param writer throws if a value would not come back */
-    public JsonRowCodec(String typeName, Function<T, byte[]> writer, JsonReader<T> reader, JsonMapping mapping, List<?> nodes) {
+    public JsonRowCodec(
+            String typeName, Function<T, byte[]> writer, JsonReader<T> reader, JsonMapping mapping, List<?> nodes) {
         this.typeName = typeName;
         this.writer = writer;
         this.reader = reader;

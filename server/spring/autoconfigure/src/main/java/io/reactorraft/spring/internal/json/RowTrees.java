@@ -1,18 +1,17 @@
 package io.reactorraft.spring.internal.json;
 
-import java.util.HashSet;
-import java.util.LinkedHashSet;
-import java.util.Set;
-import java.util.function.BiConsumer;
-
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -25,7 +24,8 @@ import org.jspecify.annotations.Nullable;
 record RowTrees(JsonSchema own) {
 
     /** Returns the row without the properties that this release does not know. */
-    @Nullable Object known(@Nullable Object row) {
+    @Nullable
+    Object known(@Nullable Object row) {
         return known(0, row, false);
     }
 
@@ -65,7 +65,8 @@ record RowTrees(JsonSchema own) {
         Object merged = merge.values(0, before, after, typeName);
         merge.dropped.forEach((node, path) -> {
             if (merge.added.contains(node)) {
-                throw new IllegalStateException(path + " is changed or moved, and would lose properties that a later release has added");
+                throw new IllegalStateException(
+                        path + " is changed or moved, and would lose properties that a later release has added");
             }
         });
         return merged;
@@ -121,7 +122,9 @@ record RowTrees(JsonSchema own) {
 
         private List<@Nullable Object> elements(@Nullable Object number, List<?> was, List<?> is, String path) {
             Map<@Nullable Object, List<@Nullable Object>> unmatched = new HashMap<>();
-            was.forEach(each -> unmatched.computeIfAbsent(known(number, each, false), first -> new ArrayList<>()).add(each));
+            was.forEach(each -> unmatched
+                    .computeIfAbsent(known(number, each, false), first -> new ArrayList<>())
+                    .add(each));
             List<@Nullable Object> merged = new ArrayList<>();
             for (Object element : is) {
                 List<@Nullable Object> same = unmatched.getOrDefault(element, List.of());
@@ -140,7 +143,8 @@ record RowTrees(JsonSchema own) {
     }
 
     /** Visits the value and all that it contains, as far as they are objects of classes. */
-    private void forEachObject(@Nullable Object number, @Nullable Object value, BiConsumer<@Nullable Object, Object> visitor) {
+    private void forEachObject(
+            @Nullable Object number, @Nullable Object value, BiConsumer<@Nullable Object, Object> visitor) {
         Place place = placeOf(number, value);
         if (value instanceof List<?> elements) {
             elements.forEach(each -> forEachObject(place.element(), each, visitor));
@@ -162,7 +166,8 @@ record RowTrees(JsonSchema own) {
         Place place = placeOf(number, value);
         if (value instanceof List<?> elements) {
             Stream<@Nullable Object> all = elements.stream().map(each -> canonical(place.element(), each));
-            return (place.node.containsKey(JsonSchema.SET) ? all.sorted(Comparator.comparing(String::valueOf)) : all).toList();
+            return (place.node.containsKey(JsonSchema.SET) ? all.sorted(Comparator.comparing(String::valueOf)) : all)
+                    .toList();
         }
         if (!(value instanceof Map<?, ?> object)) {
             return value;
@@ -170,7 +175,8 @@ record RowTrees(JsonSchema own) {
         Map<String, @Nullable Object> sorted = new TreeMap<>();
         object.forEach((name, content) -> {
             boolean isDefault = content == null
-                    || (JsonSchema.listAt(place.node, JsonSchema.PRIMITIVE).contains(name) && !JsonSchema.hasData(content));
+                    || (JsonSchema.listAt(place.node, JsonSchema.PRIMITIVE).contains(name)
+                            && !JsonSchema.hasData(content));
             if (!isDefault || !place.node.containsKey(JsonSchema.PROPERTIES)) {
                 sorted.put(name.toString(), canonical(place.child(name), content));
             }
