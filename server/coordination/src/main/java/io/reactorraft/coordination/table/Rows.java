@@ -27,6 +27,14 @@ public interface Rows<K, V> {
     /** Emits the rows of one moment in the order of their keys. The read is linearizable, and rows are decoded on demand. */
     Flux<Row<K, V>> list();
 
+    /** Like {@link #list}, but only up to so many rows. */
+    default Flux<Row<K, V>> first(int limit) {
+        return list().take(limit);
+    }
+
+    /** Like {@link #first}, but beginning with the highest key, and descending. */
+    Flux<Row<K, V>> last(int limit);
+
     /**
      * Emits the rows now, and then only what changes, as {@link TableChange} describes. The first rows include every transaction that was
      * acknowledged before. A subscriber that falls behind gets only the latest value of each row, so use {@link Tx#emit} where every step

@@ -116,7 +116,7 @@ final class KeyLayout<K> {
         if (value == null
                 || !(part.type().isInstance(value) || (part.type() == Long.class && value instanceof Integer))) {
             throw new IllegalArgumentException(
-                    "the key " + describe(columns) + " needs " + part.type().getName() + ", got "
+                    "the key " + describe(columns) + " needs " + part.type().getName() + (part instanceof Leaf leaf ? " as its " + leaf.column().getName() : "") + ", got "
                             + (value == null ? "null" : value.getClass().getName()));
         }
         return switch (part) {

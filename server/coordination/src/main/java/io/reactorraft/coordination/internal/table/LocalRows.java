@@ -1,5 +1,10 @@
 package io.reactorraft.coordination.internal.table;
 
+import io.reactorraft.coordination.internal.store.StoreView;
+import io.reactorraft.coordination.internal.store.TreeRange;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
 import io.reactorraft.coordination.table.Row;
 import io.reactorraft.coordination.table.Rows;
 import io.reactorraft.coordination.table.TableChange;
@@ -58,9 +63,18 @@ class LocalRows<K, V> implements Rows<K, V> {
 
     @Override
     public Flux<Row<K, V>> list() {
+        return list(TreeRange::ascending);
+    }
+
+    @Override
+    public Flux<Row<K, V>> last(int limit) {
+        return list(TreeRange::descending).take(limit);
+    }
+
+    private Flux<Row<K, V>> list(Function<TreeRange, Stream<StoreView.Entry>> order) {
         return access.linearizable().publishOn(access.workers().signals()).flatMapMany(rows -> {
             schema.type().requireFit(rows);
-            return Flux.fromStream(span.in(rows.tree()).ascending()).map(entry -> schema.decode(rows, entry));
+            return Flux.fromStream(order.apply(span.in(rows.tree()))).map(entry -> schema.decode(rows, entry));
         });
     }
 

@@ -159,7 +159,7 @@ class TablesOverHttpTest {
         "large, 409, may have 262144",
         "full, 409, the tables are full",
         "key, 409, used for another request",
-        "shape, 500, ''"
+        "shape, 503, Try again later"
     })
     void aCallerLearnsOfARejectionButNotOfClasses(String how, int status, String detail) {
         String answer = web.post()

@@ -1,5 +1,8 @@
 package io.reactorraft.spring.boot.internal.web;
 
+import io.reactorraft.coordination.table.ShapeException;
+import org.springframework.util.ClassUtils;
+import java.util.stream.Stream;
 import io.reactorraft.RaftException;
 import io.reactorraft.stream.GapException;
 import java.net.URI;
@@ -33,7 +36,8 @@ import org.springframework.web.bind.annotation.ResponseStatus;
 @Order(Ordered.LOWEST_PRECEDENCE)
 public final class ProblemAdvice {
     private static final String BEAN = "raftProblemAdvice";
-    private static final Logger LOG = LoggerFactory.getLogger(ProblemAdvice.class);
+    private static final String BEAN_OF_TABLES = "raftTablesProblemAdvice";
+private static final Logger LOG = LoggerFactory.getLogger(ProblemAdvice.class);
 
     /**
      * Unlike a condition, this also runs at each start of an application that was processed ahead of time, so the property stays free.
@@ -41,15 +45,29 @@ public final class ProblemAdvice {
      */
     public static BeanDefinitionRegistryPostProcessor definedIfWanted(Environment environment) {
         return registry -> {
-            if (registry.containsBeanDefinition(BEAN)) {
-                registry.removeBeanDefinition(BEAN);
-            }
+            Stream.of(BEAN, BEAN_OF_TABLES).filter(registry::containsBeanDefinition).forEach(registry::removeBeanDefinition);
             if (Binder.get(environment)
                     .bindOrCreate(ProblemProperties.PREFIX, ProblemProperties.class)
                     .problems()) {
                 registry.registerBeanDefinition(BEAN, new RootBeanDefinition(ProblemAdvice.class));
+if (ClassUtils.isPresent("io.reactorraft.coordination.table.ShapeException", ProblemAdvice.class.getClassLoader())) {
+registry.registerBeanDefinition(BEAN_OF_TABLES, new RootBeanDefinition(OfTables.class));
+}
             }
         };
+    }
+
+    /** A class of its own, because an application may have excluded the library of the tables. */
+    @ControllerAdvice
+    @Order(Ordered.LOWEST_PRECEDENCE)
+    static final class OfTables {
+
+        /** Nothing was written, and in a rollout an instance of another release can answer. */
+        @ExceptionHandler(ShapeException.class)
+        ResponseEntity<ProblemDetail> answer(Throwable thrown, ShapeException unfit) throws Throwable {
+            rethrowIfItHasAStatus(thrown);
+            return unavailable(unfit, Duration.ZERO);
+        }
     }
 
     /** @param thrown is the failure, or has it among its causes */
@@ -75,8 +93,11 @@ public final class ProblemAdvice {
                     "The request may have had an effect, or may still have one. Check before you repeat it.",
                     new HttpHeaders());
         }
+        return unavailable(failure, failure instanceof RaftException.Overloaded full ? full.retryAfter() : Duration.ZERO);
+    }
+
+    private static ResponseEntity<ProblemDetail> unavailable(Throwable failure, Duration wait) {
         LOG.warn("A request is answered with 503: {}", failure.getMessage());
-        Duration wait = failure instanceof RaftException.Overloaded full ? full.retryAfter() : Duration.ZERO;
         HttpHeaders headers = new HttpHeaders();
         headers.set(HttpHeaders.RETRY_AFTER, Long.toString(Math.max(1, (wait.toMillis() + 999) / 1000)));
         return problem(
