@@ -111,8 +111,9 @@ public final class TableLog {
                         .onErrorMap(RaftException.OutcomeUnknown.class, TableLog::notSent));
     }
 
+    /** A session that is no longer the current one may have been closed by a stop, which is no fault of the transaction. */
     private RaftException forgetIfExpired(Session<Command, Result> used, RaftException.Rejected rejected) {
-        if (!rejected.sessionExpired()) {
+        if (!rejected.sessionExpired() && used.equals(session.get())) {
             return rejected;
         }
         session.compareAndSet(used, null);
