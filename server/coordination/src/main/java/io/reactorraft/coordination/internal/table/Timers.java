@@ -148,7 +148,9 @@ final class Timers {
         String id = idOf(bound.name(), timer);
         return access.<Void>transact(attempt -> {
                     ByteString payload = attempt.get(key);
-                    if (payload != null && cancel(attempt, id)) {
+                    // The group's time is an estimate, which may have stepped back since the timer was listed.
+                    boolean isDue = due(bound.name(), attempt.now()).has(key);
+                    if (isDue && payload != null && cancel(attempt, id)) {
                         runAlone(
                                 id,
                                 () -> bound.method().accept(bound.type().decode(attempt.snapshot(), payload), attempt));
