@@ -142,6 +142,7 @@ final class BugReport {
                                 BugResult.FAILOVER,
                                 BugResult.WRONG,
                                 BugResult.CANARY,
+                                BugResult.TABLES,
                                 BugResult.JOBS,
                                 BugResult.HANDOVERS),
                         Trials.all().stream().map(Trials::toString))

@@ -39,6 +39,7 @@ record BugResult(String id, String digest, List<Finding> findings) {
 
     static final String CANARY = "canary";
 
+    static final String TABLES = "tables";
     static final String JOBS = "jobs";
 
     static final String HANDOVERS = "handovers";

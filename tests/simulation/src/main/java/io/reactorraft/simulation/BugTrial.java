@@ -136,7 +136,8 @@ final class BugTrial {
                     BugResult.STORE,
                     BugResult.FAILOVER,
                     BugResult.WRONG,
-                    BugResult.CANARY)) {
+                    BugResult.CANARY,
+                    BugResult.TABLES)) {
                 runtime(suite, seedsOfControl(List.of(suite), bugs), core, patience, findings);
             }
         }
@@ -167,6 +168,7 @@ final class BugTrial {
             case 'K' -> BugResult.DISK;
             case 'M' -> BugResult.FAILOVER;
             case 'N' -> BugResult.CANARY;
+            case 'Q' -> BugResult.TABLES;
             case 'U' -> BugResult.HOSTS;
             case 'V' -> BugResult.HANDOVERS;
             case 'W' -> BugResult.WRONG;

@@ -24,6 +24,7 @@ import picocli.CommandLine.Spec;
             HostsCommand.class,
             DeploymentCommand.class,
             GrowthCommand.class,
+            TablesCommand.class,
             BugsCommand.class,
             TraceCommand.class
         })
@@ -57,7 +58,7 @@ public final class SimulationMain implements Runnable {
     public void run() {
         throw new ParameterException(
                 spec.commandLine(),
-                "name what to do: conformance, histories, explore, replay, connections, replicas, hosts, deployment, growth, bugs or trace");
+                "name what to do: conformance, histories, explore, replay, connections, replicas, hosts, deployment, growth, tables, bugs or trace");
     }
 
     /** From the manifest; a build that was not packaged has none. */

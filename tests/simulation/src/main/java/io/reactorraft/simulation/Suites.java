@@ -5,6 +5,7 @@ import io.reactorraft.simulation.deployment.CanaryRun;
 import io.reactorraft.simulation.deployment.DeploymentRun;
 import io.reactorraft.simulation.deployment.FailoverRun;
 import io.reactorraft.simulation.deployment.StoreRun;
+import io.reactorraft.simulation.deployment.TablesRun;
 import io.reactorraft.simulation.hosts.HostRun;
 import io.reactorraft.simulation.replicas.Mode;
 import io.reactorraft.simulation.replicas.ReplicaRun;
@@ -85,6 +86,11 @@ final class Suites {
     /** What this seed of {@code deployment --canary} violates; null: nothing. */
     static @Nullable String canary(long seed) {
         return CanaryRun.run(seed, null).violation();
+    }
+
+    /** Returns what this seed of {@code tables} violates, or null. */
+    static @Nullable String tables(long seed) {
+        return TablesRun.run(seed, null).violation();
     }
 
     /** Returns what this seed of the simulation of jobs violates, or null. */
