@@ -122,6 +122,16 @@
               </excludes>
             </configuration>
           </execution>
+          <execution>
+            <!-- The torture of tables shares the simulation's workload and checker. As a dependency, it would make this module wait for its tests. -->
+            <id>default-testCompile</id>
+            <configuration>
+              <compileSourceRoots>
+                <root>${project.build.testSourceDirectory}</root>
+                <root>${project.basedir}/../simulation/src/main/java/io/reactorraft/simulation/tables</root>
+              </compileSourceRoots>
+            </configuration>
+          </execution>
         </executions>
       </plugin>
       <plugin>
