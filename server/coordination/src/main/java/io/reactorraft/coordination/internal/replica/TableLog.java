@@ -62,7 +62,17 @@ public final class TableLog {
         return part.read(TableLog::rowsOf);
     }
 
-    /** Emits the rows of this replica, once they include every batch that {@link #commit} has answered. The leader answers earlier. */
+    /** Like {@link #linearizable}, for a batch that needs no entry. */
+    public Mono<RowSnapshot> confirmation() {
+        return part.readAt(TableLog::rowsOf).map(this::noteVerdict);
+    }
+
+    private <T> T noteVerdict(Positioned<T> verdict) {
+        latestBatch.accumulateAndGet(verdict.position(), TableLog::later);
+        return verdict.value();
+    }
+
+    /** Emits the rows of this replica, once they are as new as every verdict so far. The leader answers earlier, and a rejoin goes back. */
     public Mono<RowSnapshot> local() {
         return Mono.defer(() -> {
             Position position = latestBatch.get();
@@ -90,10 +100,7 @@ public final class TableLog {
                 .then(openSession())
                 .flatMap(open -> untilKnown(open.proposeAt(command))
                         .onErrorMap(RaftException.Rejected.class, rejected -> forgetIfExpired(open, rejected)))
-                .map(applied -> {
-                    latestBatch.accumulateAndGet(applied.position(), TableLog::later);
-                    return applied.value().getTables();
-                })
+                .map(applied -> noteVerdict(applied).getTables())
                 .contextWrite(PartGroup.OWN_WRITE);
     }
 

@@ -265,7 +265,7 @@ final class Committer {
         long sentNanos = now();
         return Mono.defer(() -> batch.hasWrites()
                         ? log.commit(batch.toProposal(round.proposer, quotaBytes))
-                        : log.linearizable().map(batch::confirmIn))
+                        : log.confirmation().map(batch::confirmIn))
                 .doOnError(error -> failed(batch, error))
                 .onErrorComplete()
                 .doOnNext(result -> judged(batch, result, now() - sentNanos));
@@ -383,8 +383,9 @@ final class Committer {
         Call<?> call = round.running;
         if (call != null && !round.isStuck && call.isLate(now)) {
             Thread thread = Objects.requireNonNull(round.thread);
-            IllegalStateException stuck = new IllegalStateException("The function of a transaction has not returned in"
-                    + " time, and is interrupted. Nothing was written. A function must neither block nor loop");
+            IllegalStateException stuck = new IllegalStateException(
+                    "The function of a transaction has not returned in"
+                            + " time, and is interrupted. Nothing was written. Unless the process was paused, the function blocks or loops");
             stuck.setStackTrace(thread.getStackTrace());
             round.isStuck = true;
             thread.interrupt();

@@ -8,6 +8,7 @@ import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
+import reactor.core.Exceptions;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
@@ -61,7 +62,7 @@ record Duties(TableAccess access, Function<String, Election> leaderships) {
 
     /** The node reports the group's troubles by itself. */
     private static void logFailure(String name, Throwable error) {
-        LOG.atLevel(error instanceof RaftException ? Level.DEBUG : Level.WARN)
+        LOG.atLevel(Exceptions.unwrapMultiple(error).getFirst() instanceof RaftException ? Level.DEBUG : Level.WARN)
                 .setCause(error)
                 .log("The work on the {} has failed, and is tried again", name);
     }

@@ -115,9 +115,10 @@ final class KeyLayout<K> {
     private byte[] append(byte[] prefix, Part part, @Nullable Object value) {
         if (value == null
                 || !(part.type().isInstance(value) || (part.type() == Long.class && value instanceof Integer))) {
-            throw new IllegalArgumentException(
-                    "the key " + describe(columns) + " needs " + part.type().getName() + (part instanceof Leaf leaf ? " as its " + leaf.column().getName() : "") + ", got "
-                            + (value == null ? "null" : value.getClass().getName()));
+            throw new IllegalArgumentException("the key " + describe(columns) + " needs "
+                    + part.type().getName()
+                    + (part instanceof Leaf leaf ? " as its " + leaf.column().getName() : "") + ", got "
+                    + (value == null ? "null" : value.getClass().getName()));
         }
         return switch (part) {
             case Leaf leaf -> KeyBytes.concat(prefix, KeyBytes.of(leaf.column(), value));

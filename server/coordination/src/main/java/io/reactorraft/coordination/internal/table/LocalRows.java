@@ -2,12 +2,11 @@ package io.reactorraft.coordination.internal.table;
 
 import io.reactorraft.coordination.internal.store.StoreView;
 import io.reactorraft.coordination.internal.store.TreeRange;
-import java.util.function.Function;
-import java.util.stream.Stream;
-
 import io.reactorraft.coordination.table.Row;
 import io.reactorraft.coordination.table.Rows;
 import io.reactorraft.coordination.table.TableChange;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 

@@ -137,7 +137,7 @@ final class Timers {
             Duties.Next next = own.size() < due.size() ? Duties.Next.ON_ANOTHER_INSTANCE : Duties.Next.AT_ONCE;
             AtomicBoolean isLogged = new AtomicBoolean();
             return Flux.fromIterable(own)
-                    .flatMap(timer -> run(bound, timer, isLogged), MAX_AT_ONCE)
+                    .flatMapDelayError(timer -> run(bound, timer, isLogged), MAX_AT_ONCE, 1)
                     .then(Mono.just(due.isEmpty() ? Duties.Next.AFTER_PAUSE : next));
         });
     }
@@ -157,12 +157,17 @@ final class Timers {
                     }
                     return null;
                 })
-                .onErrorResume(error -> {
+                .onErrorResume(Timers::isOfTimer, error -> {
                     if (isLogged.compareAndSet(false, true)) {
                         LOG.warn("A timer of the class {} has failed, and is tried again", bound.name(), error);
                     }
                     return postpone(key, id, error);
                 });
+    }
+
+    /** An outage of the group is no failure of a timer. */
+    private static boolean isOfTimer(Throwable error) {
+        return error instanceof RaftException.Rejected || !(error instanceof RaftException);
     }
 
     /** A method that loops would otherwise take one more thread at each attempt, until no transaction could run. */

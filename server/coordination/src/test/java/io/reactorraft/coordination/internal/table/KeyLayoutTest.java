@@ -88,7 +88,8 @@ class KeyLayoutTest {
         KeyLayout<Named> layout = new KeyLayout<>(Named.class);
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> layout.appendLeading(TABLE, new Object[] {1}))
-                .withMessage("the key (tenant string, name string) needs java.lang.String as its tenant, got java.lang.Integer");
+                .withMessage(
+                        "the key (tenant string, name string) needs java.lang.String as its tenant, got java.lang.Integer");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> layout.appendLeading(TABLE, new Object[] {"a", "b", "c"}))
                 .withMessageContaining("takes 1 to 2 components");

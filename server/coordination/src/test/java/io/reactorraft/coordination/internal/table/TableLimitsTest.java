@@ -181,7 +181,7 @@ class TableLimitsTest {
                 .failsWithin(PATIENCE)
                 .withThrowableThat()
                 .havingCause()
-                .withMessageContaining("must neither block nor loop")
+                .withMessageContaining("the function blocks or loops")
                 .withStackTraceContaining("aFunctionThatLoops");
         assertThat(release).succeedsWithin(PATIENCE);
         complete(numbers.put(2, 2L));

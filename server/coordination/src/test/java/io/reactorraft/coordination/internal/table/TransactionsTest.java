@@ -72,7 +72,11 @@ class TransactionsTest {
             assertThat(tx.list(numbers.from(5).before(1))).isEmpty();
         }));
         assertThat(await(numbers.list().map(Row::key).collectList())).containsExactly(-2, 1, 4, 5);
-assertThat(await(numbers.first(2).concatWith(numbers.before(5).last(2)).map(Row::key).collectList())).containsExactly(-2, 1, 4, 1);
+        assertThat(await(numbers.first(2)
+                        .concatWith(numbers.before(5).last(2))
+                        .map(Row::key)
+                        .collectList()))
+                .containsExactly(-2, 1, 4, 1);
     }
 
     /** Another instance commits its change while the function runs for the first time. */

@@ -1,12 +1,11 @@
 package io.reactorraft.spring.boot.internal.web;
 
-import io.reactorraft.coordination.table.ShapeException;
-import org.springframework.util.ClassUtils;
-import java.util.stream.Stream;
 import io.reactorraft.RaftException;
+import io.reactorraft.coordination.table.ShapeException;
 import io.reactorraft.stream.GapException;
 import java.net.URI;
 import java.time.Duration;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.support.BeanDefinitionRegistryPostProcessor;
@@ -21,6 +20,7 @@ import org.springframework.http.HttpStatus;
 import org.springframework.http.MediaType;
 import org.springframework.http.ProblemDetail;
 import org.springframework.http.ResponseEntity;
+import org.springframework.util.ClassUtils;
 import org.springframework.web.ErrorResponse;
 import org.springframework.web.bind.annotation.ControllerAdvice;
 import org.springframework.web.bind.annotation.ExceptionHandler;
@@ -37,7 +37,7 @@ import org.springframework.web.bind.annotation.ResponseStatus;
 public final class ProblemAdvice {
     private static final String BEAN = "raftProblemAdvice";
     private static final String BEAN_OF_TABLES = "raftTablesProblemAdvice";
-private static final Logger LOG = LoggerFactory.getLogger(ProblemAdvice.class);
+    private static final Logger LOG = LoggerFactory.getLogger(ProblemAdvice.class);
 
     /**
      * Unlike a condition, this also runs at each start of an application that was processed ahead of time, so the property stays free.
@@ -45,14 +45,17 @@ private static final Logger LOG = LoggerFactory.getLogger(ProblemAdvice.class);
      */
     public static BeanDefinitionRegistryPostProcessor definedIfWanted(Environment environment) {
         return registry -> {
-            Stream.of(BEAN, BEAN_OF_TABLES).filter(registry::containsBeanDefinition).forEach(registry::removeBeanDefinition);
+            Stream.of(BEAN, BEAN_OF_TABLES)
+                    .filter(registry::containsBeanDefinition)
+                    .forEach(registry::removeBeanDefinition);
             if (Binder.get(environment)
                     .bindOrCreate(ProblemProperties.PREFIX, ProblemProperties.class)
                     .problems()) {
                 registry.registerBeanDefinition(BEAN, new RootBeanDefinition(ProblemAdvice.class));
-if (ClassUtils.isPresent("io.reactorraft.coordination.table.ShapeException", ProblemAdvice.class.getClassLoader())) {
-registry.registerBeanDefinition(BEAN_OF_TABLES, new RootBeanDefinition(OfTables.class));
-}
+                if (ClassUtils.isPresent(
+                        "io.reactorraft.coordination.table.ShapeException", ProblemAdvice.class.getClassLoader())) {
+                    registry.registerBeanDefinition(BEAN_OF_TABLES, new RootBeanDefinition(OfTables.class));
+                }
             }
         };
     }
@@ -93,7 +96,8 @@ registry.registerBeanDefinition(BEAN_OF_TABLES, new RootBeanDefinition(OfTables.
                     "The request may have had an effect, or may still have one. Check before you repeat it.",
                     new HttpHeaders());
         }
-        return unavailable(failure, failure instanceof RaftException.Overloaded full ? full.retryAfter() : Duration.ZERO);
+        return unavailable(
+                failure, failure instanceof RaftException.Overloaded full ? full.retryAfter() : Duration.ZERO);
     }
 
     private static ResponseEntity<ProblemDetail> unavailable(Throwable failure, Duration wait) {
