@@ -20,7 +20,7 @@ public interface Table<K, V> extends Rows<K, V> {
     Mono<Boolean> remove(K key);
 
     /**
-     * Emits the row now and after each change. A slow subscriber skips to the latest. The stream survives outages, and completes when the
+     * Emits the row now and after each change. A slow subscriber skips to the latest, and changes in quick succession are emitted up to 10 ms late. The stream survives outages, and completes when the
      * node stops.
      */
     Flux<Optional<V>> watch(K key);

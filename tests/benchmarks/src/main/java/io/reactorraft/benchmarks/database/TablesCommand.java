@@ -53,10 +53,10 @@ public final class TablesCommand implements Callable<Integer> {
     }
 
     @Option(names = "--seconds", description = "the length of each measurement (${DEFAULT-VALUE})")
-    private int seconds = 10;
+    private int seconds = 6;
 
     @Option(names = "--warm", description = "the length of the warm-up (${DEFAULT-VALUE})")
-    private int warmSeconds = 30;
+    private int warmSeconds = 90;
 
     @Option(names = "--heap", description = "the largest heap of a member, in MiB (${DEFAULT-VALUE})")
     private int heapMebibytes = 512;
@@ -219,7 +219,7 @@ public final class TablesCommand implements Callable<Integer> {
         double without = 0;
         double with = 0;
         long heard = 0;
-        for (int turn = 0; turn < 3; turn++) {
+        for (int turn = 0; turn < 4; turn++) {
             askAll(i -> "watch " + i * WATCHERS / 3 + " " + (i + 1) * WATCHERS / 3);
             double watched = writeRate(ROWS);
             heard += LongStream.of(askAll(i -> "unwatch")).sum();
@@ -251,8 +251,8 @@ public final class TablesCommand implements Callable<Integer> {
     private void million() throws InterruptedException {
         rateWithFewRows = Math.max(rateWithFewRows, writeRate(FEW_ROWS));
         ask(members.getFirst(), "fill " + ROWS + " " + MILLION);
-        writeRate(MILLION);
-        double rate = writeRate(MILLION);
+        load("write", MANY, 2 * seconds, MILLION); // the snapshot of the new rows is written meanwhile
+        double rate = (writeRate(MILLION) + writeRate(MILLION)) / 2;
         out.printf(
                 "a million rows: %.0f writes a second, %.2f of the rate with 1,000; %d MiB of heap are live%n",
                 rate, rate / rateWithFewRows, ask(members.getLast(), "heap") >> 20);

@@ -2,9 +2,10 @@ package io.reactorraft.coordination.internal.state;
 
 import io.reactorraft.coordination.internal.store.SortedTree;
 import io.reactorraft.coordination.internal.store.TreeRange;
-import io.reactorraft.coordination.internal.store.Versioned;
 import io.reactorraft.coordination.proto.RowRead;
 import io.reactorraft.coordination.proto.TableTransaction;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,21 +17,30 @@ import org.jspecify.annotations.Nullable;
  */
 public record RowSnapshot(SortedTree tree, long epoch, long revision) {
 
-    /** Returns the first read of the transaction that would give something else in these rows, or null. */
-    public @Nullable RowRead changedRead(TableTransaction transaction) {
-        for (RowRead read : transaction.getReadsList()) {
-            if (!isUnchanged(read)) {
-                return read;
+    /** Returns for each transaction its first read that would give something else in these rows, or null. */
+    public List<@Nullable RowRead> changedReads(List<TableTransaction> transactions) {
+        List<byte[]> keys = new ArrayList<>();
+        transactions.forEach(each ->
+                each.getReadsList().forEach(read -> keys.add(read.getKey().toByteArray())));
+        long[] revisions = tree.revisionsOf(keys);
+        List<@Nullable RowRead> changed = new ArrayList<>();
+        int next = 0;
+        for (TableTransaction transaction : transactions) {
+            RowRead first = null;
+            for (RowRead read : transaction.getReadsList()) {
+                if (first == null && !isUnchanged(read, keys.get(next), revisions[next])) {
+                    first = read;
+                }
+                next++;
             }
+            changed.add(first);
         }
-        return null;
+        return changed;
     }
 
-    private boolean isUnchanged(RowRead read) {
-        byte[] key = read.getKey().toByteArray();
+    private boolean isUnchanged(RowRead read, byte[] key, long revision) {
         if (read.getUntil().isEmpty()) {
-            Versioned row = tree.get(key);
-            return (row == null ? 0 : row.revision()) == read.getRevision();
+            return revision == read.getRevision();
         }
         TreeRange range = new TreeRange(tree, key, read.getUntil().toByteArray());
         return range.count() == read.getCount()

@@ -16,6 +16,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The rows of all tables, and the commands that change them. It knows keys and bytes, but no table, class or timer. The rows have a
@@ -72,13 +73,13 @@ public final class RowTable implements KeyTable.Journal {
         if (epoch == 0) {
             epoch = nextNumber.getAsLong(); // like a fencing token, it never repeats after a restore
         }
-        RowSnapshot before = snapshot();
+        List<@Nullable RowRead> changedReads = snapshot().changedReads(batch.getTransactionsList());
         for (TableTransaction transaction : batch.getTransactionsList()) {
             boolean mayHold = batch.getEpoch() == epoch;
             for (int i = 0; i < transaction.getAfterCount(); i++) {
                 mayHold &= result.getVerdicts(transaction.getAfter(i)) == Verdict.COMMITTED;
             }
-            RowRead changed = mayHold ? before.changedRead(transaction) : null;
+            RowRead changed = mayHold ? changedReads.get(result.getVerdictsCount()) : null;
             if (changed != null && transaction.getWritesCount() > 0) {
                 lost.add(changed);
             }

@@ -71,6 +71,34 @@ public final class SortedTree {
         return node == null ? null : node.value();
     }
 
+    /**
+     * Returns the revision of each key, or 0 if it has no value. In a large tree, a lookup mostly waits for memory. So all keys descend one
+     * level together, and the processor fetches their nodes at the same time.
+     */
+    public long[] revisionsOf(List<byte[]> keys) {
+        long[] revisions = new long[keys.size()];
+        int[] lengths = new int[keys.size()];
+        @Nullable Node[] nodes = new Node[keys.size()];
+        Arrays.fill(nodes, root);
+        for (boolean descends = root != null; descends; ) {
+            for (int i = 0; i < nodes.length; i++) {
+                Node node = nodes[i];
+                lengths[i] = node == null ? 0 : node.packed.length; // these loads do not depend on each other
+            }
+            descends = false;
+            for (int i = 0; i < nodes.length; i++) {
+                Node node = nodes[i];
+                if (lengths[i] > 0 && node != null) {
+                    int order = node.orderOf(keys.get(i), keys.get(i).length);
+                    revisions[i] = order == 0 ? node.value().revision() : 0;
+                    nodes[i] = order == 0 ? null : order < 0 ? node.left : node.right;
+                    descends = true;
+                }
+            }
+        }
+        return revisions;
+    }
+
     /** Null if the key is permanent, or has no value. */
     @Nullable
     Lifetime lifetimeOf(ByteString key) {

@@ -107,10 +107,9 @@ final class Batch {
     TableResult confirmIn(RowSnapshot later) {
         boolean isSameEpoch = later.epoch() != 0 && later.epoch() == snapshot.epoch();
         TableResult.Builder result = TableResult.newBuilder();
-        outcomes.forEach(outcome -> result.addVerdicts(
-                isSameEpoch && later.changedRead(outcome.transaction()) == null
-                        ? TableResult.Verdict.COMMITTED
-                        : TableResult.Verdict.CONFLICT));
+        later.changedReads(outcomes.stream().map(Outcome::transaction).toList())
+                .forEach(changed -> result.addVerdicts(
+                        isSameEpoch && changed == null ? TableResult.Verdict.COMMITTED : TableResult.Verdict.CONFLICT));
         return result.build();
     }
 }

@@ -48,7 +48,7 @@ final class LiveRows<K, V> {
                                         : news.rows().tree().get(span.from()))
                         .map(Versioned::value))
                 .onBackpressureLatest()
-                .publishOn(access.workers().signals(), 1)
+                .publishOn(access.watchers(), 1)
                 .distinctUntilChanged()
                 .map(stored -> {
                     RowSnapshot rows = access.feeds().latest();

@@ -2,12 +2,14 @@ package io.reactorraft.coordination.internal.table;
 
 import io.reactorraft.coordination.internal.replica.TableLog;
 import io.reactorraft.coordination.internal.state.RowSnapshot;
+import io.reactorraft.coordination.internal.threads.PacedExecutor;
 import io.reactorraft.coordination.internal.threads.Workers;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
+import reactor.core.scheduler.Schedulers;
 
 /** The ways in which the tables of this process read and write. Thread-safe. */
 final class TableAccess {
@@ -18,11 +20,13 @@ final class TableAccess {
     private final Committer writer;
     private final Committer reader;
     private final RowFeeds feeds;
+    private final Scheduler watchers;
 
     TableAccess(TableLog log, Workers workers, Scheduler functions, TableHost host, long quotaBytes) {
         this.log = log;
         this.workers = workers;
         this.host = host;
+        this.watchers = Schedulers.fromExecutor(new PacedExecutor(workers.signals()));
         this.writer = new Committer(log, workers, functions, quotaBytes, false);
         this.reader = new Committer(log, workers, functions, quotaBytes, true);
         this.feeds = new RowFeeds(log.group(), writer::applied);
@@ -42,6 +46,11 @@ final class TableAccess {
 
     RowFeeds feeds() {
         return feeds;
+    }
+
+    /** Signals to the watchers of single rows. */
+    Scheduler watchers() {
+        return watchers;
     }
 
     long conflicts() {
