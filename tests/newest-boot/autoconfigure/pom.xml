@@ -15,7 +15,7 @@
     <!-- As in that module. -->
     <surefire.jvm.flags>${mockito.jvm.flags} -XX:SoftRefLRUPolicyMSPerMB=0</surefire.jvm.flags>
     <forkCount>3</forkCount>
-    <jackson-2.tests>**/JsonCodecsTest.java, **/JsonShapeTest.java, **/JsonMachineTest.java, **/RoundTripTest.java, **/BeanStylesTest.java, **/TypeCheckTest.java, **/ChangedClassesTest.java, **/NarrowedTypesTest.java, **/ValueHashTest.java, **/GeneratedTypesTest.java, **/CodecLimitsTest.java, **/RSocketStrategiesFilterTest.java, **/LibraryTest.java</jackson-2.tests>
+    <jackson-2.tests>**/JsonCodecsTest.java, **/JsonShapeTest.java, **/JsonRowsTest.java, **/JsonMachineTest.java, **/RoundTripTest.java, **/BeanStylesTest.java, **/TypeCheckTest.java, **/ChangedClassesTest.java, **/NarrowedTypesTest.java, **/ValueHashTest.java, **/GeneratedTypesTest.java, **/CodecLimitsTest.java, **/RSocketStrategiesFilterTest.java, **/LibraryTest.java</jackson-2.tests>
   </properties>
 
   <dependencies>

@@ -87,6 +87,7 @@ class PrefixesOverRSocketTest {
             forbidden coordination.propose free {name:'billing/known' fence:2}
             forbidden coordination.propose put {key:'orders/a'}
             invalid coordination.propose beat {} keys {wanted:true}
+            forbidden coordination.propose tables {}
             done coordination.propose job {}
             done coordination.propose job {id:'orders/job' instance:'orders/i1' define {schedule:'daily' since:4102444800000 next:4102444800000}}
             forbidden coordination.propose job {id:'orders/job' instance:'billing/i1' look {owns:true}}
