@@ -70,7 +70,9 @@ class GroupInDatabaseTest {
             assertThat(map(context).get("nails").map(entry -> entry.value()).block(Soon.LIMIT))
                     .isEqualTo("7");
             Soon.until("it is up", () -> health(context).status() == HealthReport.Status.UP);
-            assertThat(health(context).details().toString()).contains("hasLease=true", "savedAt=");
+            // The time of the saved state comes with a report of the leader, which may follow the start.
+            Soon.until("it shows the saved state", () -> health(context).details().toString().contains("savedAt="));
+            assertThat(health(context).details().toString()).contains("hasLease=true");
         });
     }
 
