@@ -1,5 +1,6 @@
 package io.reactorraft.core;
 
+import java.util.Collection;
 import io.reactorraft.proto.Message;
 
 /** The role of a node that waits to hear of a leader, and passes requests on to that leader. {@link Following} keeps its log. */
@@ -56,7 +57,7 @@ final class Follower implements RoleState {
     }
 
     @Override
-    public boolean isAtRest() {
+    public boolean isAtRest(Collection<String> absent) {
         return !leaderId().isEmpty() && context.mayRest();
     }
 

@@ -1,5 +1,6 @@
 package io.reactorraft.core;
 
+import java.util.Collection;
 import io.reactorraft.core.Status.PeerProgress;
 import io.reactorraft.quorum.Quorum;
 import java.util.Collections;
@@ -86,10 +87,10 @@ final class Followers {
         return isPresent;
     }
 
-    /** Whether each peer has the whole log, and was told that all of it is committed. */
-    boolean areUpToDate(long lastIndex) {
+    /** Whether each peer but the absent ones has the whole log, and was told that all of it is committed. */
+    boolean areUpToDate(long lastIndex, Collection<String> absent) {
         for (Progress member : members.values()) {
-            if (!isLeader(member) && !member.isUpToDate(lastIndex)) {
+            if (!isLeader(member) && !member.isUpToDate(lastIndex) && !absent.contains(member.id)) {
                 return false;
             }
         }

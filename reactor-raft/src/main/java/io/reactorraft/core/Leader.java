@@ -1,5 +1,6 @@
 package io.reactorraft.core;
 
+import java.util.Collection;
 import io.reactorraft.proto.Entry;
 import io.reactorraft.proto.Message;
 import io.reactorraft.proto.MessageType;
@@ -106,21 +107,22 @@ final class Leader implements RoleState {
     }
 
     int heartbeatTicksLeft() {
-        int interval = isAtRest() ? Math.max(config.heartbeatTicks, config.restTicks) : config.heartbeatTicks;
+        int interval = isAtRest(List.of()) ? Math.max(config.heartbeatTicks, config.restTicks) : config.heartbeatTicks;
         return Math.max(0, interval - ticksSinceHeartbeat);
     }
 
     @Override
     public int restTicks() {
-        return isAtRest() ? Math.min(config.restTicks, heartbeatTicksLeft()) : 1;
+        return isAtRest(List.of()) ? Math.min(config.restTicks, heartbeatTicksLeft()) : 1;
     }
 
     @Override
-    public boolean isAtRest() {
+    public boolean isAtRest(Collection<String> absent) {
         return context.mayRest()
                 && !handover.isUnderWay()
                 && !reads.awaitHeartbeats()
-                && followers.areUpToDate(log.lastIndex());
+                && followers.areUpToDate(log.lastIndex(), absent)
+                && (absent.isEmpty() || node.quorum().agrees(id -> !absent.contains(id)));
     }
 
     /**

@@ -107,9 +107,12 @@ public final class RawNode {
         return core.role().restTicks();
     }
 
-    /** Whether this node knows a leader, has committed its whole log, and keeps no leases. A leader also waits for nothing of a follower. */
-    public boolean isAtRest() {
-        return core.role().isAtRest();
+    /**
+     * Whether this node knows a leader, has committed its whole log, and keeps no leases. A leader also waits for nothing of a follower,
+     * but for the absent ones, and has a quorum without those.
+     */
+    public boolean isAtRest(List<String> absent) {
+        return core.role().isAtRest(absent);
     }
 
     /** This node is at rest, and gets no {@link #tick} until it wakes. Meanwhile the caller watches that its peers are there. */

@@ -1,5 +1,6 @@
 package io.reactorraft.core;
 
+import java.util.Collection;
 import io.reactorraft.proto.Message;
 
 /**
@@ -29,7 +30,7 @@ sealed interface RoleState permits Follower, Candidate, Leader {
     int restTicks();
 
     /** See {@link RawNode#isAtRest}. */
-    default boolean isAtRest() {
+    default boolean isAtRest(Collection<String> absent) {
         return false;
     }
 

@@ -51,7 +51,7 @@ class CheckQuorumTest {
     void aLeaderThatWakesCutOffSendsHeartbeatsAtOnceAndStepsDownSoonAfterOneTimeout() {
         Cluster cluster = cluster(true);
         TestNode leader = cluster.elect(1);
-        assertThat(leader.raw().isAtRest()).isTrue();
+        assertThat(leader.raw().isAtRest(List.of())).isTrue();
         leader.raw().fallAsleep();
         assertThat(leader.raw().heartbeatTicksLeft()).isEqualTo(1);
         cluster.isolate(leader);
@@ -71,6 +71,14 @@ class CheckQuorumTest {
         assertThat(leader.raw().role()).isEqualTo(RaftRole.LEADER);
         leader.raw().reportSilent(List.of("n2", "n3"));
         assertThat(leader.raw().role()).isEqualTo(RaftRole.FOLLOWER);
+    }
+
+    @Test
+    void aLeaderRestsWithoutAnAbsentMemberOnlyIfTheOthersAreAQuorum() {
+        Cluster cluster = cluster(true);
+        TestNode leader = cluster.elect(1);
+        assertThat(leader.raw().isAtRest(List.of("n3"))).isTrue();
+        assertThat(leader.raw().isAtRest(List.of("n2", "n3"))).isFalse();
     }
 
     @Test

@@ -106,7 +106,7 @@ final class PeerGroups {
                 .anyMatch(each -> each != null && each.refusal().isNotYet());
     }
 
-    /** Whether to tell a rejected or undecided group that the peer is unreachable: at most once per minimum reconnect delay. */
+    /** Whether to tell a group whose message was dropped that the peer is unreachable: at most once per minimum reconnect delay. */
     boolean reportIsDue(String groupId) {
         long now = System.nanoTime();
         long pause = wiring.config().minRedialDelay().toNanos();

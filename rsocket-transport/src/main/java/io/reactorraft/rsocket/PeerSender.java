@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import io.reactorraft.proto.Message;
 import io.reactorraft.rsocket.internal.frames.Batch;
 import io.reactorraft.rsocket.internal.frames.Lane;
-import java.util.concurrent.atomic.AtomicLong;
+
 import org.jspecify.annotations.Nullable;
 
 /** Sends Raft messages to one peer. It counts dropped messages, and reports to the groups that the peer is unreachable. */
@@ -12,7 +12,7 @@ final class PeerSender {
     private final String peerId;
     private final Wiring wiring;
     private final PeerGroups groups;
-    private final AtomicLong nextReportNanos = new AtomicLong(System.nanoTime());
+    
 
     PeerSender(String peerId, Wiring wiring, PeerGroups groups) {
         this.peerId = peerId;
@@ -38,11 +38,11 @@ final class PeerSender {
                             + "': more than maxMessageBytes="
                             + wiring.config().maxMessageBytes());
         }
-        if (current != null && isRefused) {
+        if (current == null || isRefused) { // The other groups may sleep, and have heard of the lost connection already.
             if (groups.reportIsDue(groupId)) {
                 wiring.loops().execute(() -> wiring.groups().unreachable(groupId, peerId));
             }
-        } else if (current == null ? reportIsDue() : current.lane(lane).firstOverflow()) {
+        } else if (current.lane(lane).firstOverflow()) {
             wiring.loops().execute(() -> {
                 reportUnreachable();
                 if (!groups.named().contains(groupId)) {
@@ -50,17 +50,6 @@ final class PeerSender {
                 }
             });
         }
-    }
-
-    /**
-     * Whether to report the peer as unreachable again. The groups keep sending while a peer is down, so they get at most one report per
-     * minimum reconnect delay (100 ms by default).
-     */
-    private boolean reportIsDue() {
-        long due = nextReportNanos.get();
-        long now = System.nanoTime();
-        long next = now + wiring.config().minRedialDelay().toNanos();
-        return now - due >= 0 && nextReportNanos.compareAndSet(due, next);
     }
 
     void reportUnreachable() {

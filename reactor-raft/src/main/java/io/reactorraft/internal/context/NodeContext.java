@@ -95,6 +95,14 @@ public record NodeContext(
     }
 
     /** Records a measurement that concerns no single peer. */
+    /** The members to which the transport has no connection for this group. */
+    public List<String> unreachablePeers() {
+        return peerStatuses().stream()
+                .filter(peer -> !peer.reachable())
+                .map(PeerStatus::peerId)
+                .toList();
+    }
+
     public void record(Metric metric, long value) {
         services.metrics().record(metric, groupId(), null, value);
     }

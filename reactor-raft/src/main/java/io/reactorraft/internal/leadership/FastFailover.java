@@ -78,18 +78,20 @@ public final class FastFailover {
 
     /** The process of this peer is gone. Any thread. */
     public void gone(String peerId, boolean wasAsleep) {
-        node.loop().post(wasAsleep ? core -> lostInSleep(core, peerId) : core -> lost(core, peerId, WAIT_A_RANK));
+        node.loop().post(wasAsleep ? core -> lostInSleep(core, peerId) : core -> lost(core, peerId, WAIT_A_RANK, List.of()));
     }
 
     /**
-     * Hundreds of groups may lose their leader together, and their elections then take longer than {@link #WAIT_A_RANK}. All members of a
-     * sleeping group are fit and have the same log, so the first in turn can win, and the others leave it an election timeout for that.
+     * Hundreds of groups may lose their leader together, and their elections then take longer than {@link #WAIT_A_RANK}. The members of a
+     * sleeping group are fit and have the same log, so the first in turn that is there can win, and the others leave it an election timeout
+     * for that. A member in the middle of a write may have the longer log, and does not wait so long.
      */
     public void lostInSleep(RawNode core, String peerId) {
-        lost(core, peerId, node.config().electionTimeout());
+        Duration waitARank = core.isAtRest(List.of()) ? node.config().electionTimeout() : WAIT_A_RANK;
+        lost(core, peerId, waitARank, node.unreachablePeers());
     }
 
-    private void lost(RawNode core, String peerId, Duration waitARank) {
+    private void lost(RawNode core, String peerId, Duration waitARank, List<String> absent) {
         Set<String> voters = members.roster().voters();
         boolean followed = core.role() == RaftRole.FOLLOWER && core.leaderId().equals(peerId);
 
@@ -100,7 +102,7 @@ public final class FastFailover {
         List<String> candidates = CampaignOrder.of(
                 node.groupId(),
                 Map.of(node.settings().id(), node.settings().leaderPriority()),
-                voters.stream().filter(id -> !id.equals(peerId)).toList(),
+                voters.stream().filter(id -> !id.equals(peerId) && !absent.contains(id)).toList(),
                 node.peerStatuses());
         int rank = candidates.indexOf(node.settings().id());
         Duration round = WAIT_A_RANK.multipliedBy(candidates.size());

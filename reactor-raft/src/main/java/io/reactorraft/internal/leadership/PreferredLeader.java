@@ -1,5 +1,6 @@
 package io.reactorraft.internal.leadership;
 
+import java.util.List;
 import io.reactorraft.core.RaftRole;
 import io.reactorraft.core.RawNode;
 import io.reactorraft.core.Status.PeerProgress;
@@ -79,14 +80,15 @@ final class PreferredLeader {
         }
     }
 
-    /** Whether a handover is under way, or this node leads and a member that could lead has a higher priority. */
-    boolean isWanted(RawNode core) {
+    /** Whether a handover is under way, or this node leads and a member that is there and could lead has a higher priority. */
+    boolean isWanted(RawNode core, List<String> absent) {
         return attempt != null
                 || (successors.isAnyPreferred()
                         && core.progress().keySet().stream()
                                 .anyMatch(id -> successors.priority(id)
                                                 > node.settings().leaderPriority()
                                         && !id.equals(node.settings().id())
+                                        && !absent.contains(id)
                                         && mayKeepLeadership(id)));
     }
 

@@ -43,7 +43,9 @@ final class SuccessorReport {
         wasFit = obstacle(caughtUpIndex) == null;
     }
 
-    synchronized void answeredAgain(long nowNanos) {
+    synchronized void answeredAgain(long keptUpTo, long nowNanos) {
+        committedIndex = Math.max(committedIndex, keptUpTo);
+        appliedIndex = committedIndex;
         answeredNanos = nowNanos;
     }
 

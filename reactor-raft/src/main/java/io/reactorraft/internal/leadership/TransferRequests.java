@@ -1,5 +1,6 @@
 package io.reactorraft.internal.leadership;
 
+import java.util.List;
 import io.reactorraft.Leadership;
 import io.reactorraft.Member;
 import io.reactorraft.RaftException;
@@ -48,8 +49,8 @@ public final class TransferRequests {
     }
 
     /** Whether this leader is to hand over for a priority, now or once the other member has been fit for long enough. Loop only. */
-    public boolean isWanted(RawNode core) {
-        return preferred.isWanted(core);
+    public boolean isWanted(RawNode core, List<String> absent) {
+        return preferred.isWanted(core, absent);
     }
 
     /** Hands leadership to {@code toId}, whichever member leads now. Completes once {@code toId} is seen to lead. */

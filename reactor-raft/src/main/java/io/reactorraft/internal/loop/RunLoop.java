@@ -165,15 +165,21 @@ public final class RunLoop {
     private boolean canDefer(Message message) {
         IdleState now = idleState;
         boolean isFromLeader = message.getType() == MessageType.MSG_HEARTBEAT;
-        boolean canDefer = (isFromLeader || message.getType() == MessageType.MSG_HEARTBEAT_RESPONSE)
+        boolean canDefer = mayDefer(message)
                 && now != null
                 && message.getTerm() == now.term
                 && message.getCommit() <= now.committed
-                && message.getContext().isEmpty()
-                && message.getHeartbeatRound() == 0
                 && !(isFromLeader && hasDeferredHeartbeat);
         hasDeferredHeartbeat |= isFromLeader && canDefer;
         return canDefer;
+    }
+
+    /** Returns whether the message is of a kind that an idle node may leave in its inbox until the next tick. */
+    public static boolean mayDefer(Message message) {
+        MessageType type = message.getType();
+        return (type == MessageType.MSG_HEARTBEAT || type == MessageType.MSG_HEARTBEAT_RESPONSE)
+                && message.getContext().isEmpty()
+                && message.getHeartbeatRound() == 0;
     }
 
     /** Schedules a turn even if no event is queued. No turn is scheduled before the loop has started. */

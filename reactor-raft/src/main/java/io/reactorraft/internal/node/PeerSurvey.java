@@ -55,14 +55,14 @@ final class PeerSurvey implements RunLoop.Turn {
     }
 
     /** Once a tick. */
-    void tick(RawNode core) {
+    void tick(RawNode core, boolean isAsleep) {
         if (!core.leaderId().equals(askedUnder)) {
             askedUnder = core.leaderId();
             node.services().transport().ask(node.groupId()); // for whom the others voted
         }
         Leadership leadership = status.latest().leadership();
         long now = node.nanoTime();
-        if (!leadership.equals(surveyedUnder) || now - surveyedNanos >= pauseNanos(core)) {
+        if (!leadership.equals(surveyedUnder) || now - surveyedNanos >= pauseNanos(core, isAsleep)) {
             surveyedIndex = core.lastIndex();
             surveyedUnder = leadership;
             surveyedNanos = now;
@@ -91,9 +91,9 @@ final class PeerSurvey implements RunLoop.Turn {
     }
 
     /** On a host with many groups, an idle group polls less often, because its peers report news only at each probe. */
-    private long pauseNanos(RawNode core) {
+    private long pauseNanos(RawNode core, boolean isAsleep) {
         boolean isIdle = node.share() != null && core.restTicks() > 1 && core.lastIndex() == surveyedIndex;
-        return isIdle ? IDLE_PAUSES * pauseNanos : pauseNanos;
+        return isIdle || isAsleep ? IDLE_PAUSES * pauseNanos : pauseNanos;
     }
 
     void listen(RawNode core) {

@@ -43,19 +43,23 @@ final class SleepConditions implements GroupSleep.Node {
 
     /** A lease needs the group's own heartbeats. So do a handover and a change of the members, which go by their answers. */
     @Override
-    public boolean maySleep(RawNode core) {
+    public boolean maySleep(RawNode core, List<String> absent) {
         boolean leads = core.role() == RaftRole.LEADER;
         return node.share() != null
-                && core.appliedIndex() == core.lastIndex()
                 && parts.directory().knowsItself()
                 && (parts.leadership().latest().role() == Role.LEADER) == leads
                 && parts.health().fitness() == Fitness.FIT
                 && parts.status().latest().alarms().stream().allMatch(SleepConditions::isOfTheHost)
                 && !parts.applier().view().settings().leaseReads()
                 && !parts.peers().isRefused()
-                && (!leads || parts.proposals().support().survey().isSettled())
+                && (!leads || parts.proposals().support().survey().isSettledWithout(absent))
                 && parts.members().isSettled()
-                && !parts.transfer().isWanted(core);
+                && !parts.transfer().isWanted(core, absent);
+    }
+
+    @Override
+    public List<String> unreachable() {
+        return node.share() == null ? List.of() : node.unreachablePeers();
     }
 
     /** All nodes of a host raise this alarm, and one abandoned group must not keep the others awake. */

@@ -1,5 +1,6 @@
 package io.reactorraft.internal.node;
 
+import io.reactorraft.internal.sleep.GroupSleep;
 import io.reactorraft.internal.log.LogQueue;
 import io.reactorraft.internal.loop.Ticker;
 import io.reactorraft.internal.proposal.CheckWriter;
@@ -22,14 +23,15 @@ final class SleepingTicks {
     private final int restTicks;
     private boolean isNextFar;
 
-    SleepingTicks(NodeComponents<?, ?> parts, Ticker ticker, LogQueue log, CheckWriter checks, PeerSurvey survey) {
+    SleepingTicks(NodeComponents<?, ?> parts, Ticker ticker, LogQueue log, CheckWriter checks, PeerSurvey survey, GroupSleep sleep) {
         this.ticker = ticker;
         this.survey = survey;
         this.deadlines = List.of(
                 nowUnless(parts.proposals()::isIdle),
                 nowUnless(parts.reads()::isIdle),
                 nowUnless(log::isIdle),
-                nowUnless(checks::isIdle),
+                nowUnless(() -> !sleep.isDisturbed()),
+                checks::nanosUntilDue,
                 nowUnless(() -> !parts.streams().needsTick()),
                 nowUnless(() -> !parts.health().needsTick(parts.applier())),
                 parts.snapshots()::nanosUntilDue,

@@ -31,7 +31,7 @@ final class TickWork implements RunLoop.Turn {
     private final CheckWriter checks;
     private final GroupSleep sleep;
     private final SleepingTicks sleepingTicks;
-    private boolean hasTicked; // in this turn, and asleep: the end of the turn awaits the next tick
+    private boolean hasTicked; // in this turn
 
     TickWork(
             NodeComponents<?, ?> parts,
@@ -59,7 +59,7 @@ final class TickWork implements RunLoop.Turn {
         this.checks = new CheckWriter(
                 parts.node(), parts.applier(), parts.proposals().support().entryLimit(), parts.leadership()::latest);
         this.sleep = sleep;
-        this.sleepingTicks = new SleepingTicks(parts, ticker, log, checks, survey);
+        this.sleepingTicks = new SleepingTicks(parts, ticker, log, checks, survey, sleep);
         parts.handover().beforeEachTransfer(checks::write); // the next leader cannot know what this one has answered
     }
 
@@ -99,7 +99,7 @@ final class TickWork implements RunLoop.Turn {
             if (agreement.needsFreshClocks()) {
                 survey.listen(core);
             }
-            agreement.tick(core.term(), parts.proposals().awaitingVersions());
+            agreement.tick(core.term(), parts.proposals().awaitingVersions(), sleep.absent());
             checks.tick(core);
             parts.members().lead(core);
         } else if (parts.node().lease().isElected()) {
@@ -112,11 +112,11 @@ final class TickWork implements RunLoop.Turn {
         if (!sleep.isAsleep() || parts.streams().needsTick()) {
             parts.streams().tick(); // Its task on the signal thread would call for the next tick.
         }
-        survey.tick(core);
+        survey.tick(core, sleep.isAsleep());
         parts.members().tick(core);
         parts.peers().tick(core);
-        hasTicked = sleep.isAsleep();
-        if (!hasTicked) {
+        hasTicked = true;
+        if (!sleep.isAsleep()) { // or else the end of the turn awaits the next tick
             ticker.await(isTickAwaited() ? 1 : core.restTicks());
         }
     }
@@ -131,10 +131,11 @@ final class TickWork implements RunLoop.Turn {
     public boolean take(RawNode core) {
         leases.wakeAfterPromises(core);
         tieBreaker.follow(core);
+        checks.joinWrite(core);
         boolean wasAsleep = sleep.isAsleep();
-        sleep.afterEvents(core);
+        sleep.afterEvents(core, hasTicked);
         if (sleep.isAsleep()) {
-            sleepingTicks.afterTurn(hasTicked, isTickAwaited());
+            sleepingTicks.afterTurn(hasTicked && wasAsleep, isTickAwaited());
         } else if (wasAsleep) {
             sleepingTicks.awaitNext();
         } else if (ticker.awaitsSeveral() && (core.restTicks() == 1 || isTickAwaited())) {

@@ -29,12 +29,17 @@ public final class CheckWriter {
     /** How long commands wait for their check, so that one check covers many. A check that could not cover all is continued at once. */
     static final Duration DELAY = Duration.ofSeconds(1);
 
+    /** On a host, a check that is due waits until then for the next write, with which it shares an fsync and a packet. */
+    static final Duration DELAY_ON_A_HOST = Duration.ofSeconds(3);
+
     private final NodeContext node;
     private final Applier<?, ?> applier;
     private final OutcomeChecks checks;
     private final EntrySizeLimit limit;
     private final Supplier<Leadership> shown;
+    private final long patienceNanos;
     private @Nullable Written latest;
+    private long seenIndex;
 
     /** Since when there has been something to check. */
     private @Nullable Long waitingNanos;
@@ -47,29 +52,47 @@ public final class CheckWriter {
         this.checks = applier.application().checks();
         this.limit = limit;
         this.shown = shown;
+        this.patienceNanos = (node.share() == null ? DELAY : DELAY_ON_A_HOST).toNanos();
     }
 
     /** Once a tick, while this node leads. Only one check is under way at a time. */
     public void tick(RawNode core) {
-        if (node.lifecycle().refusal() != null) { // the last state that a stop saves must cover the whole log
+        if (!mayWrite(core)) {
             return;
         }
         Written last = latest;
-        if (last != null && last.term == core.term() && applier.view().index() < last.index) {
-            return;
-        }
         if (!checks.hasNext(applier.view())) {
             waitingNanos = null;
         } else if (waitingNanos == null && (last == null || !last.isCutShort)) {
             waitingNanos = node.nanoTime();
-        } else if (waitingNanos == null || node.nanoTime() - waitingNanos >= DELAY.toNanos()) {
+        } else if (waitingNanos == null || node.nanoTime() - waitingNanos >= patienceNanos) {
             write(core);
         }
     }
 
-    /** Whether no command waits for its check. */
-    public boolean isIdle() {
-        return waitingNanos == null || !shown.get().leading();
+    /** In each turn, after the proposals. */
+    public void joinWrite(RawNode core) {
+        Long since = waitingNanos;
+        boolean hasAppended = core.lastIndex() != seenIndex;
+        if (hasAppended && since != null && node.share() != null && node.nanoTime() - since >= DELAY.toNanos() && mayWrite(core)) {
+            write(core);
+        }
+        seenIndex = core.lastIndex();
+    }
+
+    /** The last state that a stop saves must cover the whole log. */
+    private boolean mayWrite(RawNode core) {
+        Written last = latest;
+        boolean isUnderWay = last != null && last.term == core.term() && applier.view().index() < last.index;
+        return !isUnderWay && node.lifecycle().refusal() == null;
+    }
+
+    /** The time until {@link #tick} appends a check, unless something else happens. */
+    public long nanosUntilDue() {
+        Long since = waitingNanos;
+        return since == null || !shown.get().leading()
+                ? Long.MAX_VALUE
+                : Math.max(0, since + patienceNanos - node.nanoTime());
     }
 
     /** Appends a check now if there is something to say. */

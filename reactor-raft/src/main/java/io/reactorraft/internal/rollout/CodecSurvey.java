@@ -1,5 +1,6 @@
 package io.reactorraft.internal.rollout;
 
+import java.util.List;
 import io.reactorraft.Member;
 import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.directory.MemberDirectory;
@@ -33,6 +34,7 @@ public final class CodecSurvey {
     private final Map<String, Question> questions = new HashMap<>();
     private long term;
     private Roster surveyed = Roster.EMPTY;
+    private boolean isRecorded;
     private boolean isSettled;
 
     /** A late answer of an earlier process changes only a question that is gone. */
@@ -65,20 +67,30 @@ public final class CodecSurvey {
     public void met(String peerId) {
         if (isNeeded()) {
             node.loop().post(core -> {
-                isSettled &= questions.remove(peerId) == null;
+                isRecorded &= questions.remove(peerId) == null;
+                isSettled &= isRecorded;
             });
         }
     }
 
-    /** Whether the log records the answers of all members, as of the latest tick. */
-    public boolean isSettled() {
-        return isSettled || !isNeeded();
+    /** Whether the log records the answers of all members but the absent ones, as of the latest tick. */
+    public boolean isSettledWithout(List<String> absent) {
+        return isSettled || !isNeeded() || (isRecorded && haveAnswered(absent));
     }
 
-    /** Once a tick, while this node leads. Returns the codecs if the log records others, and otherwise null. */
+    private boolean haveAnswered(List<String> absent) {
+        return questions.entrySet().stream()
+                .allMatch(each -> each.getValue().answer != null || absent.contains(each.getKey()));
+    }
+
+    /**
+     * Once a tick, while this node leads. Returns the codecs if the log records others, and otherwise null.
+     *
+     * @param absent the members that a sleeping group does without. Each failed question would cost it a further tick
+     */
     @SuppressWarnings("ReferenceEquality") // both are replaced when they change
     @Nullable
-    RecordedCodecs tick(long leaderTerm) {
+    RecordedCodecs tick(long leaderTerm, List<String> absent) {
         if (!isNeeded()) {
             return null;
         }
@@ -90,7 +102,7 @@ public final class CodecSurvey {
         }
         surveyed = members.roster();
         questions.keySet().retainAll(surveyed.members().keySet());
-        members.all().forEach(this::askIfDue);
+        members.all().stream().filter(member -> !absent.contains(member.id())).forEach(this::askIfDue);
         Map<String, Map<String, String>> recorded = byMember(applied.get().codecs());
         SortedMap<String, Map<String, String>> known = new TreeMap<>();
         boolean awaitsFirstAnswers = false;
@@ -102,8 +114,8 @@ public final class CodecSurvey {
             }
             awaitsFirstAnswers |= recorded.isEmpty() && codecs == null && question.failedNanos == null;
         }
-        boolean isRecorded = recorded.entrySet().containsAll(known.entrySet());
-        isSettled = isRecorded && questions.values().stream().allMatch(each -> each.answer != null);
+        isRecorded = recorded.entrySet().containsAll(known.entrySet());
+        isSettled = isRecorded && haveAnswered(List.of());
         return isRecorded || awaitsFirstAnswers ? null : record(known);
     }
 

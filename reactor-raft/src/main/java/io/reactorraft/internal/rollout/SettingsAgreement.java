@@ -61,9 +61,10 @@ public final class SettingsAgreement {
      * Once a tick, while this node leads.
      *
      * @param waiting drafts of the commands that wait for a version
+     * @param absent the members that the group's sleep leaves out
      */
-    public void tick(long term, List<Payload> waiting) {
-        RecordedCodecs changed = codecs.tick(term);
+    public void tick(long term, List<Payload> waiting, List<String> absent) {
+        RecordedCodecs changed = codecs.tick(term, absent);
         AppliedView shared = applier.view();
         // The founder of a self-managed group is alone at first, and must not take its own versions for those of all.
         boolean awaitsOthers = node.settings().policy().isFoundedByOne()

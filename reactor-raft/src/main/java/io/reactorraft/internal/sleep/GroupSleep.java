@@ -1,5 +1,7 @@
 package io.reactorraft.internal.sleep;
 
+import io.reactorraft.internal.loop.RunLoop;
+import java.util.stream.Stream;
 import io.reactorraft.RaftConfig;
 import io.reactorraft.core.RaftRole;
 import io.reactorraft.core.RawNode;
@@ -13,21 +15,23 @@ import org.jspecify.annotations.Nullable;
  * Decides when a node of a host sleeps, and when it wakes.
  *
  * <pre>
- *   1. A leader that has been idle for two election timeouts offers a token in its heartbeats.
+ *   1. A leader that has been idle for an election timeout offers a token in its heartbeats.
  *   2. A follower that is idle too, with the same term and log, has its host list the token.
- *   3. Once the hosts of all followers list the token, the leader lists it, and sleeps.
+ *   3. Once the hosts of all followers that it can reach list the token, the leader lists it, and sleeps.
  *   4. Once the leader's host lists the token, the followers sleep.
  * </pre>
  *
- * <p>A node sleeps only while all of that holds, and while it hears those hosts. A node that wakes takes the token from its list, which
- * wakes the others if no message of Raft has done so. A member that is down or has no host lists nothing, so its group stays awake.
+ * <p>A node sleeps only while it hears those hosts, and they list the token. A node that wakes takes the token from its list, which wakes
+ * the others. A member without a host lists nothing, so its group stays awake.
+ *
+ * <p>A write or a read that ends quickly wakes nobody, because the core needs ticks only to repeat what was lost, and to notice silence.
+ * Each member that stays asleep thereby vouches that it has applied its log.
+ *
+ * <p>The leader leaves out members to which it has no connection, since no heartbeat would reach them. It wakes once one of them is back.
  *
  * <p><b>Threads.</b> Loop only, but for the methods that say otherwise.
  */
 public final class GroupSleep {
-    /** A leader offers sleep once it has been at rest for so many election timeouts. */
-    static final int IDLE_TIMEOUTS = 2;
-
     private final HostHeartbeat host;
     private final Node node;
     private final Sleeper.Owner owner;
@@ -35,11 +39,17 @@ public final class GroupSleep {
     private volatile @Nullable Message latestHeartbeat;
     private volatile boolean isPartnerGone;
     private @Nullable Rest rest;
+    private volatile List<String> absent = List.of();
+    private boolean isCalm;
+    private long disturbedNanos;
 
     /** What sleep needs of the rest of the node. */
     public interface Node {
-        /** Whether nothing outside of the core needs the heartbeats of this group. */
-        boolean maySleep(RawNode core);
+        /** Whether nothing outside of the core needs the heartbeats of this group, which the absent members do not get anyway. */
+        boolean maySleep(RawNode core, List<String> absent);
+
+        /** The members to which this node has no connection. Any thread. */
+        List<String> unreachable();
 
         /** Whether there is work that has not woken the loop. Any thread. */
         boolean needsTick();
@@ -62,13 +72,13 @@ public final class GroupSleep {
         long nanoTime();
     }
 
-    /** The state in which the core has been at rest, and since when. */
+    /** The term and the end of the log, and since when they have not changed. */
     private record Rest(long term, long lastIndex, long sinceNanos) {}
 
     public GroupSleep(HostHeartbeat host, RaftConfig config, Node node) {
         this.host = host;
         this.node = node;
-        this.owner = new Sleeper.Owner(Pace.of(config), node::send, node::needsTick, node::alert);
+        this.owner = new Sleeper.Owner(Pace.of(config), node::send, this::needsTick, node::alert);
     }
 
     /** Any thread. */
@@ -83,6 +93,25 @@ public final class GroupSleep {
         return now != null && now.isAsleep && !isPartnerGone && now.partners.contains(memberId);
     }
 
+    /** The members that this leader's sleep leaves out. Any thread. */
+    public List<String> absent() {
+        return absent;
+    }
+
+    /** Whether a write or a read is under way in this sleep, so that a tick has to see whether it ends. */
+    public boolean isDisturbed() {
+        return !isCalm;
+    }
+
+    private boolean needsTick() {
+        return node.needsTick() || isAnyoneBack();
+    }
+
+    private boolean isAnyoneBack() {
+        List<String> leftOut = absent;
+        return !leftOut.isEmpty() && !node.unreachable().containsAll(leftOut);
+    }
+
     /** This group has carried a heartbeat of another host. Any thread. */
     public void hostHeard(Message heartbeat) {
         host.heard(heartbeat.getFrom(), heartbeat.getSleepList());
@@ -90,10 +119,10 @@ public final class GroupSleep {
 
     /** The loop has been given this message of a peer. Any thread. */
     public void received(Message message) {
-        if (message.getType() == MessageType.MSG_HEARTBEAT) {
+        if (message.getType() == MessageType.MSG_HEARTBEAT && message.getContext().isEmpty()) {
             latestHeartbeat = message;
         }
-        if (isAsleep()) {
+        if (isAsleep() && RunLoop.mayDefer(message)) {
             node.alert(); // The loop lets some messages wait for the next tick, which may be far away.
         }
     }
@@ -126,48 +155,69 @@ public final class GroupSleep {
             return;
         }
         List<String> silent = host.silentPartners(now);
-        now.partners.stream()
-                .filter(partner -> hears(partner) && !silent.contains(partner))
-                .forEach(partner -> node.heard(core, partner));
+        for (String partner : now.partners) {
+            if (!isPartnerGone && !silent.contains(partner)) {
+                node.heard(core, partner);
+            }
+        }
         if (isPartnerGone || !host.isVouchedFor(now)) {
             wake(core);
         }
     }
 
-    /** At the end of each turn. */
-    public void afterEvents(RawNode core) {
-        Rest before = rest;
-        boolean isAtRest = core.isAtRest() && owner.pace().beatNanos() > 0;
-        if (!isAtRest || before == null || before.term != core.term() || before.lastIndex != core.lastIndex()) {
-            wake(core);
-            rest = isAtRest ? new Rest(core.term(), core.lastIndex(), node.nanoTime()) : null;
-            return;
-        }
+    /** At the end of each turn. An offer needs a heartbeat, so it is made only in a turn with a tick. */
+    public void afterEvents(RawNode core, boolean hasTicked) {
         Sleeper now = sleeper;
-        boolean leads = core.role() == RaftRole.LEADER;
-        if (now == null) {
-            begin(core, leads ? offer(core, before) : answer(core));
-        } else if (isPartnerGone || !node.maySleep(core) || (!leads && offeredToken(core) != now.token)) {
+        Rest before = rest;
+        if (now != null) {
+            goOn(core, now, before != null && before.term == core.term());
+        } else if (before == null || before.term != core.term() || before.lastIndex != core.lastIndex()) {
+            rest = new Rest(core.term(), core.lastIndex(), node.nanoTime());
+        } else if (core.role() != RaftRole.LEADER) {
+            answer(core);
+        } else if (hasTicked && node.nanoTime() - before.sinceNanos >= owner.pace().timeoutNanos()) {
+            offer(core);
+        }
+    }
+
+    private void goOn(RawNode core, Sleeper now, boolean isSameTerm) {
+        boolean wasCalm = isCalm;
+        isCalm = isCalm(core, absent);
+        if (wasCalm && !isCalm) {
+            disturbedNanos = node.nanoTime();
+        }
+        boolean isOverdue = !isCalm && node.nanoTime() - disturbedNanos >= owner.pace().graceNanos();
+        boolean isOffered = core.role() == RaftRole.LEADER ? !core.isTransferring() : offeredToken(core) == now.token;
+        if (!isSameTerm || !isOffered || isOverdue || isPartnerGone || isAnyoneBack() || !node.maySleep(core, absent)) {
             wake(core);
-        } else if (!now.isAsleep && host.fallAsleep(now)) {
+        } else if (isCalm && !now.isAsleep && host.fallAsleep(now)) {
             fallAsleep(core, now);
+        } else if (!now.isAsleep && core.role() == RaftRole.LEADER && !absent.containsAll(node.unreachable())) {
+            wake(core); // The next offer leaves out the member that has gone since.
         }
     }
 
-    private @Nullable Sleeper offer(RawNode core, Rest since) {
-        long idleNanos = node.nanoTime() - since.sinceNanos;
-        if (idleNanos < IDLE_TIMEOUTS * owner.pace().timeoutNanos() || !node.maySleep(core)) {
-            return null;
-        }
-        List<String> followers = core.progress().keySet().stream()
-                .filter(id -> !id.equals(core.leaderId()))
-                .toList();
-        return new Sleeper(host.newNumber(), followers, owner);
+    private static boolean isCalm(RawNode core, List<String> leftOut) {
+        return core.isAtRest(leftOut) && core.appliedIndex() == core.lastIndex();
     }
 
-    private @Nullable Sleeper answer(RawNode core) {
+    private void offer(RawNode core) {
+        List<String> leftOut = node.unreachable();
+        if (owner.pace().beatNanos() > 0 && isCalm(core, leftOut) && node.maySleep(core, leftOut)) {
+            List<String> followers = core.progress().keySet().stream()
+                    .filter(id -> !id.equals(core.leaderId()) && !leftOut.contains(id))
+                    .toList();
+            begin(core, new Sleeper(host.newNumber(), followers, owner), leftOut);
+        }
+    }
+
+    private void answer(RawNode core) {
+        Message latest = latestHeartbeat;
         long token = offeredToken(core);
-        return token != 0 && node.maySleep(core) ? new Sleeper(token, List.of(core.leaderId()), owner) : null;
+        boolean hasSameLog = latest != null && latest.getCommit() == core.lastIndex();
+        if (token != 0 && hasSameLog && isCalm(core, List.of()) && node.maySleep(core, List.of())) {
+            begin(core, new Sleeper(token, List.of(core.leaderId()), owner), List.of());
+        }
     }
 
     /** The token in the leader's latest heartbeat, or 0. Hosts whose groups have different paces might take each other for silent. */
@@ -177,14 +227,15 @@ public final class GroupSleep {
                         && latest.getSleepOffer().getBeatNanos() == owner.pace().beatNanos()
                         && latest.getFrom().equals(core.leaderId())
                         && latest.getTerm() == core.term()
-                        && latest.getCommit() == core.lastIndex()
                 ? latest.getSleepOffer().getToken()
                 : 0;
     }
 
-    private void begin(RawNode core, @Nullable Sleeper next) {
-        if (next != null && host.add(next)) {
+    private void begin(RawNode core, Sleeper next, List<String> leftOut) {
+        if (host.add(next)) {
             isPartnerGone = false;
+            isCalm = true;
+            absent = leftOut;
             sleeper = next;
             if (core.role() != RaftRole.LEADER) {
                 host.list(next);
@@ -197,6 +248,7 @@ public final class GroupSleep {
             host.list(now);
         }
         core.fallAsleep();
+        core.reportSilent(absent);
         node.changed(true);
     }
 
@@ -207,9 +259,10 @@ public final class GroupSleep {
             return;
         }
         List<String> silent = now.isAsleep ? host.silentPartners(now) : List.of();
+        List<String> missing = Stream.concat(silent.stream(), absent.stream()).toList();
         end();
         if (!silent.isEmpty()) {
-            core.reportSilent(silent);
+            core.reportSilent(missing);
             if (silent.contains(core.leaderId())) {
                 node.leaderIsSilent(core, core.leaderId());
             }
@@ -224,6 +277,7 @@ public final class GroupSleep {
             sleeper = null;
             latestHeartbeat = null;
             rest = null;
+            absent = List.of();
             host.remove(now);
             if (now.isAsleep) {
                 node.changed(false);

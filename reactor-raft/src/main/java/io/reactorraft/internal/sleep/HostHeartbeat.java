@@ -122,9 +122,14 @@ public final class HostHeartbeat {
 
     /** The partners whose hosts have listed this sleep, and have then been silent for an election timeout. */
     synchronized List<String> silentPartners(Sleeper sleeper) {
-        return sleeper.partners.stream()
-                .filter(partner -> link(partner).lists(sleeper) && link(partner).isSilent(sleeper.owner.pace()))
-                .toList();
+        List<String> silent = new ArrayList<>();
+        for (String partner : sleeper.partners) {
+            HostLink link = link(partner);
+            if (link.isSilent(sleeper.owner.pace()) && link.lists(sleeper)) {
+                silent.add(partner);
+            }
+        }
+        return silent;
     }
 
     /** Takes a heartbeat of another host. One that no node here has a use for is ignored. */

@@ -23,6 +23,11 @@ record Pace(long tickNanos, long beatNanos, long timeoutNanos) {
         return timeoutNanos + timeoutNanos / 2;
     }
 
+    /** How long a write or a read may be under way in a sleeping group. The node's next tick comes after this time, and looks. */
+    long graceNanos() {
+        return beatNanos - tickNanos;
+    }
+
     /** A pace that is fast enough for both. */
     Pace and(Pace other) {
         return new Pace(

@@ -65,7 +65,10 @@ class SleepTest {
         "Z18, no outcome|ticks",
         "Z19, old status",
         "Z20, cloned disk",
-        "Z21, wakes or elects"
+        "Z21, wakes or elects",
+        "Z22, append was lost|no outcome|lacks its leader",
+        "Z23, that is back|lacks its leader",
+        "Z24, follower for unfit"
     })
     void aSeededBugIsNoticedByTheCheckOfItsRule(String bug, String violation) {
         int exitCode = run(

@@ -90,7 +90,7 @@ public final class GroupsCommand implements Callable<Integer> {
     @Option(
             names = "--faults",
             description =
-                    "Freezes one process, and later kills one. Times how soon every group takes a write at the others.")
+                    "Freezes one process, and later kills one. Times how soon every group takes a write at the others, and what those then cost.")
     private boolean faults;
 
     @Option(names = "--no-restart", description = "Leaves the rolling restart out.")
@@ -180,7 +180,7 @@ public final class GroupsCommand implements Callable<Integer> {
         }
         if (faults) {
             out.println(idle.freeze(0).with("warnings", countWarnings(system)));
-            out.println(idle.kill(1).with("warnings", countWarnings(system))); // last, because it leaves a cold JVM
+            out.println(idle.kill(1, Duration.ofSeconds(seconds)).with("warnings", countWarnings(system))); // last, because it leaves a cold JVM
         }
     }
 

@@ -78,12 +78,12 @@ final class IdleGroups {
     }
 
     /** The recovery includes the start of a new JVM. */
-    ResultLine kill(int member) throws InterruptedException {
+    ResultLine kill(int member, Duration window) throws InterruptedException {
         running.keepCounts(member);
         ResultLine before = rest("kill");
         long begin = System.nanoTime();
         system.processes().get(member).signalKill();
-        ResultLine outage = writeWithout(member, begin);
+        ResultLine outage = writeWithout(member, begin).with(idleWithout(member, window));
         long back = System.nanoTime();
         system.restart(member);
         running.askOne(member, "ready");
@@ -108,7 +108,14 @@ final class IdleGroups {
                 .with("retries", retries);
     }
 
-    /** The check of the writes comes last, because its reads wake the groups. */
+    private ResultLine idleWithout(int member, Duration window) throws InterruptedException {
+        Pause.REAL.pass(window);
+        double[] percents = running.percentsOfCore(window);
+        return ResultLine.empty()
+                .with("downPercentOfCore", Place.forAll(each -> each == member ? "-" : ResultTable.decimals(percents[each], 1)));
+    }
+
+    /** The check of the writes comes last, because its reads cost CPU time. */
     private ResultLine recover(long back) throws InterruptedException {
         double spread = running.awaitSpread(false) ? (System.nanoTime() - back) / 1e9 : Double.NaN;
         double asleep = awaitSleep() ? (System.nanoTime() - back) / 1e9 : Double.NaN;

@@ -15,9 +15,9 @@ enum Subject {
             Entrant.peer("bare-append", "BareAppend", 0)),
     /** Commands that the leader's process gives to one {@code proposeAll}. */
     BULK("write-8192", Entrant.ours("reactor-raft", RaftBulk.class)),
-    /** Commands in many groups, whose leaders are spread over the processes. */
+    /** Commands in many groups, whose leaders are spread over the processes. {@code sparse-N} has N writes a second, in one group after another. */
     GROUPS(
-            "write-64,write-1024",
+            "write-64,write-1024,sparse-500",
             Entrant.ours("reactor-raft", RaftGroups.class),
             Entrant.peer("sofa-jraft", "SofaJRaftGroups", 0)),
     /**

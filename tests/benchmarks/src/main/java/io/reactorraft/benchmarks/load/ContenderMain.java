@@ -1,5 +1,6 @@
 package io.reactorraft.benchmarks.load;
 
+import java.util.function.Supplier;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
 import java.io.PrintStream;
@@ -110,6 +111,9 @@ public final class ContenderMain {
     private ResultLine load(String kind, int callers, Duration window) throws Exception {
         Duration settle = window.dividedBy(SETTLE_DIVISOR);
         Runnable onMeasure = () -> answers.println("@measuring");
+        if (groups != null && kind.equals("sparse")) {
+            return PacedLoad.run(callers, safely(groups.writesInTurn()), settle, window, onMeasure).encode();
+        }
         if (groups != null) {
             return driver(groups.writesInTurn())
                     .run(callers, settle, window, onMeasure)
@@ -181,14 +185,16 @@ public final class ContenderMain {
     }
 
     private static LoadDriver driver(Callable<CompletionStage<?>> operation) {
-        return new LoadDriver(
-                () -> {
-                    try {
-                        return operation.call();
-                    } catch (Exception refused) {
-                        return CompletableFuture.failedFuture(refused);
-                    }
-                },
-                Pause.REAL);
+        return new LoadDriver(safely(operation), Pause.REAL);
+    }
+
+    private static Supplier<CompletionStage<?>> safely(Callable<CompletionStage<?>> operation) {
+        return () -> {
+            try {
+                return operation.call();
+            } catch (Exception refused) {
+                return CompletableFuture.failedFuture(refused);
+            }
+        };
     }
 }

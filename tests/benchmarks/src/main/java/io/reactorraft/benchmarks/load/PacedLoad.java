@@ -1,5 +1,6 @@
 package io.reactorraft.benchmarks.load;
 
+import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -28,6 +29,17 @@ final class PacedLoad {
                 TimeUnit.NANOSECONDS.sleep(due - System.nanoTime());
             }
         });
+    }
+
+    /** Loads for {@code settle}, calls {@code onMeasure}, and measures for {@code window}. */
+    static LoadResult run(int perSecond, Supplier<? extends CompletionStage<?>> operation, Duration settle, Duration window, Runnable onMeasure)
+            throws InterruptedException {
+        PacedLoad load = new PacedLoad(perSecond, operation);
+        Pause.REAL.pass(settle);
+        load.lap(false);
+        onMeasure.run();
+        Pause.REAL.pass(window);
+        return load.lap(true);
     }
 
     private synchronized boolean issue(Supplier<? extends CompletionStage<?>> operation, long due)

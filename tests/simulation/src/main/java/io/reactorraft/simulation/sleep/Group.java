@@ -126,7 +126,7 @@ final class Group {
         return shown.term() == leader.leadership().term() && leader.host.id.equals(shown.leaderId());
     }
 
-    private boolean isMajority(List<Shard> shards, Predicate<Shard> counts) {
+    boolean isMajority(List<Shard> shards, Predicate<Shard> counts) {
         int lead = 0;
         for (Member member : members.values()) {
             lead -= member.learner() ? 0 : 1;
@@ -204,12 +204,17 @@ final class Group {
         }
     }
 
-    /** Followers need not hear each other. */
+    /** Followers need not hear each other. A minority to which the leader has no connection may be in any state. */
     private void lookAtSleeper(Shard shard, List<Shard> shards) {
         Host leader = scene.host(Objects.requireNonNullElse(shard.leadership().leaderId(), shard.host.id));
-        boolean areAllFit = shards.size() == members.size();
-        for (Shard each : shards) {
-            areAllFit &= each.runs() && !each.host.hasStuckLoop() && !each.host.isFull && each.host.isLinkedTo(leader);
+        Predicate<Shard> isFit = each -> each.runs() && !each.host.hasStuckLoop() && !each.host.isFull && each.host.isLinkedTo(leader);
+        boolean areAllFit = leader.shards.containsKey(this) && isFit.test(shard) && isMajority(shards, isFit);
+        for (Host host : members.keySet()) {
+            Shard each = host.shards.get(this);
+            areAllFit = areAllFit && ((each != null && isFit.test(each)) || leader.lacksConnectionTo(host, shard.node.groupId()));
+        }
+        if (!maySleep() && !leader.lacksConnectionTo(scene.host(founders.get(0).id()), shard.node.groupId())) {
+            scene.limit(shard, "sleeps in a group that has to stay awake while its odd member is there", millis(2));
         }
         if (!areAllFit) {
             scene.limit(shard, "sleeps although a member is missing or unfit", millis(4));

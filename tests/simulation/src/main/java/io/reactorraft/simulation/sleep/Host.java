@@ -103,6 +103,10 @@ final class Host {
         return isApart == other.isApart && !other.unheardBy.contains(id);
     }
 
+    boolean lacksConnectionTo(Host other, String groupId) {
+        return running().wire.status(groupId).stream().anyMatch(peer -> peer.peerId().equals(other.id) && !peer.reachable());
+    }
+
     boolean hasStuckLoop() {
         return running().loops.get(0).isBlocked() || running().loops.get(1).isBlocked();
     }

@@ -121,7 +121,7 @@ final class Shard implements StateMachine<Long, Long> {
             isAsleep = value == 1;
             host.scene.tell(this, isAsleep ? "falls asleep" : "wakes");
             group.changesOfSleep++;
-            if (!group.maySleep()) {
+            if (group.kind == Group.Kind.LEASE_READS) {
                 violation("sleeps in a group that has to stay awake");
             }
         }

@@ -1,5 +1,6 @@
 package io.reactorraft.simulation.sleep;
 
+import java.util.function.BooleanSupplier;
 import io.reactorraft.Alarm;
 import io.reactorraft.Consistency;
 import io.reactorraft.simulation.hosts.HostRun;
@@ -29,6 +30,7 @@ public final class SleepRun {
     private enum Reached {
         LONG_SLEEP,
         FIRST_WRITE,
+        OUTAGE,
         LIFETIMES,
         CLONE
     }
@@ -66,6 +68,9 @@ public final class SleepRun {
         for (int i = 0; i < EPISODES && rest(); i++) {
             if (world.percent(50)) {
                 firstWrites();
+            }
+            if (world.percent(15) && scene.settle()) {
+                outage();
             }
             if (world.percent(75) && scene.settle()) {
                 Group group = world.oneOf(
@@ -125,6 +130,7 @@ public final class SleepRun {
         Group group = world.oneOf(scene.groups);
         long term = group.term();
         long count = group.acknowledgedCount;
+        long changes = group.changesOfSleep;
         scene.count(Reached.FIRST_WRITE);
         world.oneOf(group.shards()).write();
         scene.require(
@@ -133,9 +139,35 @@ public final class SleepRun {
                 100,
                 () -> group.acknowledgedCount > count && group.shards().stream().allMatch(Shard::hasAllWrites));
         world.oneOf(group.shards()).read(Consistency.LINEARIZABLE);
-        if (world.percent(70) && scene.settle() && group.term() != term) {
-            world.violation(group.kind + " elects after its first write");
+        if (world.percent(70)) {
+            scene.pass(world.between(500, 4_000));
+            if (group.term() != term || group.changesOfSleep != changes) {
+                world.violation(group.kind + " wakes or elects after a lone write and read");
+            }
         }
+    }
+
+    /** The others sleep while a host is away, take a write in that sleep, and hand it on as soon as the host is back. */
+    private void outage() {
+        Group group = scene.groups.get(1);
+        Host away = world.oneOf(scene.hosts);
+        List<Shard> others = group.shards().stream().filter(shard -> shard.host != away).toList();
+        if (!group.isMajority(others, any -> true)) {
+            return;
+        }
+        scene.count(Reached.OUTAGE);
+        Runnable end = world.oneOf(List.of(Fault.KILLED_HOST, Fault.POWER_LOSS, Fault.PARTITION)).begin(away, 20_000);
+        scene.pass(3_000);
+        BooleanSupplier areAsleep = () -> others.stream().allMatch(Shard::isAsleep);
+        scene.require(group.kind, "does not sleep while a host is away", 17_000, areAsleep);
+        world.oneOf(others).write();
+        scene.pass(world.between(1_000, 5_000));
+        scene.require(group.kind, "wakes for a write while a host is away", 0, areAsleep);
+        end.run();
+        scene.require(group.kind, "does not bring a host up to date that is back", 5_000, () -> {
+            Shard back = away.shards.get(group);
+            return back != null && back.leadership().leaderId() != null && back.hasAllWrites();
+        });
     }
 
     /** One fault, or two on different hosts. In some of them, clients write and read. */
@@ -161,11 +193,12 @@ public final class SleepRun {
         scene.pass(millis - untilRequests);
         scene.tell("next:", "the faults end");
         ends.forEach(Runnable::run);
-        scene.pass(2_500); // A host may notice a fault just after its end, and late writes have yet to get their check.
+        scene.pass(2_500); // A host may notice a fault just after its end.
     }
 
     /** The leader hears the first process only through its host, and has to keep the second one out all the same. */
     private void startClone(Group group) {
+        scene.pass(4_000); // A clone that lacks the check of a late write would be refused as an older copy, without the alarm.
         Shard leader = Objects.requireNonNull(group.leader());
         Host original = world.oneOf(
                         group.shards().stream().filter(shard -> shard != leader).toList())

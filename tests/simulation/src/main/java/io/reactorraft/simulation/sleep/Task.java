@@ -1,5 +1,6 @@
 package io.reactorraft.simulation.sleep;
 
+import java.util.Objects;
 import io.reactorraft.Alarm;
 import io.reactorraft.Consistency;
 import io.reactorraft.Member;
@@ -12,11 +13,13 @@ import reactor.core.publisher.Mono;
 /** What an application or an operator does to a group that sleeps, while nothing else goes wrong. Each has its own time bound. */
 enum Task {
     TRANSFER,
+    TRANSFER_AFTER_WRITES,
     PRIORITY,
     CHANGE_OF_ROLE,
     NEW_OR_REMOVED_MEMBER,
     ABOUT_TO_STOP,
     LOST_REQUEST,
+    LOST_APPEND,
     READ_AHEAD,
     BLOCKED_STATE_MACHINE,
     BLOCKED_SUBSCRIBER,
@@ -29,7 +32,7 @@ enum Task {
         Group group = shard.group;
         boolean isVoter = shard.host.voter().equals(group.members.get(shard.host));
         boolean suits = switch (this) {
-            case TRANSFER, PRIORITY ->
+            case TRANSFER, TRANSFER_AFTER_WRITES, PRIORITY ->
                 isVoter && group.preferred == null && !shard.leadership().leading();
             case CHANGE_OF_ROLE ->
                 shard.host != group.preferred && !shard.leadership().leading();
@@ -49,6 +52,7 @@ enum Task {
     private void run(Shard shard, Group group, Scene scene) {
         switch (this) {
             case TRANSFER -> complete(shard, shard.node.transferLeadership(shard.host.id));
+            case TRANSFER_AFTER_WRITES -> transferAfterWrites(shard, scene);
             case PRIORITY -> prefer(shard, group, scene);
             case CHANGE_OF_ROLE -> {
                 Member voter = shard.host.voter();
@@ -64,6 +68,7 @@ enum Task {
                 Fault.stop(shard).run();
             }
             case LOST_REQUEST -> loseRequest(shard, scene);
+            case LOST_APPEND -> loseAppend(shard, group, scene);
             case READ_AHEAD -> {
                 Position ahead = new Position(shard.history, shard.status.appliedIndex() + 1_000);
                 shard.request("a read ahead of the log", shard.node.readAt(ahead, () -> 0), never -> {});
@@ -89,6 +94,30 @@ enum Task {
             }
             case CLOSED_WATCH -> openAndCloseWatch(shard, group, scene);
         }
+    }
+
+    /** The leader hears no answer to a heartbeat meanwhile, and has to know all the same that its followers keep up. */
+    private static void transferAfterWrites(Shard shard, Scene scene) {
+        for (int i = 0; i < 3; i++) {
+            shard.write();
+            scene.pass(2_000);
+        }
+        Shard leader = Objects.requireNonNull(shard.group.leader());
+        if (leader.status.peers().stream().anyMatch(peer -> peer.succession() != null && peer.succession().obstacle() != null)) {
+            leader.violation("takes a sleeping follower for unfit: " + leader.status.peers());
+        }
+        complete(shard, shard.node.transferLeadership(shard.host.id));
+    }
+
+    /** Nobody is told of the loss, so only the time that the write takes can wake the group. */
+    private static void loseAppend(Shard shard, Group group, Scene scene) {
+        Shard leader = Objects.requireNonNull(group.leader());
+        long count = group.acknowledgedCount;
+        leader.host.losesRequests = true;
+        leader.write();
+        scene.pass(100);
+        leader.host.losesRequests = false;
+        scene.require(shard, "does not get a write whose append was lost", group.millis(1), () -> group.acknowledgedCount > count && shard.hasAllWrites());
     }
 
     private static void prefer(Shard shard, Group group, Scene scene) {

@@ -1,5 +1,5 @@
 /**
- * Simulates hosts whose groups are idle, and sleep. A write would wake a group, so the checks only look, and all of them have time bounds.
+ * Simulates hosts whose groups are idle, and sleep. A write could wake a group, so the checks only look, and all of them have time bounds.
  *
  * <pre>
  *   SleepRun         one seed: faults and tasks, after each of which the groups have to fall asleep again
