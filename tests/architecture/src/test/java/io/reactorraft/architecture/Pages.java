@@ -9,11 +9,17 @@ import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /** Finds the pages of this repository, and its sources. */
 final class Pages {
 
     static final Path ROOT = Path.of("../..");
+
+    /** The hidden folders that belong to the repository. */
+    private static final Set<String> HIDDEN = Set.of(".ci", ".github");
 
     private Pages() {}
 
@@ -25,7 +31,8 @@ final class Pages {
                 @Override
                 public FileVisitResult preVisitDirectory(Path each, BasicFileAttributes attributes) {
                     String name = each.getFileName().toString();
-                    boolean skipped = name.equals("target") || (name.startsWith(".") && name.length() > 2);
+                    boolean isForeign = name.startsWith(".") && name.length() > 2 && !HIDDEN.contains(name);
+                    boolean skipped = isForeign || name.equals("target") || name.equals("node_modules");
                     return skipped ? FileVisitResult.SKIP_SUBTREE : FileVisitResult.CONTINUE;
                 }
 
@@ -41,6 +48,18 @@ final class Pages {
             throw new UncheckedIOException(failed);
         }
         return files;
+    }
+
+    /** The names by which a link reaches the headings of a page. */
+    static Set<String> anchors(Path page) {
+        return read(page)
+                .lines()
+                .filter(line -> line.matches("#+ .*"))
+                .map(line -> line.replaceFirst("^#+ ", "")
+                        .toLowerCase(Locale.ROOT)
+                        .replaceAll("[^a-z0-9 _-]", "")
+                        .replace(' ', '-'))
+                .collect(Collectors.toSet());
     }
 
     static String read(Path file) {

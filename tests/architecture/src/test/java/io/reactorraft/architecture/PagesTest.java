@@ -12,7 +12,6 @@ import java.math.BigDecimal;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.MatchResult;
@@ -86,19 +85,8 @@ class PagesTest {
         Path target = link.group(1).isEmpty() ? page : page.resolveSibling(link.group(1));
         assertThat(Files.exists(target)).as(page + ": " + link.group()).isTrue();
         if (link.group(2) != null) {
-            assertThat(anchors(target)).as(page + ": " + link.group()).contains(link.group(2));
+            assertThat(Pages.anchors(target)).as(page + ": " + link.group()).contains(link.group(2));
         }
-    }
-
-    private static Set<String> anchors(Path page) {
-        return Pages.read(page)
-                .lines()
-                .filter(line -> line.matches("#+ .*"))
-                .map(line -> line.replaceFirst("^#+ ", "")
-                        .toLowerCase(Locale.ROOT)
-                        .replaceAll("[^a-z0-9 _-]", "")
-                        .replace(' ', '-'))
-                .collect(Collectors.toSet());
     }
 
     /** Messages are quoted in the first column of a table; the code may have them in several pieces. */
