@@ -25,6 +25,17 @@ import reactor.core.publisher.Flux;
  *
  * <p>An instance keeps its locks and leaderships while it is connected to the group. If it crashes, other instances can
  * acquire them after 15 seconds, plus the time for an election if it was the group's leader.
+ *
+ * <p>To keep its session, an instance writes three small heartbeats to the log per session timeout. When it gives up
+ * its locks, it logs a warning, and cancels each piece of work on a separate thread. Up to 1,000 such calls of
+ * {@code cancel()} may block at the same time, and further cancellations wait.
+ *
+ * <p>A shutdown waits a ninth of {@code stopGrace}, about 0.9 s, for the locks to be released. A lock that is not
+ * released by then becomes free after the session timeout.
+ *
+ * <p>When an instance leaves a failed group for a new one, it first cancels the work under its locks, and waits up to
+ * 15 s for a thread that holds a lock. Pending lock requests, subscriptions to leaderships, and watches continue in the
+ * new group.
  */
 public interface Coordination {
 
@@ -92,6 +103,13 @@ public interface Coordination {
      * recorded as failed and the job continues. A {@link java.util.concurrent.CancellationException} marks the run as
      * aborted instead. The run is also cancelled and marked as aborted if this instance loses its session, the node
      * stops, or the Flux is cancelled. Use {@link Job#until} to stop gracefully.
+     *
+     * <p>A change of the Raft leader does not cancel a run. Work that cannot be cancelled can report its real outcome
+     * through {@link JobTurn#errorAfterCancel}. The instance sends this late outcome to the group, or to the group that
+     * replaces it, even if the run was already reported as aborted. It keeps one late outcome per job, for up to 10,000
+     * jobs, until it stops. It discards the outcome if an operator has freed the run's lock and the work continues for
+     * longer than the session timeout. An owner that has lost its session waits 3 s for the late outcomes of other
+     * instances before it continues the job.
      *
      * @return the events of the firings that this instance owns. Only the latest 256 events are buffered for a
      *     subscriber without demand. Completes when the node stops. Fails if this instance already runs a job with the

@@ -32,6 +32,9 @@ public interface FencedLock {
      *       requests it again, which would deadlock.
      *   <li>{@link io.reactorraft.RaftException.Overloaded} if this process is waiting for too many locks.
      * </ul>
+     *
+     * <p>It also fails with {@code Rejected} if the group has too many locks. The work's own {@code Stopped} is
+     * converted to {@code OutcomeUnknown}. The release of the lock is retried until the group confirms it.
      */
     <T> Mono<T> hold(Function<? super Grant, ? extends Mono<? extends T>> work);
 
@@ -45,6 +48,8 @@ public interface FencedLock {
      * {@link java.util.concurrent.TimeoutException}. The group always gets at least 500 ms to respond, so that a free
      * lock is acquired even with a very short timeout. With zero, the lock is acquired only if it is free, and the call
      * fails if the group cannot confirm that.
+     *
+     * <p>That failure is {@code NotLeader} or {@code Overloaded}, or {@code Stopped} if the node has not been started.
      */
     FencedLock within(Duration patience);
 
@@ -55,6 +60,9 @@ public interface FencedLock {
      * {@code unlock()} and reentrant locking throw {@link io.reactorraft.RaftException.OutcomeUnknown}. {@code tryLock}
      * waits as described in {@link #within}. Conditions are not supported. If a thread terminates without calling
      * {@code unlock()}, the lock stays held until the node stops.
+     *
+     * <p>{@code tryLock()} throws if the group cannot determine whether the lock is free. {@link #hold} fails with
+     * {@code Rejected} on a thread that holds this view, and any other nesting of the two deadlocks.
      */
     Lock blocking();
 

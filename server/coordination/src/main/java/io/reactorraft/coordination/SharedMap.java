@@ -14,6 +14,8 @@ import reactor.core.publisher.Mono;
  * {@link io.reactorraft.RaftException.Rejected} means that a key, a value or the map is too large. If the codec cannot
  * decode a stored value, the error is an {@link IllegalStateException} that names the key. {@link #put} and
  * {@link #remove} do not decode the stored value.
+ *
+ * <p>Up to 100,000 writes from event loops may wait for their codec in a process, each for at most 10 s.
  */
 public interface SharedMap<V> {
 
@@ -37,6 +39,9 @@ public interface SharedMap<V> {
      * is called again with the newer value. Within a process, updates of the same key run one at a time. The key keeps
      * its expiry time or session. The value is read with the codec's {@code decode}, and not {@code decodeResult}, so an
      * update fails rather than drop a property that a newer release has added.
+     *
+     * <p>An update needs one read and one write. If it fails with an error from the group, the updates of that key that
+     * are queued behind it also fail, without being applied. A process may have 100,000 pending updates.
      *
      * @param change receives the current value, or null if there is none. If it returns null, the key is removed and
      *     the Mono is empty. If its result encodes to the same bytes as the stored value, nothing is written
@@ -80,6 +85,8 @@ public interface SharedMap<V> {
      * Emits the current entries as {@link ChangeCause#SYNCED}, and then each change with its cause, in order. If the
      * subscriber falls 16 MiB behind or its member misses changes, the difference is emitted as {@code SYNCED}.
      * Applying all emitted changes therefore always reproduces the map. Terminates like {@link #watch}.
+     *
+     * <p>After missed changes, an expired entry may be reported as a removal with the cause {@code SYNCED}.
      */
     Flux<MapChange<V>> changes();
 }

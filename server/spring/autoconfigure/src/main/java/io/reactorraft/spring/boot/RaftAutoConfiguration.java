@@ -54,7 +54,86 @@ import org.springframework.core.annotation.Order;
 import org.springframework.core.env.Environment;
 import reactor.core.publisher.Flux;
 
-/** Makes the application a member of a Raft group: a {@link RaftNode} that starts and stops with it. */
+/**
+ * Makes the application a member of a Raft group: a {@link RaftNode} that starts and stops with it.
+ *
+ * <h2>Beans</h2>
+ *
+ * <p>If you replace a default bean in an auto-configuration with {@code @ConditionalOnMissingBean}, give that
+ * auto-configuration {@code @AutoConfigureOrder(-1)}. Otherwise, your bean is skipped with a warning. Of several nodes,
+ * the starter manages only the {@code @Primary} one. {@code @LeaderOnly} and the leadership events are based on the
+ * {@code RaftLeadership} bean.
+ *
+ * <p>With discovery, do not define a {@code Transport}, {@code LogStore} or {@code SnapshotStore} bean. Call
+ * {@code transports}, {@code logStores} or {@code snapshotStores} in a {@link RaftNodeBuilderCustomizer}, because the
+ * node needs new objects each time it joins a group.
+ *
+ * <p>With ahead-of-time processing, the deployment mode and the properties {@code enabled} and {@code jobs.memory} must
+ * be the same at build time and at run time, and so must {@code ssl.bundle} with fixed members. The values of
+ * {@code discovery.name} and {@code discovery.database} may differ. The processing opens neither the data directory nor
+ * the port.
+ *
+ * <h2>Start</h2>
+ *
+ * <ul>
+ *   <li>Runners wait for a leader if one of them depends on the node. A dependency through other beans counts, but one
+ *       through an {@code ObjectProvider} does not.
+ *   <li>The node keeps the JVM running without a web server, unless {@code spring.main.keep-alive} is false.
+ *   <li>Listeners are called directly and in order, even if the multicaster has an executor. The order is not
+ *       guaranteed for an {@code @Async} listener, or if the multicaster is not a
+ *       {@code SimpleApplicationEventMulticaster}.
+ *   <li>A lazy bean with an {@code @OnTimer} or {@code @OnEvent} method is created at startup, if its declared type
+ *       shows the method.
+ *   <li>The comparison of the tables' classes waits {@code start-timeout} for a leader, and ten more seconds for the
+ *       answer. After that, it is repeated in the background.
+ *   <li>An application that does not use the {@code Tables} bean stores nothing for it, and a client of servers that
+ *       injects it fails to start. The starter warns if the quota is more than half of the maximum heap.
+ * </ul>
+ *
+ * <h2>Shutdown</h2>
+ *
+ * <ol>
+ *   <li>New {@code @LeaderOnly} calls and ShedLock's jobs are skipped. A leader-only {@code Flux} is cancelled, unless
+ *       it is a recorded run. With discovery, a follower stops being a voter.
+ *   <li>Each leadership is handed over once its methods have finished, and the streams that report it complete. Work
+ *       inside {@code whileLeader} is cancelled, and then watches and command streams fail. A fixed member that still
+ *       leads, or is elected again, retries the handover up to three times. With discovery, the former leader stops
+ *       being a voter.
+ *   <li>After {@code leader-only.stop-timeout}, the remaining publishers are cancelled, and the jobs of
+ *       {@link RaftJobs} are interrupted. A method that still runs keeps its leadership until it ends or the node
+ *       stops.
+ *   <li>The web server stops. With {@code server.shutdown=graceful}, it first completes its requests.
+ *   <li>Spring destroys the executors and the other beans, except the node's own beans and their dependencies.
+ *   <li>The node waits up to {@code stop-grace} for threads that hold a lock or run a {@code @LeaderOnly} method. It
+ *       waits up to {@code spring.lifecycle.timeout-per-shutdown-phase} for jobs with a ShedLock lock, and up to 10 s
+ *       for their unlocks. Remaining ShedLock locks are logged, and stay until {@code lockAtMostFor} has passed.
+ *   <li>The node stops. With a database, the last instance marks the group as ended, and the data source is closed
+ *       afterwards.
+ * </ol>
+ *
+ * <h2>Database discovery</h2>
+ *
+ * <ul>
+ *   <li>The table is checked after the application's migrations. A {@code GroupStore} bean replaces the database.
+ *   <li>With Hikari or r2dbc-pool, even behind Spring's lazy or transaction-aware proxies, the starter opens its own
+ *       connection with the pool's settings. It does not run r2dbc-pool's {@code postAllocate} hook, so specify the
+ *       schema in the URL.
+ *   <li>From any other pool or wrapper, it borrows one connection permanently, and logs a warning because reconnecting
+ *       may have to wait for the pool. It rejects a pool that has only one connection.
+ *   <li>While the database does not respond, the instance tries to connect every 2 to 4 s, and after eight minutes
+ *       every 40 s. Each attempt that hangs may keep a socket, and with JDBC one of 256 threads. Hikari's
+ *       {@code connection-timeout} ends such attempts. Without Hikari, configure a driver timeout that also covers the
+ *       login.
+ *   <li>With R2DBC on MySQL and MariaDB, the session waits at most 2 s for a database lock, so blocked sessions do not
+ *       accumulate while a backup locks the table.
+ *   <li>If the database has a loopback address, which may be that of a local proxy, the instance listens on the
+ *       machine's first other address.
+ *   <li>An instance is ready when it has caught up with the leader, or after about 8 s if it waits to replace a crashed
+ *       group. An instance that is about to become a voter first waits up to 5 s for its promotion.
+ *   <li>Outside a test, an embedded database needs {@code spring.datasource.url} or {@code spring.r2dbc.url}. For an H2
+ *       file, add {@code DB_CLOSE_ON_EXIT=FALSE} to the URL, so that the database is still open when the node stops.
+ * </ul>
+ */
 @AutoConfiguration
 @Conditional({OnRaftEnabled.class, OnForm.Node.class})
 @Import(ApplicationBeans.class)

@@ -24,6 +24,13 @@ import reactor.core.publisher.Mono;
  *
  * <p>Scheduling the same id again replaces the job, after any run in progress has finished. The work may block and can
  * use {@link CurrentFiring}.
+ *
+ * <p>If the schedule and the options are unchanged, that call does not contact the group, and only replaces the work.
+ * The bean does not need {@code @EnableScheduling}.
+ *
+ * <p>By default, each job has its own named leadership. If several jobs share one through {@link Job#ownedBy} or
+ * {@link Job#ownedWhile}, every instance must schedule all of them, because the holder runs only the jobs that it has
+ * scheduled itself.
  */
 public interface RaftJobs {
     /** Creates a schedule for {@link Job#of} from a six-field Spring cron expression. */
@@ -60,6 +67,8 @@ public interface RaftJobs {
     /**
      * Removes the job from this instance, after any run in progress. The group deletes its record of the job when the
      * last instance removes it, or 7 days later if the job does not have its own leadership.
+     *
+     * <p>The record also stays for 7 days if the last instance removes the job while it is shutting down.
      *
      * @return false if this instance has no such job
      */

@@ -45,6 +45,27 @@ import org.springframework.util.StringUtils;
  * <p>After that, each call waits uninterruptibly for the group for at most 10 seconds. On a timeout, {@code lock} and
  * {@code extend} throw a {@link LockException}, while {@code unlock} returns and is retried in the background. No lock
  * is granted once the context has started to close.
+ *
+ * <ul>
+ *   <li>The wait during startup blocks the scheduler's thread. {@code lockAtMostFor} and {@code lockAtLeastFor} are
+ *       measured from its end.
+ *   <li>If the group grants a request after its timeout, the lock is released automatically.
+ *   <li>After a failed extension, the lock remains valid until its old or its requested expiry, whichever is earlier.
+ *   <li>An unlock is retried until the group has committed it or the lock expires. While 10,000 unlocks are pending,
+ *       the instance acquires no more locks.
+ *   <li>An unlock that takes longer than one second is saved in the subdirectory {@code shedlock} of {@code data-dir},
+ *       and is retried after a restart. If an instance without a data directory shuts down with a pending unlock, the
+ *       lock remains until {@code lockAtMostFor} has passed.
+ * </ul>
+ *
+ * <p>The locks are stored in the reserved map {@code shedlock}. Each uses 106 bytes plus its name of up to 503
+ * characters, and counts towards the limit of all maps. The entry is removed when the lock is released, or when
+ * {@code lockAtLeastFor} has passed if that is later, so you can use many different names. Expired entries are removed
+ * once a minute, and whenever the map is full.
+ *
+ * <p>The starter registers its provider after all configuration classes, so {@code @ConditionalOnBean} does not see it.
+ * A {@code @Primary} bean can inject and wrap it as an {@link ExtensibleLockProvider}. ShedLock 6 and early versions of
+ * ShedLock 7 ignore {@code @Primary}, so select your bean there with {@code @LockProviderToUse}.
  */
 public final class RaftLockProvider implements ExtensibleLockProvider {
     /** The default of Spring Boot. */

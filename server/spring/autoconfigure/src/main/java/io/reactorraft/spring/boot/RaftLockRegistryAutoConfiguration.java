@@ -17,7 +17,20 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.integration.support.locks.LockRegistry;
 
-/** Gives Spring Integration the locks of the group, and a leadership for each of its roles that the properties name. */
+/**
+ * Gives Spring Integration the locks of the group, and a leadership for each of its roles that the properties name.
+ *
+ * <p>The registry is registered after all configuration classes, so {@code @ConditionalOnBean} does not see it.
+ *
+ * <p>Each role has its own thread, on which its {@code OnGrantedEvent} and {@code OnRevokedEvent} are published. An
+ * instance releases a role only after the listeners have returned.
+ *
+ * <p>By default, all listeners receive the events of the Raft leadership. If {@code reactor-raft.integration.roles} is
+ * set, or the application has another election, only the endpoints whose role is the group id receive them. The starter
+ * recognizes another election by a bean that is a leader initiator, a {@code Candidate} or a
+ * {@code LeaderEventPublisher}. It notices an election without such a bean only at its first event.
+ * {@code reactor-raft.integration.group-events} overrides this choice.
+ */
 @AutoConfiguration(after = RaftCoordinationAutoConfiguration.class)
 @ConditionalOnClass({Coordination.class, LockRegistry.class})
 @ConditionalOnBean(Coordination.class)

@@ -17,7 +17,7 @@ import org.yaml.snakeyaml.Yaml;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectMapper;
 
-/** The files in the folder deploy have what keeps the state through a rollout or a drain. */
+/** The files in the folder deploy, and the manual's manifest, have what keeps the state through a rollout or a drain. */
 class DeployFilesTest {
 
     private static final String EARLY = "reactor-raft.discovery.early-readiness";
@@ -25,12 +25,11 @@ class DeployFilesTest {
     private final Map<String, Object> variables = new HashMap<>();
 
     private static JsonNode read(String file, String kind) throws IOException {
-        return StreamSupport.stream(
-                        new Yaml()
-                                .loadAll(
-                                        Files.readString(Path.of(System.getProperty("example.folder"), "deploy", file)))
-                                .spliterator(),
-                        false)
+        return parse(Files.readString(Path.of(System.getProperty("example.folder"), "deploy", file)), kind);
+    }
+
+    private static JsonNode parse(String yaml, String kind) {
+        return StreamSupport.stream(new Yaml().loadAll(yaml).spliterator(), false)
                 .<JsonNode>map(new ObjectMapper()::valueToTree)
                 .filter(document -> document.path("kind").asString("").equals(kind))
                 .findFirst()
@@ -85,6 +84,31 @@ class DeployFilesTest {
                                 + read("compose.yaml", "")
                                         .at("/services/leadership-raft/secrets/0/target")
                                         .asString());
+    }
+
+    @Test
+    void theManifestOfTheManualFitsThePropertiesAndCommandsOfItsPage() throws IOException {
+        Path example = Path.of(System.getProperty("example.folder"));
+        String page = Files.readString(example.resolve("../../docs/embedding/kubernetes.md"));
+        String yaml = page.split("```yaml\n", 2)[1].split("```", 2)[0];
+        JsonNode template = parse(yaml, "Deployment").at("/spec/template");
+        JsonNode container = template.at("/spec/containers/0");
+        JsonNode policy = parse(yaml, "NetworkPolicy");
+        int port = container.at("/ports/1/containerPort").asInt();
+        String secret = container.at("/envFrom/0/secretRef/name").asString();
+
+        assertThat(page)
+                .contains("reactor-raft.discovery.port=" + port + "\n")
+                .contains("secret generic " + secret + " ")
+                .contains("docker push " + container.path("image").asString() + "\n");
+        assertThat(policy.at("/spec/ingress/1/ports/0/port").asInt()).isEqualTo(port);
+        assertThat(List.of(
+                        policy.at("/spec/ingress/1/from/0/podSelector/matchLabels"),
+                        parse(yaml, "Service").at("/spec/selector"),
+                        parse(yaml, "PodDisruptionBudget").at("/spec/selector/matchLabels")))
+                .containsOnly(template.at("/metadata/labels"));
+        assertThat(container.at("/livenessProbe/httpGet/path").asString()).isEqualTo("/actuator/health/liveness");
+        assertThat(container.at("/volumeMounts/0/mountPath").asString()).isEqualTo("/tmp");
     }
 
     @Test
