@@ -43,6 +43,10 @@ public interface DiskStateMachine<C, R> extends StateMachine<C, R> {
      * crash or a power loss, the store must contain either all of the changes and this note, or none of them and the previous note.
      * Commands and reads wait during this call.
      *
+     * <p>The note contains the node's position in the log, its sessions, and the state of its parts. The node commits
+     * each time it has applied 1 MiB of log entries, or the size of the note if that is more. It also commits at the
+     * first start, before a snapshot or backup, after a restore, and during a graceful shutdown.
+     *
      * @param note replaces the previous note. The buffer is valid until this method returns
      * @throws Exception to terminate the node
      */

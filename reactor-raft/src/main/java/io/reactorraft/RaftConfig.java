@@ -128,6 +128,20 @@ public final class RaftConfig {
     /**
      * The maximum number of commands that one {@link RaftNode#proposeAll} stream has in flight per round trip. The
      * window starts at 256, and grows while commands are applied quickly and the node has capacity. Default: 4,096.
+     *
+     * <p>The first batch holds at most 1 MiB, and later batches at most 8 MiB. With a temporary log, which discovery
+     * uses, a batch never exceeds 1 MiB. Batches grow only while each is applied within one second. A batch takes one
+     * round trip on the leader, and two on a follower. Reduce the window in these cases:
+     *
+     * <ul>
+     *   <li>You want fewer commands with an uncertain outcome after {@code OutcomeUnknown}, or a shorter delay of other
+     *       writes.
+     *   <li>Commands may suddenly take more than 2 ms each to apply. A whole batch must complete within one
+     *       {@link #requestTimeout}.
+     *   <li>Results may suddenly exceed 4 KiB each. A follower receives all results of a batch in one message of at
+     *       most 16 MiB. Batches stop growing when their results are large, but a sudden change can fail the stream
+     *       with {@code OutcomeUnknown}.
+     * </ul>
      */
     public int proposeAllWindow() {
         return values.proposeAllWindow;

@@ -21,6 +21,30 @@ import reactor.core.publisher.Mono;
  * another thread for the other groups.
  *
  * <p>A host is thread-safe. Its publishers do nothing until subscribed to, and signal on threads that may block.
+ *
+ * <p>All subscribers, and all other state machines, share a pool of two threads. The host checks every 20 ms whether
+ * that pool is blocked or overloaded, and then adds threads.
+ *
+ * <p>Several groups can also share a process without a host. Build their nodes with different group ids, but with the
+ * same transport, log, node id, cluster id, address, tags and data directory, and close the transport and the log
+ * yourself. Such nodes use the same directory layout as a host. To migrate, give the host their node id, cluster id and
+ * data directory, and restart the processes one at a time.
+ *
+ * <p><b>As a Spring bean,</b> a host is managed by the starter, unless {@code reactor-raft.enabled} is false:
+ *
+ * <ul>
+ *   <li>The application fails to start if none of its groups can start, or if any group takes longer than
+ *       {@code start-timeout} to start. To delay readiness until the groups have leaders, wait for
+ *       {@link RaftNode#ready} in an application runner.
+ *   <li>During a shutdown, the groups hand over their leaderships before the web server stops, and the host stops last.
+ *       A bean that injects the host is destroyed before the host stops, but that bean's other dependencies are
+ *       destroyed afterwards.
+ *   <li>The starter creates a main node only if there is no {@code RaftNode} bean, and {@code members}, {@code join},
+ *       {@code dns.service}, {@code standalone} or discovery is configured. A {@code StateMachine} bean is not enough.
+ *       A test gets a single-member group as its main node, unless it sets {@code standalone=false}. An application
+ *       that uses {@code LeaderOnly} fails to start without a main node.
+ *   <li>The application can also be a client of separate servers, by setting the {@code servers} property.
+ * </ul>
  */
 public interface RaftHost {
 

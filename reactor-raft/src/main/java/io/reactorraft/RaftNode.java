@@ -173,6 +173,10 @@ public interface RaftNode<C, R> {
      * can be opened again. If such a call or the disk still hangs at the end of the grace period, the node logs a
      * warning and the Mono completes anyway. {@link #status} then shows {@link Alarm.Kind#SLOW_APPLY} or
      * {@link Alarm.Kind#DISK_STALLED} until the hanging operation returns.
+     *
+     * <p>While the disk hangs, a new node on the same data directory fails to start with {@code LOCKED}, or waits if
+     * several groups share the log. If a subscriber blocks the signal thread, the status shows
+     * {@link Alarm.Kind#SUBSCRIBER_BLOCKS}, and other subscribers learn of the stop only after that subscriber returns.
      */
     Mono<Void> stop();
 
@@ -245,6 +249,14 @@ public interface RaftNode<C, R> {
      * <p>The errors {@link RaftException.NotLeader}, {@link RaftException.Overloaded}, {@link RaftException.Rejected}
      * and {@link RaftException.Stopped} mean that the command was not applied and never will be.
      * {@link RaftException.OutcomeUnknown} means that the command may or may not be applied.
+     *
+     * <p>During a burst, a follower queues commands until its connection can take them. A queued command is sent to the
+     * next leader if the leader changes. If the request times out first, it fails with {@code Overloaded}. This can
+     * happen up to one election timeout early, because there would be no time left for a response.
+     *
+     * <p>A command that was already sent gets the former leader's response after a handover, or is sent to the next
+     * leader if it was not appended. It fails with {@code OutcomeUnknown} if the request times out, or if another
+     * member is elected and the former leader has not responded for one election timeout.
      */
     Mono<Applied<R>> propose(C command);
 
@@ -384,6 +396,8 @@ public interface RaftNode<C, R> {
      * stream first waits for a leader, emits nothing while this member is disconnected, and never completes.
      *
      * <p>Fails with the query's exception, or with the same {@link RaftException}s as {@link #committed}.
+     *
+     * <p>The more watches a node has, the more values each watch skips, so that writes stay fast.
      */
     <T> Flux<T> watch(Supplier<? extends @Nullable T> query);
 

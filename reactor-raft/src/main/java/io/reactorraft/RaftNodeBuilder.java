@@ -124,6 +124,9 @@ public final class RaftNodeBuilder<C, R> {
      *
      * <p>A node with a {@link Discovery} creates a temporary subdirectory each time it starts to search for a group, and deletes it when it
      * leaves that group or stops. For such a node, the default is {@code java.io.tmpdir}.
+     *
+     * <p>Such a node also writes its state to a file there if that state would otherwise be lost when it joins another
+     * group.
      */
     public RaftNodeBuilder<C, R> dataDir(Path dataDir) {
         plan.dataDir = dataDir;

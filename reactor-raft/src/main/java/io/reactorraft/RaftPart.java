@@ -19,6 +19,14 @@ import reactor.core.publisher.Mono;
  *
  * <p>If one part fails on a command, all state machines stop applying entries, including the main one. See {@link RaftNode#skip}.
  *
+ * <p>A node can have parts without a main state machine. {@link RaftStatus#parts} shows version 0 for a part that is
+ * not active yet, and lists the members that lack it. A member without an active part stops applying commands, and
+ * cannot start from a snapshot.
+ *
+ * <p>Each part has its own version. See {@link StateMachine#wantedVersion} and {@link StateMachine#firstVersion}. All
+ * state machines of a group share the limits on sessions. If {@link StateMachine#needsOneThread} is true for any of
+ * them, they all run on one dedicated thread.
+ *
  * @param <S> the type of the state machine
  * @param <C> the type of its commands
  * @param <R> the type of its results

@@ -77,6 +77,11 @@ public record RaftStatus(
     /**
      * The progress of a member that is catching up with the leader.
      *
+     * <p>A member can also be {@code WAITING} because the leader is low on disk space. A member that is
+     * {@code RESTORING} already accepts log entries, so the leader may no longer list it. If the leader's count for
+     * {@code REPLICATING} grows during the restore, the member may have no space for more entries until the restore has
+     * finished.
+     *
      * @param bytes the bytes sent, received or restored in this phase. While the member is not responding ({@code ABSENT}) or is receiving
      *     log entries ({@code REPLICATING}), the size of the entries that the member is still missing
      * @param expectedBytes the snapshot's size, or 0 if unknown. For state on disk, it is estimated from the file sizes

@@ -24,6 +24,21 @@ import reactor.core.publisher.Mono;
  * delete the directory. With a {@link Discovery}, each start uses a new directory. A directory created by release 0.5
  * has no saved initial state, so until its first snapshot the log is applied to whatever the state machine holds.
  *
+ * <p>The node restores that initial state only if the current state is different, and wherever a snapshot has no bytes
+ * for a state machine that has applied commands. The initial state of a part that you add later is saved when the node
+ * first starts with that part.
+ *
+ * <p>The codecs never run on the event loop that makes a request:
+ *
+ * <ul>
+ *   <li>A command is encoded, and its dry run is performed, on the thread that subscribes. If that is a non-blocking
+ *       thread, the command waits in a bounded queue for a thread of the node. Commands keep their order, because later
+ *       commands also queue while one waits.
+ *   <li>A result for a follower is encoded on the apply thread.
+ *   <li>A result from the leader, and a command for {@link RaftNode#committed} or {@link RaftNode#follow}, are decoded
+ *       on the thread that emits the signals. So do not pass an event loop to {@link RaftNodeBuilder#signalOn}.
+ * </ul>
+ *
  * @param <C> the type of the commands
  * @param <R> the type of the results
  */
@@ -35,7 +50,13 @@ public interface StateMachine<C, R> {
      */
     Codec<C> commandCodec();
 
-    /** Returns the codec for results, which is used when a result is sent to another member or stored in a session. */
+    /**
+     * Returns the codec for results, which is used when a result is sent to another member or stored in a session.
+     *
+     * <p>If a command was applied but its result cannot be encoded, no member halts. A caller on a follower gets
+     * {@link RaftException.OutcomeUnknown}, with the log index and the cause. With an {@code ExactCodec}, a caller on
+     * the leader gets that error too.
+     */
     Codec<R> resultCodec();
 
     /**
@@ -57,6 +78,10 @@ public interface StateMachine<C, R> {
      *
      * <p>Buffers of 16 to 256 KiB work best. Each buffer is copied, and copies of half a G1 region or more trigger
      * frequent garbage collections. The snapshot fails if a buffer exceeds 64 MiB.
+     *
+     * <p>If that first call fails, the node does not start. Later, a {@code LossyValueException} raises the
+     * {@code SNAPSHOTS_FAIL} alarm at once. Unlike with a {@code PureMachine}, the leader cannot try a command without
+     * applying it, so it accepts writes until its disk is full.
      */
     Flux<ByteBuffer> snapshot();
 

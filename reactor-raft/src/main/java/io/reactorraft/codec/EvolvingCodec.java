@@ -19,6 +19,13 @@ import java.util.function.Function;
  * <p>Return this codec directly from {@link StateMachine#commandCodec}. Wrapping it in a plain codec disables the check.
  *
  * <p>Implementations must be thread-safe.
+ *
+ * <p>A restarted member holds all its commands back until it has caught up, because it must know the latest
+ * descriptions.
+ *
+ * <p>A description also cannot tell a Protobuf field that is {@code required}, or what a deserializer or a
+ * {@code JsonFormat} pattern of your own accepts. Nor does it look behind a type id that is deduced, external, or the
+ * class name of a type that is not sealed. Declare a version for the commands that depend on such a change.
  */
 public interface EvolvingCodec<T> extends Codec<T> {
     /**

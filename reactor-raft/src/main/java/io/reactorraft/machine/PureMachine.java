@@ -28,6 +28,30 @@ import reactor.core.publisher.Mono;
  * <p>Extend this class to override {@link #version} or other {@link StateMachine} methods, or to implement the optional
  * interfaces. The starter's {@code JsonMachine} is a subclass that derives its codecs from its type arguments.
  *
+ * <p>A caller whose command makes the function fail receives a {@link RaftException.Rejected} whose {@code isFailure()}
+ * is true. In a {@code SimulatedCluster}, such an exception fails the test.
+ *
+ * <p><b>A state that cannot be saved.</b> Each snapshot is verified by decoding it. An {@code ExactCodec} does this
+ * itself, and also compares the copy with the state. The first failed snapshot or backup has these effects:
+ *
+ * <ul>
+ *   <li>The member raises the {@code SNAPSHOTS_FAIL} alarm. With an {@code ExactCodec}, the alarm names the path of the
+ *       value. With another codec, it names the class of the exception.
+ *   <li>A leader refuses commands for this state machine with {@code Overloaded}, unless a dry run shows that the
+ *       command repairs the state. {@code proposeAll} fails after its usual retries. Reads and elections continue to
+ *       work, and new members can join.
+ *   <li>With fixed members, other parts accept commands, which make the log grow. With discovery, they are refused too,
+ *       locks and maps included, because all parts are saved together.
+ * </ul>
+ *
+ * <p>Each try of a command encodes the whole state. Once a round of tries has taken one heartbeat interval, the leader
+ * tries only the first waiting command of each class. After a restart with a better codec, each member rebuilds the
+ * state from the last good snapshot and the log.
+ *
+ * <p>Writes continue as soon as the leader has accepted the repair, or has saved the state. A member's alarm clears
+ * with its next snapshot, which it tries within 64 election timeouts. With a database, the leader tries to encode a
+ * changed state every 10 s, plus 2 s for each MiB, which shows the fault early.
+ *
  * @param <S> the type of the state, which must be immutable
  * @param <C> the type of the commands
  * @param <R> the type of the results
@@ -131,6 +155,9 @@ public abstract class PureMachine<S, C, R> implements StateMachine<C, R> {
      * {@code proposeAll}, which performs no dry runs.
      *
      * <p>While the state is new and small, the function first runs on a decoded copy, to detect mistakes early.
+     *
+     * <p>These early checks stop when the process has dry-run or applied 1,000 commands, or when the serialized state
+     * exceeds 16 KiB. A failing command can still enter the log if another command changes the state after the dry run.
      *
      * @throws RaftException.Rejected if the result cannot be encoded and decoded. Also if the function modified the
      *     copy, or the state that it made of the copy cannot be encoded and decoded

@@ -11,6 +11,8 @@ import java.util.regex.Pattern;
  * <p>Its string form, such as {@code 9f3c2a1be07d4c55-1234}, needs no escaping in a URL or a {@code Last-Event-ID}
  * header.
  *
+ * <p>Compare positions only by their index. An {@link Update.Reset} may have a lower index than the previous update.
+ *
  * @param history 16 hexadecimal digits that distinguish this log from other logs with the same indices: those of other
  *     groups, and this group's log before a restore or a forced new cluster. Do not compare these values yourself,
  *     because after an upgrade from release 0.5 the last digits may differ between members

@@ -39,6 +39,9 @@ import reactor.core.scheduler.Schedulers;
  * <p>The tests simulate a crash by copying the directory of the open store. The copy contains everything that the store
  * has written, with or without fsync, so the tests cannot verify that a commit survives a power loss.
  *
+ * <p>Among other moments, copies are taken during a call to {@code commit}, and while the open transaction contains 48
+ * MiB of commands.
+ *
  * @param <M> the type of the state machine
  * @param <C> the type of its commands
  */

@@ -17,6 +17,10 @@ import java.util.TreeMap;
  *
  * <p>Immutable and thread-safe. A check runs on the calling thread and may be slow, so never run it on a non-blocking
  * thread.
+ *
+ * <p>The search is the algorithm of Wing and Gong with Lowe's memoization. An operation with an unknown outcome may
+ * have taken effect at any time after it started. A failed check shows the smallest part of the history that is not
+ * linearizable.
  */
 public final class LinearizabilityChecker<S, I, O> {
 

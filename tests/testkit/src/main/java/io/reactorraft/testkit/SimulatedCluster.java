@@ -51,6 +51,17 @@ import org.jspecify.annotations.Nullable;
  * <p>This class is immutable: each option returns a modified copy. {@link #check} runs on the calling thread in virtual
  * time, and takes a few tens of milliseconds per seed.
  *
+ * <p>The simulation also compares each {@code stateHash}, and reports a snapshot that reuses a buffer after emitting
+ * it. For a {@code PureMachine} whose state codec is an {@code ExactCodec}, it uses the codec's hash. It thereby finds
+ * a random number in the state, and an {@code apply} that changes the state in place, even if no result shows the
+ * mistake. A set in a result needs a deterministic order, because serialized results are compared.
+ *
+ * <p>{@link #inOtherJvms} and {@link #upgradingFrom} both apply 200 commands per seed, and advance the time by up to a
+ * day between commands. They compare states by their hashes, if there are any, and by their snapshots, ignoring the
+ * order of the bytes. So if two values are merely swapped, only a hash or a later outcome reveals the difference. They
+ * do not compare the messages of rejections. With {@link VersionedCommands}, different seeds test different versions
+ * between {@code wantedVersion()} and {@code version()}, so run several seeds.
+ *
  * @param <C> the type of the state machine's commands
  * @param <R> the type of the state machine's results
  */
@@ -157,6 +168,15 @@ public final class SimulatedCluster<C, R> {
      * fails if it finishes no command for two minutes. A snapshot may list its content in any order, unless it is
      * compressed or has a checksum.
      *
+     * <p>The clocks are set to years between 1975 and 2222, and the identity hash codes differ too. Every child gets
+     * the same commands with the same timestamps, which start in November 2023, so commands may contain absolute times.
+     * Reading the wall clock only for logging or metrics does not fail the check. An exception in {@code apply} does.
+     *
+     * <p>A child has the same class path, working directory and system properties as the test, but no Spring context
+     * and no mocks. A Java agent freezes its clock, so the check is not suitable for an embedded database that waits
+     * for time to pass. The agent does not change clocks in native code, such as SQLite's, nor the time zone or the
+     * locale.
+     *
      * @param replica creates the same state machine as the supplier passed to {@link #of}, such as {@code Seats::new}
      */
     public SimulatedCluster<C, R> inOtherJvms(StateMachineFactory<C, R> replica) {
@@ -171,6 +191,10 @@ public final class SimulatedCluster<C, R> {
      * <p>The check includes some of the new {@link #commands}, which the old release must be able to read. It omits
      * those that a node would keep out of the log: with {@link VersionedCommands}, commands that need a later version,
      * and with an {@link EvolvingCodec}, commands that do not fit the old codec's description.
+     *
+     * <p>With neither of these, a real node would propose every command, so none is omitted. If your application itself
+     * avoids a new command during a rollout, do not generate it. The codecs' hashes are compared only if the state's
+     * classes have the same shape in both releases.
      *
      * @param oldReplica creates an empty state machine of the old release, which may use entirely different classes
      * @param oldCommands generates the old release's commands, as for {@link #commands}

@@ -26,7 +26,6 @@ import reactor.core.publisher.Mono;
 /** What the documentation shows is compiled and run from its own text. */
 class DocumentedProgramsTest {
     private static final Path STATE_MACHINE = Path.of("../../server/docs/embedding/state-machines.md");
-    private static final Path PARTS = Path.of("../../server/docs/embedding/parts.md");
     private static final Path THIS_PAGE = Path.of("../../server/docs/embedding/testing.md");
 
     @TempDir
@@ -68,7 +67,7 @@ class DocumentedProgramsTest {
 
     @Test
     void aPartIsUsedFromAnyNode() throws Exception {
-        compile("Visitors", programNamed("Visitors", PARTS));
+        compile("Visitors", programNamed("Visitors", STATE_MACHINE));
         try (URLClassLoader loader = new URLClassLoader(
                         new URL[] {directory.toUri().toURL()}, getClass().getClassLoader());
                 TestRaft raft = new TestRaft().part("visitors", () -> counter(loader))) {

@@ -21,6 +21,15 @@ import org.springframework.core.ParameterizedTypeReference;
  * <p>The log keeps old commands, so a class must be able to read what its earlier versions wrote, for example with a
  * {@link JsonMigration}. The codecs are {@link io.reactorraft.codec.EvolvingCodec}s, so during a rollout, a command
  * is proposed only if all members can read it.
+ *
+ * <p>Unlike in a {@link JsonMachine}, a sealed interface needs {@code JsonTypeInfo} and {@code JsonSubTypes}, a set in
+ * a command has no defined order, and a set that is declared as {@code Collection} comes back as a list.
+ *
+ * <p>Results and the values of a shared map are read even if that drops data, so that an instance can read what a newer
+ * release wrote.
+ *
+ * <p>With the starter's settings, all supported versions of Jackson write identical JSON, with one exception. Jackson 3
+ * includes the time of day when it writes a {@code java.sql.Date}.
  */
 public interface JsonCodecs {
 

@@ -35,6 +35,53 @@ import org.springframework.util.function.SingletonSupplier;
  * and snapshots keep that name, so if you rename a class, add {@code @JsonTypeName} with its former name. Tests can create the state
  * machine with {@code new}, without a Spring context.
  *
+ * <p><b>What you can store.</b> Every field is compared with its decoded copy, whatever your {@code equals} says,
+ * except in a class whose serializer comes from a Jackson module.
+ *
+ * <ul>
+ *   <li>In records, beans and Kotlin data classes, a getter that only computes something, such as {@code getTotal()},
+ *       is neither written nor called, unless it is inherited or has {@code JsonProperty}.
+ *   <li>A restored collection has the order in which it was written. A sorted one must use the natural order. A
+ *       {@code TreeMap} that is declared as {@code Map} does not keep sorting, so declare it as {@code SortedMap}.
+ *   <li>The keys of maps can be strings, numbers, enums, UUIDs, times, and typed ids such as {@code record GuestId(UUID
+ *       value)}.
+ *   <li>Times keep their zone and offset.
+ *   <li>The persistent collections of PCollections share almost all of their memory with their previous version. Start
+ *       with {@code HashTreePMap.empty()} in a property of type {@code PMap}, for example.
+ * </ul>
+ *
+ * <p><b>What is refused,</b> and what to do:
+ *
+ * <ul>
+ *   <li>A field is hidden with {@code JsonIgnore}, and the constructor does not compute it again. To hide it from a web
+ *       response, return another record from the controller. If it is only a cache, make it {@code transient} or
+ *       annotate it with {@link NotStored}.
+ *   <li>A property of the state is declared as {@code Object}, so a {@code Long} would come back as an {@code Integer}.
+ *       Declare its class. If it holds only what JSON gives back, confirm that with {@code JsonDeserialize} on the
+ *       property.
+ *   <li>A {@code JsonFormat} pattern drops a part of a time. Remove the pattern. Or truncate the values, and confirm
+ *       that with {@code JsonDeserialize}.
+ *   <li>An interface is not sealed. Seal it, or give it {@code JsonTypeInfo} and {@code JsonSubTypes}.
+ *   <li>A class has an annotation that only the other version of Jackson knows. Add the annotation of your version, or
+ *       pass a {@link Jackson2Codecs} or {@link Jackson3Codecs} to the constructor.
+ *   <li>A command exceeds Jackson's limits for strings, names or numbers. Send less. The state may exceed these limits.
+ * </ul>
+ *
+ * <p><b>Common tasks:</b>
+ *
+ * <ul>
+ *   <li>For a command without a result, return {@code new Step<>(next, null)}. Call {@code propose(command).then()},
+ *       because Reactor's {@code map} does not allow null.
+ *   <li>If a query returns null, {@code read} completes empty. Add {@code switchIfEmpty} to respond with 404.
+ *   <li>A watch of one value emits only when that value changes. It does not emit null, so wrap a value that can be
+ *       removed in a record.
+ *   <li>For a deadline, store an {@code Instant} in the state, and reject a command whose {@code entry.time()} is
+ *       later.
+ *   <li>Only commands change the state. For an action at a deadline, let a job read the state, and propose a command
+ *       for each item that is due. In {@code apply}, check the deadline again, and reject a duplicate. Tables have
+ *       timers for this.
+ * </ul>
+ *
  * @param <S> the type of the state, which must be immutable
  * @param <C> the type of the commands
  * @param <R> the type of the results

@@ -33,6 +33,16 @@ import reactor.util.context.ContextView;
  *     return RaftEvents.sse(node.watch(hall::state), node.leadership());
  * }
  * }</pre>
+ *
+ * <p>The data is serialized by the JSON mapper of your web layer, so a sealed type inside it needs
+ * {@code JsonTypeInfo}. The {@code type} field of a {@code next} event contains the simple name of the command's class.
+ * If a handler takes the {@code Last-Event-ID} header as a {@code Position} and the header is not valid, Spring
+ * responds with 400.
+ *
+ * <p>The event stream fails if its source fails with {@code Rejected}. It completes normally after any other
+ * {@code RaftException} or a {@code GapException}. During a shutdown, it completes before the web server stops, also
+ * for the groups of a {@code RaftHost}. The node's own streams fail that early only if the starter has created the
+ * node, and not with a {@code RaftNode} bean of your own or with {@code AutoConfigureTestRaft}.
  */
 public final class RaftEvents {
     /** Shorter than the idle timeout of any usual proxy. */

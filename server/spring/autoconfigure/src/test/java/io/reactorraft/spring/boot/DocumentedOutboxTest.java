@@ -47,10 +47,10 @@ import org.springframework.util.ClassUtils;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
-/** The outbox of the page on commits, compiled from its text, in applications whose group is in a database. */
+/** The example of an outbox, compiled from its file, in applications whose group is in a database. */
 @Tag("slow")
 class DocumentedOutboxTest {
-    private static final Path PAGE = Path.of("../../docs/embedding/commits.md");
+    private static final Path EXAMPLE = Path.of("../../examples/outbox/Outbox.java");
 
     @SuppressWarnings("NullAway.Init")
     private static URLClassLoader shown;
@@ -67,12 +67,8 @@ class DocumentedOutboxTest {
     static class Application {}
 
     @BeforeAll
-    static void compileThePage(@TempDir Path directory) throws IOException {
-        String block = Stream.of(Files.readString(PAGE).split("```(java)?\n", -1))
-                .filter(each -> each.contains("class Outbox "))
-                .findFirst()
-                .orElseThrow();
-        Path source = Files.writeString(directory.resolve("Outbox.java"), block);
+    static void compileTheExample(@TempDir Path directory) throws IOException {
+        Path source = Files.copy(EXAMPLE, directory.resolve("Outbox.java"));
         ByteArrayOutputStream said = new ByteArrayOutputStream();
         String classes = System.getProperty("java.class.path");
         int exit = ToolProvider.getSystemJavaCompiler()

@@ -35,6 +35,14 @@ import org.springframework.test.context.TestPropertySource;
  * that share the context also share the replicated state and any time added by {@link TestRaft#advanceTime}. Before
  * each test method, the node becomes the leader again and unused injected failures are cleared. Named leaderships, as
  * in {@code @LeaderOnly("invoices")}, are always granted.
+ *
+ * <p>Recorded jobs, timers and events write to the Raft log, so they may trigger a failure that you injected for
+ * another request. {@code RaftNodeBuilderCustomizer} beans are not applied to this node, so use a
+ * {@code BeanPostProcessor} to add your parts to the {@link TestRaft} bean.
+ *
+ * <p>Without this annotation, a test with database discovery gets a group of its own, whose rows are deleted when the
+ * context closes. Such a group always listens on a free port of the loopback address, and does not save its state at
+ * shutdown. In a test, {@code reactor-raft.standalone-dir} runs a single-member group that never uses that directory.
  */
 @Documented
 @Inherited

@@ -31,6 +31,34 @@ import reactor.core.publisher.Mono;
  * with an fsync. The result of a command is its number.
  *
  * <p><b>Threads.</b> The node calls it, one call after another.
+ *
+ * <p>This class passes the test kit's contract tests, and is a template for your own state machine on RocksDB:
+ *
+ * <ul>
+ *   <li>Open one database for each group, in the directory that the node passes to {@code open}. The node empties,
+ *       deletes and measures that directory, so groups must not share a database, not even through column families.
+ *   <li>{@code apply} writes only to the batch. If RocksDB reports an error, throw any exception other than
+ *       {@code Rejected}, so that this member halts. A query reads with {@code getFromBatchAndDB}.
+ *   <li>{@code commit} adds the note under a key that no command uses, writes the batch with {@code setSync(true)}, and
+ *       clears it. Keep RocksDB's write-ahead log enabled, because {@code setSync(true)} requires it.
+ *   <li>{@code snapshot} opens an iterator with {@code setFillCache(false)} before it returns, fills one buffer for
+ *       each request, and skips the note. At the end, call the iterator's {@code status()}, because a failed iterator
+ *       otherwise looks like a finished one.
+ *   <li>{@code restore} writes the sorted keys to SST files and ingests them, which bypasses the memtable and avoids
+ *       compactions.
+ *   <li>{@code close} closes all iterators before the database, because reading from a closed RocksDB crashes the
+ *       process. It discards the uncommitted batch.
+ *   <li>RocksDB is not bound to one thread, so return false from {@code needsOneThread()}.
+ * </ul>
+ *
+ * <p><b>Memory.</b> RocksDB allocates its memtables and caches outside the Java heap. By default, each group has its
+ * own, and one memtable uses up to 64 MiB. A process with eight shards therefore uses several times as much memory as
+ * its heap. Set the container's limit accordingly, or configure smaller memtables.
+ *
+ * <p><b>Disk.</b> RocksDB also stores its write-ahead log, overwritten values, and the output of any running
+ * compaction. While a snapshot is being sent, its iterator keeps files that compactions have replaced. Measure the peak
+ * under your own workload, and size the disk for that peak. If your values compress well, a snapshot file is larger
+ * than the database.
  */
 final class RocksMachine implements DiskStateMachine<byte[], Long> {
     /** Sorts behind all other keys. */

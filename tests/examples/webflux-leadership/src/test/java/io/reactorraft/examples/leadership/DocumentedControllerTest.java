@@ -245,7 +245,7 @@ class DocumentedControllerTest {
     @Test
     void theIndexStaysUniqueAndTheJsonMachineReserves() throws Exception {
         write("Users", programNamed("Users", "tables.md"));
-        write("Seats", programNamed("Seats", "json.md"));
+        write("Seats", programNamed("Seats", "state-machines.md"));
         write("Routes", USERS_AND_SEATS);
         compile("Users", "Seats", "Routes");
         try (URLClassLoader shown = new URLClassLoader(

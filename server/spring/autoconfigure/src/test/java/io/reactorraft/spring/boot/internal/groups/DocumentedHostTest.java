@@ -42,10 +42,10 @@ import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.core.io.DefaultResourceLoader;
 import reactor.core.publisher.Flux;
 
-/** The shards of the page about Spring Boot, compiled from its text, in three applications. */
+/** The Spring shards of the page on many groups, compiled from its text, in three applications. */
 @Tag("slow")
 class DocumentedHostTest {
-    private static final Path PAGE = Path.of("../../docs/embedding/spring-boot.md");
+    private static final Path PAGE = Path.of("../../docs/embedding/many-groups.md");
 
     private final List<Integer> ports = FreePorts.find(3);
     private final List<ConfigurableApplicationContext> applications = new ArrayList<>();
@@ -144,7 +144,7 @@ class DocumentedHostTest {
 
     private URLClassLoader compile() throws IOException {
         String block = Stream.of(Files.readString(PAGE).split("```(java)?\n", -1))
-                .filter(each -> each.contains("class Shards "))
+                .filter(each -> each.contains("@Configuration\nclass Shards "))
                 .findFirst()
                 .orElseThrow();
         Path source =
