@@ -1,4 +1,4 @@
-# A pod that has the disk of raft-0 while the members are stopped. server/docs/operating/deployment.md has the commands.
+# A pod that has the disk of raft-0 while the members are stopped. server/docs/operating/recovery.md has the commands.
 apiVersion: v1
 kind: Pod
 metadata:

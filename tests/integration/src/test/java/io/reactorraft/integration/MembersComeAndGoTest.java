@@ -13,7 +13,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Real processes, and the commands of {@code server/docs/operating/cluster.md}: add, remove, replace a lost disk, restart. */
+/**
+ * Real processes, and the commands of {@code server/docs/operating/cluster.md} and {@code recovery.md}: add, remove,
+ * replace a lost disk, restart.
+ */
 @Tag("campaign")
 class MembersComeAndGoTest {
 

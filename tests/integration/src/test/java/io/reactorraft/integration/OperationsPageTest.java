@@ -1,6 +1,7 @@
 package io.reactorraft.integration;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.reactorraft.harness.FullCampaign;
 import io.reactorraft.testkit.internal.fixtures.FreePorts;
@@ -14,19 +15,40 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Follows {@code server/docs/operating/cluster.md} from its first command to its last, with real processes. */
-@FullCampaign
+/**
+ * Follows {@code server/docs/operating/cluster.md} and then {@code server/docs/operating/recovery.md} from the first
+ * command to the last, with real processes. It runs the boxes that name no language.
+ */
 class OperationsPageTest {
 
-    private static final Path PAGE = Path.of("../../server/docs/operating/cluster.md");
+    private static final Path PAGES = Path.of("../../server/docs/operating");
+
+    /** These sections have no box to run. Most of them need Kubernetes or an application. */
+    private static final Set<String> NOT_RUN = Set.of(
+            "Prefer a leader",
+            "In Kubernetes",
+            "In an application",
+            "Replace a lost disk in an application",
+            "Replace a lost disk in Kubernetes",
+            "Restore a backup in Kubernetes",
+            "Back up an application",
+            "Restore an application",
+            "Move to another deployment mode",
+            "Recover from a lost majority in an application",
+            "Recover from a lost majority in Kubernetes",
+            "Skip a command");
+
     private static final Duration SOON = Duration.ofMinutes(2);
     private static final Pattern PORT = Pattern.compile("127\\.0\\.0\\.1:([78]0\\d\\d)");
+    private static final Pattern HEADING = Pattern.compile("(?m)^#{2,} ");
+    private static final Pattern BOX = Pattern.compile("(?s)```(\\w*)\n(.*?)```");
     private static final Pattern LAST_RESORT = Pattern.compile("r1@\\d+");
 
     @TempDir
@@ -44,17 +66,31 @@ class OperationsPageTest {
     }
 
     @Test
-    void everyCommandOfThePageDoesWhatItSays() throws IOException {
-        int done = 0;
-        for (Section section : sections()) {
+    @FullCampaign
+    void everyCommandOfThePagesDoesWhatItSays() throws IOException {
+        for (Section section : sectionsToRun(pages())) {
             prepare(section.title);
-            for (String command : section.commands) {
-                run(section.title, command);
-                done++;
-            }
-            check(section.title);
+            section.commands.forEach(command -> run(section.title, command));
+            checkOf(section.title).run();
         }
-        assertThat(done).isGreaterThan(25);
+    }
+
+    @Test
+    void everySectionOfThePagesIsKnown() throws IOException {
+        List<Section> sections = sectionsToRun(pages());
+
+        assertThat(sections).allSatisfy(section -> checkOf(section.title));
+        assertThat(sections).extracting(Section::title).endsWith("Recover from a lost majority");
+        assertThat(sections).flatExtracting(Section::commands).hasSizeGreaterThan(25);
+    }
+
+    @Test
+    void anUnknownHeadingOrACommandThatWouldNotRunFails() {
+        assertThatThrownBy(() -> checkOf("Replace a disk")).hasMessageContaining("Replace a disk");
+        assertThatThrownBy(() -> sectionsToRun("### Replace a disk\nOnly text.\n"))
+                .hasMessageContaining("Replace a disk");
+        assertThatThrownBy(() -> sectionsToRun("## Skip a command\n```\nraft-server status\n```\n"))
+                .hasMessageContaining("Skip a command");
     }
 
     /** What an operator does without a command of ours: machines fail, processes are stopped. */
@@ -69,27 +105,33 @@ class OperationsPageTest {
         }
     }
 
-    /** What has come of it. */
-    private void check(String title) {
-        switch (title) {
-            case "Start three members" -> assertThat(said).isEqualTo("hello");
-            case "Remove a member" -> assertEnds("n5");
-            case "Replace a lost disk" -> awaitVoters("8001", "n1", "n2", "n3", "n4");
-            case "Replace several members at once" -> assertEnds("n4");
+    /** Returns the check of what a section's commands have done. A renamed section must not lose its check. */
+    private Runnable checkOf(String title) {
+        return switch (title) {
+            case "Start three members", "Restore a server" ->
+                () -> assertThat(said).as(title).isEqualTo("hello");
+            case "Add a member" -> () -> awaitVoters("8001", "n1", "n2", "n3", "n4", "n5");
+            case "Remove a member" -> () -> assertEnds("n5");
+            case "Replace several members at once" -> () -> assertEnds("n4");
+            case "Hand leadership over", "Snapshots" ->
+                () -> {
+                    // the commands themselves said that they were done
+                };
+            case "Replace a lost disk" -> () -> awaitVoters("8001", "n1", "n2", "n3");
             case "Back up and restore" ->
-                assertThat(said).as("in the new cluster").isEqualTo("hello");
-            case "Recover from a lost majority" -> {
-                assertThat(member("r1").outLines())
-                        .as(said + member("r1").everything())
-                        .anyMatch(line -> line.contains("left behind: r2, r3"));
-                awaitVoters("8011", "r1", "r4");
-                assertThat(runToItsEnd("get greeting --endpoints http://" + real("8011")))
-                        .isEqualTo("hello");
-            }
-            default -> {
-                // the commands themselves said that they were done
-            }
-        }
+                () -> assertThat(directory.resolve("prod.backup")).isNotEmptyFile();
+            case "Recover from a lost majority" -> this::assertRecovered;
+            default -> throw new AssertionError("no check is known for the heading '" + title + "'");
+        };
+    }
+
+    private void assertRecovered() {
+        assertThat(member("r1").outLines())
+                .as(said + member("r1").everything())
+                .anyMatch(line -> line.contains("left behind: r2, r3"));
+        awaitVoters("8011", "r1", "r4");
+        assertThat(runToItsEnd("get greeting --endpoints http://" + real("8011")))
+                .isEqualTo("hello");
     }
 
     private void assertEnds(String id) {
@@ -181,27 +223,29 @@ class OperationsPageTest {
 
     private record Section(String title, List<String> commands) {}
 
-    /** The boxes under each heading; a backslash at the end of a line continues it. */
-    private static List<Section> sections() throws IOException {
-        List<Section> sections = new ArrayList<>();
-        boolean inBox = false;
-        StringBuilder command = new StringBuilder();
-        for (String line : Files.readAllLines(PAGE)) {
-            if (line.startsWith("```")) {
-                inBox = !inBox;
-            } else if (line.startsWith("## ")) {
-                sections.add(new Section(line.substring(3), new ArrayList<>()));
-            } else if (inBox) {
-                boolean goesOn = line.endsWith("\\");
-                command.append(goesOn ? line.substring(0, line.length() - 1) : line);
-                if (!goesOn) {
-                    sections.get(sections.size() - 1)
-                            .commands
-                            .add(command.toString().strip());
-                    command.setLength(0);
-                }
-            }
+    private static String pages() throws IOException {
+        return Files.readString(PAGES.resolve("cluster.md")) + Files.readString(PAGES.resolve("recovery.md"));
+    }
+
+    private static List<Section> sectionsToRun(String text) {
+        List<Section> sections = HEADING.splitAsStream("\n" + text)
+                .skip(1)
+                .map(section -> new Section(section.substring(0, section.indexOf('\n')), commands(section)))
+                .toList();
+        for (Section section : sections) {
+            assertThat(section.commands.isEmpty())
+                    .as("'%s' must either have commands or be listed in NOT_RUN", section.title)
+                    .isEqualTo(NOT_RUN.contains(section.title));
         }
-        return sections;
+        return sections.stream().filter(section -> !section.commands.isEmpty()).toList();
+    }
+
+    /** A backslash at the end of a line continues the command. */
+    private static List<String> commands(String section) {
+        return BOX.matcher(section)
+                .results()
+                .filter(box -> box.group(1).isEmpty())
+                .flatMap(box -> box.group(2).replace("\\\n", "").lines())
+                .toList();
     }
 }
