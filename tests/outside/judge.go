@@ -1,5 +1,9 @@
 // Judges the calls that `torture.jar run --export FILE` has written, with Porcupine (github.com/anishathalye/porcupine).
 // Each key is a register with a revision. Exit code 0: linearizable, 1: not, 2: not decided in time.
+// The last line of the output is Ok or Illegal. The revision of the whole store must also never decrease from one response to a later one.
+//
+// To see the check fail, apply tests/integration/seeded-bugs/any-heartbeat-confirms-every-read.patch, compile the changed file into a
+// directory, and add `--patch DIRECTORY --rate 40` to the torture's command. The patched server confirms reads too early.
 package main
 
 import (
@@ -16,7 +20,16 @@ import (
 
 const limit = 10 * time.Minute
 
-// A line of the file.
+// A line of the file. Its fields are:
+//   - client, call, key: the client, the operation (get or put), and the key.
+//   - value: the value that was written or read, or null if the key has none.
+//   - condition: the revision that a write requires. It is 0 if the key must have no value, and null for an unconditional write.
+//   - start, end: nanoseconds since the run began.
+//   - member: the member that received the request, or the last one if the client retried with its idempotency key.
+//   - outcome: done, refused (the condition was not met), failed (nothing was changed or read), or unknown (the write may take effect
+//     at any time after its start).
+//   - revision: the key's revision, or 0 if the key has no value or the response had no revision.
+//   - store: for a read, the revision of the whole store.
 type call struct {
 	Client    int
 	Call      string

@@ -24,6 +24,8 @@ import org.junit.jupiter.api.Test;
 /**
  * Each name that the manual of release 0.7 shows still exists, or the changelog of a later release names it. The lists in the release's
  * record have those names.
+ *
+ * <p>The test compares the parameters of a method, but not its result.
  */
 class DocumentedNamesTest {
     private static final Path RECORD = Pages.ROOT.resolve("tests/released/f709ec6e");

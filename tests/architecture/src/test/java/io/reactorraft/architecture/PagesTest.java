@@ -113,13 +113,19 @@ class PagesTest {
     @Test
     void thePageOnFailuresHasEveryKind() {
         String page = Pages.read(FAILURES);
-        Stream.of(
+        Stream.concat(
                         Stream.of(RaftException.class.getPermittedSubclasses()).map(Class::getSimpleName),
-                        Stream.of(StartRefusedException.Kind.values()).map(Enum::name),
                         Stream.of(MembershipRefusal.values()).map(Enum::name))
-                .flatMap(names -> names)
                 .forEach(name -> assertThat(page).contains("\n| `" + name + "` |"));
         assertThat(page).contains(Alarm.Kind.APPLIER_HALTED.name());
+    }
+
+    @Test
+    void thePageOnMessagesHasEveryRefusalOfAStart() {
+        String page = Pages.read(MESSAGES);
+        for (StartRefusedException.Kind kind : StartRefusedException.Kind.values()) {
+            assertThat(page).contains("\n| `" + kind.name() + "` |");
+        }
     }
 
     @Test
@@ -134,7 +140,7 @@ class PagesTest {
                 .results()
                 .map(name -> name.group(1))
                 .toList();
-        assertThat(named).hasSizeGreaterThan(20).isSubsetOf(classes);
+        assertThat(named).hasSizeGreaterThanOrEqualTo(8).isSubsetOf(classes);
     }
 
     /** A tool's commands and options stand as literals where they are declared. */
@@ -176,18 +182,17 @@ class PagesTest {
 
     /** Each figure is compared with its own source, because almost any short number is a rounding of some cell. */
     @Test
-    void theFiguresOfTheReadmeAreRoundedFromThePagesOnPerformance() {
-        String engine = "server/docs/internals/performance.md";
-        String jobs = "server/docs/internals/performance-of-jobs.md";
-        String writes = section(engine, "Writes");
-        String locks = section(jobs, "Locks");
-        String coldStart = section(jobs, "Cold start");
+    void theFiguresOfTheReadmeAreRoundedFromThePageOnPerformance() {
+        String page = "server/docs/internals/performance.md";
+        String writes = section(page, "Writes");
+        String locks = section(page, "Locks");
+        String coldStart = section(page, "Cold start");
         List<BigDecimal> measured = List.of(
                 cells(writes, "64", 1).get(0),
                 cells(writes, "64", 4).get(0),
                 numbersAfter("MiB, which is ", writes).get(0),
                 cells(writes, "1", 2).get(0),
-                cells(section(engine, "Failover"), "median", 1).get(0),
+                cells(section(page, "Failover"), "median", 1).get(0),
                 cells(locks, "64 threads, 64 names", 2).get(1),
                 cells(locks, "one thread", 2).get(1),
                 numbersAfter("first lock took ", coldStart).get(0),

@@ -16,6 +16,41 @@
  * </pre>
  *
  * <p>Tests run the commands briefly, and check how the numbers are measured and computed.
+ *
+ * <p>{@code server/docs/internals/performance.md} has the figures. To get reliable ones:
+ *
+ * <ul>
+ *   <li>Warm up for a minute or more. On two cores, the JIT compiler uses much of the CPU at first.
+ *   <li>Compare two builds in one run, with {@code --contenders reactor-raft,reactor-raft@other/benchmarks.jar}. For
+ *       {@code compare clients}, put the other build's {@code raft-server.jar} beside its {@code benchmarks.jar}.
+ *   <li>If a few per cent matter, run each build twice, from two copies of its jar. Two clusters of one build can
+ *       differ by that much, even in the median of 30 turns.
+ *   <li>Add a network delay with {@code --delay}. It exposes gains that exist only because the members share one
+ *       machine.
+ *   <li>Check the column {@code foreign}. It shows how many cores other processes used, including the compared systems
+ *       that were not being measured.
+ *   <li>Watch for CPU throttling. Under a hypervisor's limit, the p99 latency of a system depends on how much CPU the
+ *       system uses.
+ *   <li>Choose the measured disk with {@code --dir}.
+ * </ul>
+ *
+ * <p>The mapped log has three costs beside a plain file. Each fsync write-protects the page of the next header, so
+ * writing that header costs a page fault. The kernel clears each new page of the page cache. Each segment is filled
+ * with zeros before its use, which matters on a disk with a throughput limit.
+ *
+ * <p>These command lines answer further questions:
+ *
+ * <pre>
+ *   proposeAll over a round trip of 80 ms
+ *       compare bulk --contenders reactor-raft --delay 40 --warm 15 --turns 3 --seconds 4
+ *   transactions and keys with a time to live, beside etcd, where all puts share one lease
+ *       compare clients --loads transaction-64,ttl-64 --warm 60 --turns 9
+ *   a watch that reads 10,000 earlier puts          compare clients --loads history-20
+ *   a replay of 100,000 commands, beside SOFAJRaft  compare commits --warm 60 --turns 20
+ *   restarts with 2 GiB and 20 MiB of state         disk --restarts 3
+ *   a join with 256 MiB of heap                     join --systems reactor-raft
+ *   the time without a leader in a shutdown         failover --graceful
+ * </pre>
  */
 @NullMarked
 package io.reactorraft.benchmarks;

@@ -16,6 +16,22 @@
  *     its checks                 Registers, CallExport, LeadershipRecord, WatchLog, WatchTruth
  *   disks and the kernel         LoopImage, FailingDisk, Directories, Libc
  * </pre>
+ *
+ * <p>Besides what {@code RunCampaign} lists, {@code run} checks that no write is applied twice. A removed member exits
+ * with code 4, and a member whose disk fails must exit with code 1. Every member must accept writes two minutes after
+ * the last fault, and the membership must match the last requested change after five minutes. The fault
+ * {@code cut-clients} disconnects Java clients until their sessions expire, while another client requests their locks
+ * over HTTP. A run is valid only if the leader changed at least five times a minute, and at least 70 % of the calls got
+ * a response.
+ *
+ * <p>With {@code --subject sqlite}, {@code kill} and {@code power-loss} test three members of the SQLite accounts
+ * example in one process. No acknowledged transfer may be lost or applied twice.
+ *
+ * <p>The tools are themselves tested against known bugs. {@code power-loss} first tests stores that skip fsyncs, and
+ * must detect 9 of 10 cases. With SQLite, it must first detect a variant without fsync, and a variant that commits
+ * after each command. {@code run --patch DIR} runs the servers with the modified classes in that directory. The patches
+ * in {@code tests/integration/seeded-bugs} are designed to be detected with {@code --seed 1 --nemesis kill} and with
+ * {@code --seed 2 --rate 40}.
  */
 @NullMarked
 package io.reactorraft.torture;

@@ -36,6 +36,8 @@ import reactor.core.publisher.Mono;
 /**
  * Three directories that a cluster of a released commit left behind open in the present server and hold all that they held. The server's
  * documents and routes are those of the release, or more.
+ *
+ * <p>The recorded clusters use the ports 19700 to 19723.
  */
 @Tag("campaign")
 @ParameterizedClass

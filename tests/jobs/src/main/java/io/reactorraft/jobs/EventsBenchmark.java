@@ -11,7 +11,15 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.springframework.util.FileSystemUtils;
 
-/** Lets each {@link Event} happen to each {@link Setup}, and prints one table. {@code tests/jobs/benchmark events} starts it. */
+/**
+ * Lets each {@link Event} happen to each {@link Setup}, and prints one table. {@code tests/jobs/benchmark events}
+ * starts it.
+ *
+ * <p>A pause ends when the next run starts. If one of the following runs is delayed for longer, the table shows that
+ * delay instead. Except for the kill during a run, the signal is sent 0.3 s before a firing. ShedLock uses its JDBC
+ * provider with {@code usingDbTime()}, a {@code lockAtMostFor} of one minute, and a {@code lockAtLeastFor} of 500 ms.
+ * Neither system repeats an aborted run.
+ */
 final class EventsBenchmark {
     private EventsBenchmark() {}
 

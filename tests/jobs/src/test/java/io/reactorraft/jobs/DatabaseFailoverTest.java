@@ -29,6 +29,9 @@ import org.junit.jupiter.params.provider.ValueSource;
  *
  * <p>With an asynchronous standby, the near replica continues alone until the primary crashes, and the standby never hears of that. The
  * writes of that time are lost, its firings may run again, and its holders may overlap with the next ones.
+ *
+ * <p>CI's sample runs one round with an asynchronous standby. The full tier varies the leader's zone and the delay, and
+ * also checks that a synchronous standby loses no write.
  */
 @Tag("campaign")
 class DatabaseFailoverTest {

@@ -17,7 +17,41 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code bugs}: breaks the core in every way there is a patch for, one at a time, and says which suite noticed. */
+/**
+ * {@code bugs}: breaks the core in every way there is a patch for, one at a time, and says which suite noticed.
+ *
+ * <p>A bug in the runtime must be detected by one of the simulation's checks. If the simulation only throws an
+ * exception or hangs, the command fails. The first letter of a bug's id says what its patch breaks, and so which suite
+ * detects it:
+ *
+ * <ul>
+ *   <li>E, L, S, C, R, T and P break the core's elections, log, snapshots, configuration, reads, leadership transfer
+ *       and lease promises. H brings back a bug of the core that was fixed. The core's tests, the scripts or
+ *       {@code explore} detect them.
+ *   <li>G breaks the tie-break between two voters, which the core's tests detect.
+ *   <li>A, F and K break the applying of entries, the stream of commands, and state on disk: {@code replicas}.
+ *   <li>U breaks a rule of the catch-up: {@code hosts}. Z breaks a rule of sleep: {@code hosts --sleep}.
+ *   <li>W and N break the detection of a diverging replica, and the preservation of writes after a faulty canary:
+ *       {@code replicas --wrong} and {@code deployment --canary}.
+ *   <li>B and D break the bootstrap and readiness, and a group in a database with its jobs: {@code deployment}. M
+ *       breaks the rules for the database's failover: {@code deployment --failover}.
+ *   <li>Q breaks the tables: {@code tables}.
+ *   <li>J breaks the end of a leadership: {@code JobSimulationTest}. V breaks its handover:
+ *       {@code HandoverSimulationTest}. Both need the compiled tests of {@code server/coordination}, which
+ *       {@code --job-tests} can name.
+ * </ul>
+ *
+ * <p>Some bugs have a limited effect, because another safeguard contains them:
+ *
+ * <ul>
+ *   <li>L04 and L05: a commit index beyond the end of the log is never accepted, so a follower can wrongly commit only
+ *       an entry that it already has.
+ *   <li>L10 and L12: the commit index never decreases, so a wrong match index only causes extra messages.
+ *   <li>L11 and S01: replacing a committed entry violates an invariant, which stops the node.
+ *   <li>L20 and L21: only the number of messages changes.
+ *   <li>E07: votes are requested only after the candidate's own vote is durable.
+ * </ul>
+ */
 @Command(
         name = "bugs",
         description = {

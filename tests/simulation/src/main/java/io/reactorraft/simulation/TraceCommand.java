@@ -17,7 +17,17 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code trace}: see {@link io.reactorraft.core.StepTrace}. The core is compiled anew, with a patch that tells its steps. */
+/**
+ * {@code trace}: see {@link io.reactorraft.core.StepTrace}. The core is compiled anew, with a patch that tells its
+ * steps.
+ *
+ * <p>{@code --seed} traces a random simulation of cores instead of a script. The specification that checks a trace is
+ * {@code Traceetcdraft.tla}, in the directory {@code etcd-raft/scenarios/snapshot/spec} of
+ * <a href="https://github.com/specula-org/specula-case-studies">Specula</a>. TLC reads the file that the
+ * variable {@code JSON} names, and accepts only steps that etcd's Raft may take with the same term, vote, log, commit
+ * index, progress and messages. TLC prints {@code No error has been found} if it accepts the trace, and
+ * {@code TraceMatched is violated} if it rejects the trace.
+ */
 @Command(
         name = "trace",
         description = "Prints each step of the core as an event, a line of JSON each, in the form of etcd's traces.",

@@ -18,6 +18,27 @@
  *   trace                  TraceCommand
  *   patched cores          CoreSources, CoreCompiler, BrokenCore
  * </pre>
+ *
+ * <p>{@code explore} mixes faults at random in the mode {@code uniform}, and drives the cluster through a series of
+ * difficult situations in the mode {@code phased}. It simulates each seed at three layers, unless {@code --layer}
+ * selects one:
+ *
+ * <ul>
+ *   <li>{@code nodes} runs whole nodes with clients that write, stream, use sessions and read. It adds graceful
+ *       shutdowns, leadership transfers, hanging disks and drifting clocks.
+ *   <li>{@code members} adds, removes, replaces and moves members, with lost disks, restored copies and cloned
+ *       machines. At the end, all data directories are restored from copies of different times. That can split the log
+ *       into two histories, and linearizable reads must not mix results from both.
+ *   <li>{@code cores} runs the core alone with tiny limits, through single-step and joint membership changes, learners,
+ *       snapshots and lost disks.
+ * </ul>
+ *
+ * <p>Each proposal must report exactly one, correct outcome. A run is valid only if it has at least 5,000 events, and
+ * enough elections, snapshots and membership changes. Like RSocket, the simulated transport checks a connected peer
+ * again only when the members or groups change. In {@code connections}, no term may change while the leader and a
+ * majority stay connected.
+ *
+ * <p>The known gaps of all simulations are in {@code server/docs/internals/simulation.md}.
  */
 @NullMarked
 package io.reactorraft.simulation;

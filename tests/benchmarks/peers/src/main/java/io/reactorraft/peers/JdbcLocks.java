@@ -16,7 +16,13 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.init.ResourceDatabasePopulator;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 
-/** One PostgreSQL server, or a client with Spring Integration's {@link JdbcLockRegistry}. */
+/**
+ * One PostgreSQL server, or a client with Spring Integration's {@link JdbcLockRegistry}.
+ *
+ * <p>The insert statement uses {@code ON CONFLICT DO NOTHING}. Each thread has its own connection.
+ * {@code --jvm=-Djdbc.connections=10} selects Spring Boot's default pool size instead, which slows the lock table down
+ * under 64 threads.
+ */
 public final class JdbcLocks implements Contender.Locks {
     /** One for each thread of the largest default load, so that no thread waits for the pool. */
     private static final int CONNECTIONS = Integer.getInteger("jdbc.connections", 64);

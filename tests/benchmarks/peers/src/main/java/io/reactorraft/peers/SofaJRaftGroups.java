@@ -31,6 +31,19 @@ import org.rocksdb.NativeLibraryLoader;
 /**
  * SOFAJRaft with fsync, and with all that its groups can share: the timers, the RPC server and the threads that send entries. It has no log
  * for many groups, so each group has a RocksDB of its own. It takes no snapshots.
+ *
+ * <p>The default buffer sizes are divided among the groups. {@code RocksDbSharedLogStorage} is not used, because it
+ * belongs to Apache Ignite's fork.
+ *
+ * <p>With 100 groups, the heartbeat interval is one second and the election timeout 10 s. The defaults of both systems
+ * are a tenth of these values. With them, SOFAJRaft's heartbeats keep two cores busy, and its groups lose their
+ * leaders. {@code --jvm=-Djraft.electionMillis=1000} restores the defaults. With 100 groups, its thread pools for
+ * callbacks must also be enlarged. A pool with the default limit of 64 threads can reject a task, and some writes then
+ * never complete.
+ *
+ * <p>Reactor Raft has its default settings. The two systems run one after the other, because the heartbeats of one
+ * would slow down the other. The number of writes in flight is the total of all processes. After each measurement,
+ * every group must have applied each acknowledged write exactly once.
  */
 public final class SofaJRaftGroups implements GroupMember {
     /**

@@ -24,7 +24,12 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Measures the phases in which a member joins a group with a large RocksDB, at a fixed rate of writes. */
+/**
+ * Measures the phases in which a member joins a group with a large RocksDB, at a fixed rate of writes.
+ *
+ * <p>SOFAJRaft needs more than 256 MiB of heap while the initial state is written. Its leader takes no checkpoint
+ * during the join, because with a checkpoint every 64 MiB it keeps sending new snapshots.
+ */
 @Command(
         name = "join",
         mixinStandardHelpOptions = true,

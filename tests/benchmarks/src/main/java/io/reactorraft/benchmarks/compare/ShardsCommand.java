@@ -22,7 +22,12 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Takes three hosts with RocksDB shards through the repairs of {@link RunningShards}. */
+/**
+ * Takes three hosts with RocksDB shards through the repairs of {@link RunningShards}.
+ *
+ * <p>The command fails if a write fails outside an election, a disk fills up, a node terminates, or the replicas
+ * differ. It also fails if a shard with few writes needs a snapshot to catch up after a restart.
+ */
 @Command(
         name = "shards",
         mixinStandardHelpOptions = true,

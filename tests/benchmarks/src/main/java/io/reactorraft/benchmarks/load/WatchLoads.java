@@ -8,7 +8,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.HdrHistogram.Histogram;
 
-/** The loads on a system whose state can be watched. The watchers may be in another process than the writer. */
+/**
+ * The loads on a system whose state can be watched. The watchers may be in another process than the writer.
+ *
+ * <p>Every few seconds, a measurement with 64 writes in flight writes more to the disk, and is slower. In a fixed
+ * order, that can hit the same load repeatedly. If a ratio looks too low, alternate the order:
+ * {@code --loads leaderwatch-64,write-64,followerwatch-64,followerwatch-64,write-64,leaderwatch-64}.
+ *
+ * <p>A node credits up to a second of idle time against the pauses between its updates. Each turn is a burst of one
+ * second, so the watchers get almost twice their steady rate of values.
+ */
 public final class WatchLoads {
     /** Between two writes of an idle group. It is longer than the pause that a node makes after it has told 1,000 watchers. */
     private static final Duration IDLE_TIME = Duration.ofMillis(150);

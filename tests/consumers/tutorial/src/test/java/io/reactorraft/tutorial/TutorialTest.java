@@ -28,6 +28,9 @@ import org.junit.jupiter.api.io.TempDir;
  * Follows the tutorial with the page's own files and commands, while Chromium shows the application behind nginx. The window must survive
  * a quiet time, a killed instance, a lost majority, a second release and its rollback without a reload. Run
  * {@code mvn -Dquick install} first.
+ *
+ * <p>Then {@code mvn test} in {@code tests/consumers/tutorial} runs this test alone. The quiet time lasts 20 seconds.
+ * {@code tests/consumers/run --all} extends it to three minutes, and also freezes nginx.
  */
 class TutorialTest {
     private static final Duration QUIET = Duration.ofSeconds(Campaigns.share(180, 20));

@@ -19,7 +19,12 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
 import org.rocksdb.RocksDBException;
 
-/** A member of SOFAJRaft that fsyncs its log, on a {@link CheckpointMachine}. */
+/**
+ * A member of SOFAJRaft that fsyncs its log, on a {@link CheckpointMachine}.
+ *
+ * <p>It opens RocksDB with the same options as Reactor Raft. The two systems run one after the other, because RocksDB
+ * continues to compact long after the writes.
+ */
 public final class SofaJRaftStore implements JoinMember {
     private static final int ATTEMPTS_TO_ADMIT = 10;
 
