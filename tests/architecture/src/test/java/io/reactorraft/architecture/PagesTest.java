@@ -11,6 +11,7 @@ import io.reactorraft.spi.StartRefusedException;
 import java.math.BigDecimal;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -38,12 +39,14 @@ class PagesTest {
     void everyLinkLeadsSomewhere() {
         List<Path> pages = Pages.files(Pages.ROOT, ".md");
         assertThat(pages).hasSizeGreaterThan(15);
+        List<String> broken = new ArrayList<>();
         for (Path page : pages) {
             LINK.matcher(CODE.matcher(Pages.read(page)).replaceAll(""))
                     .results()
-                    .filter(link -> !link.group(1).startsWith("http"))
-                    .forEach(link -> check(page, link));
+                    .filter(link -> !link.group(1).startsWith("http") && !leadsSomewhere(page, link))
+                    .forEach(link -> broken.add(Pages.ROOT.relativize(page) + ": " + link.group()));
         }
+        assertThat(String.join("\n", broken)).isEmpty();
     }
 
     @Test
@@ -81,12 +84,10 @@ class PagesTest {
                 .allSatisfy(file -> assertThat(file).exists());
     }
 
-    private static void check(Path page, MatchResult link) {
+    private static boolean leadsSomewhere(Path page, MatchResult link) {
         Path target = link.group(1).isEmpty() ? page : page.resolveSibling(link.group(1));
-        assertThat(Files.exists(target)).as(page + ": " + link.group()).isTrue();
-        if (link.group(2) != null) {
-            assertThat(Pages.anchors(target)).as(page + ": " + link.group()).contains(link.group(2));
-        }
+        String anchor = link.group(2);
+        return Files.exists(target) && (anchor == null || Pages.anchors(target).contains(anchor));
     }
 
     /** Messages are quoted in the first column of a table; the code may have them in several pieces. */
@@ -132,9 +133,11 @@ class PagesTest {
     void everyClassOfTheMapExists() {
         String page = Pages.read(Pages.ROOT.resolve("server/docs/internals/architecture.md"));
         String map = page.substring(page.indexOf("\n## Life of a proposal\n"), page.indexOf("\n## Threads\n"));
-        Set<String> classes = Pages.files(Pages.ROOT, ".java").stream()
-                .map(file -> file.getFileName().toString().replace(".java", ""))
-                .collect(Collectors.toSet());
+        Stream<String> files = Pages.files(Pages.ROOT, ".java").stream()
+                .map(file -> file.getFileName().toString().replace(".java", ""));
+        Stream<String> failures =
+                Stream.of(RaftException.class.getPermittedSubclasses()).map(Class::getSimpleName);
+        Set<String> classes = Stream.concat(files, failures).collect(Collectors.toSet());
         List<String> named = Pattern.compile("`([A-Z]\\w+)`")
                 .matcher(map)
                 .results()
