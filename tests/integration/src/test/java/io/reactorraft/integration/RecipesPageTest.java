@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -38,13 +39,15 @@ import reactor.test.StepVerifier;
 import reactor.util.retry.Retry;
 
 /**
- * Runs {@code operating/recipes.md} against a real server. The scripts are read from the page, and the Java examples stand here as they stand
- * there. The tests take turns, because both forms of a recipe use the same keys.
+ * Runs {@code operating/recipes.md} against a real server. The scripts are read from the page and from the file that it
+ * links to, and the Java examples stand here as they stand there. The tests take turns, because both forms of a recipe
+ * use the same keys.
  */
 @Tag("campaign")
 @Execution(ExecutionMode.SAME_THREAD)
 class RecipesPageTest {
     private static final Path PAGE = Path.of("../../server/docs/operating/recipes.md");
+    private static final Path REGISTER = Path.of("../../server/examples/scripts/register-service.sh");
     private static final Logger log = LoggerFactory.getLogger(RecipesPageTest.class);
 
     @TempDir
@@ -91,7 +94,8 @@ class RecipesPageTest {
     void eachExampleHasATest() throws IOException {
         String source = Files.readString(Path.of("src/test/java/io/reactorraft/integration/RecipesPageTest.java"));
 
-        assertThat(blocks("sh")).hasSize(4);
+        assertThat(blocks("sh")).hasSize(3);
+        assertThat(PAGE).content().contains("](../../examples/scripts/register-service.sh)");
         assertThat(blocks("java"))
                 .isNotEmpty()
                 .allSatisfy(example -> assertThat(source).containsIgnoringWhitespaces(example));
@@ -223,7 +227,7 @@ class RecipesPageTest {
                         .replace(
                                 "http://127.0.0.1:8001",
                                 servers.members().uri("n1", "").toString())
-                + blocks.stream()
+                + Stream.concat(blocks.stream(), Stream.of(Files.readString(REGISTER)))
                         .filter(block -> block.contains(text))
                         .findFirst()
                         .orElseThrow();

@@ -11,6 +11,7 @@ info:
     - A member refuses the parameters and fields that it does not know. Only the probes ignore them.
     - Every `GET` also answers `HEAD`.
     - In a query, `+` and `%20` are a space, and a plus is written `%2B`. In a path, a plus is a plus.
+    - Only a change of a single key can evaluate `If-Match` and `If-None-Match`. Other changes refuse these headers with 400.
     - A duration is a number with a unit, such as `500ms`, `15s` or `5m`.
     - A refusal is a problem document (RFC 9457). After a lost connection, the outcome of a change is unknown.
 servers:
@@ -72,7 +73,9 @@ paths:
       tags: [keys]
       operationId: putKey
       summary: Set a key
-      description: The key may get a lifetime, by either `ttl` or `session`. A put without them makes the key permanent.
+      description: >-
+        The key may get a lifetime, by either `ttl` or `session`. A put without them makes the key permanent. A lifetime counts 128 bytes
+        against `quota`. `ttl=keep` requires that the key exists, which counts as a further condition after those of the request.
       parameters:
         - name: ttl
           in: query
@@ -190,6 +193,7 @@ paths:
       tags: [keys]
       operationId: compact
       summary: Drop the history before a revision
+      description: Open watches continue. A client that pages through a range at a dropped revision must begin again.
       parameters:
         - name: revision
           in: query
@@ -217,7 +221,9 @@ paths:
         - $ref: '#/components/parameters/Prefix'
         - name: from
           in: query
-          description: The first revision to report. By default, the watch begins now.
+          description: >-
+            The first revision to report. By default, the watch begins now. If this member has not applied the revision yet, the watch
+            waits for it. If the cluster has not reached it, the answer is `revision-ahead`.
           schema: {type: integer, format: int64, minimum: 1}
         - name: Last-Event-ID
           in: header
@@ -232,6 +238,10 @@ paths:
             - `put` and `delete` have a `Change`, and its revision as their `id`.
             - `lagged` ends a watch that is too far behind.
             - `no-leader` ends a watch on a member that is cut off. Continue at another member.
+
+            The status is 200 even without a leader, because browsers stop reconnecting after any other status. If the store changes
+            but no watched key does, an event with only an `id` comes every 10 seconds. Under heavy load it comes up to once per
+            second, so that its revision is still in the history. A client that does not read for one minute is disconnected.
           content:
             text/event-stream:
               schema: {type: string}
@@ -837,7 +847,7 @@ paths:
       tags: [member]
       operationId: getLiveness
       summary: Ask whether the member lives
-      description: It fails only if a restart would help.
+      description: It fails only if the Raft loop has made no progress for 10 seconds, which a restart may fix.
       security: []
       parameters:
         - $ref: '#/components/parameters/Exclude'
@@ -1007,13 +1017,16 @@ components:
     IdempotencyKey:
       name: Idempotency-Key
       in: header
-      description: A UUID that makes the write safe to repeat. Within `idempotencyWindow`, a retry gets the result of the first attempt.
+      description: >-
+        A UUID that makes the write safe to repeat. Within `idempotencyWindow`, a retry gets the result of the first attempt. The refusal
+        `quota` is not recorded, so that write may be repeated with the same UUID. A UUID of version 7 is `invalid` if its time is more
+        than `idempotencyWindow` ahead of the cluster's. The results of a client whose clock is ahead are kept up to twice as long.
       schema: {type: string}
     Name:
       name: name
       in: path
       required: true
-      description: A name follows the rule of keys for slashes.
+      description: A name follows the rule of keys for slashes, because a proxy that normalizes the path could address another lock.
       schema: {type: string, minLength: 1, maxLength: 512}
     Session:
       name: session
@@ -1026,12 +1039,16 @@ components:
       required: true
       description: >-
         Each request of a session has a number of its own, from 1 on. A repeated request keeps its place in the queue. A release has the
-        name and the number of its request.
+        name and the number of its request, and is `refused` if that number belongs to another name. A released number is refused from
+        then on, even if its request arrives later. A session may leave at most 1,000 gaps in its numbers, and a request that would leave
+        another gap is `refused`. A release never fails for that reason: it treats the numbers of the lowest gap as released.
       schema: {type: integer, format: int64, minimum: 1}
     Wait:
       name: wait
       in: query
-      description: How long to wait while somebody else holds the name, at most `1h`.
+      description: >-
+        How long to wait while somebody else holds the name, at most `1h`. If the member cannot catch up with a leader for 5 seconds, a
+        waiting request gets `outcome-unknown`. Repeat it at another member, with the same request number.
       schema: {type: string, default: 0s}
     MemberId:
       name: id
@@ -1201,7 +1218,9 @@ components:
         index: {type: integer, format: int64}
     Warnings:
       type: array
-      description: What the caller may not have meant, for people. The change was made all the same.
+      description: >-
+        What the caller may not have meant, for people, such as a `value` that looks like plain text instead of base64. The change was made
+        all the same.
       items: {type: string}
     DeleteResult:
       type: object
@@ -1256,7 +1275,10 @@ components:
     # Transactions
     Transaction:
       type: object
-      description: The document has at most 2 MiB, and its keys, names and values 1.25 MiB. It changes each key once.
+      description: >-
+        The document has at most 2 MiB, and its keys, names and values 1.25 MiB. It changes each key once. It may delete a prefix and then
+        put keys under it, but not in the other order, and deleted prefixes must not overlap. Its puts name at most one session. A full
+        store accepts it if its changes together do not increase the size.
       additionalProperties: false
       required: [then]
       properties:
