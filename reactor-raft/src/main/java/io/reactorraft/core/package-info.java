@@ -39,6 +39,72 @@
  * <li>Five further rules mend faults that our simulation found in etcd's design. {@code ReferenceCore} in the
  *     simulation lists them. For instance, a candidate asks for votes only once its term and its log are durable.
  * </ul>
+ *
+ * <p>etcd's test scripts check this core message by message. For these tests, a patch in the simulation restores etcd's
+ * behaviour where this core deliberately differs.
+ *
+ * <h2>Data directories</h2>
+ *
+ * <p>The configuration has the id of each member's data directory, from the same entry or snapshot as the member's vote
+ * ({@code Disks}). The transport delivers each message with the data id of its connection's handshake. The core refuses
+ * a vote or an acknowledgement from any other directory, campaigns only if its own directory is the recorded one, and
+ * ignores a heartbeat that is meant for another directory. A member whose directory is not recorded yet may have any
+ * directory that no member has had.
+ *
+ * <h2>Two histories</h2>
+ *
+ * <p>If data directories are restored from copies of different times, a majority can elect a leader that is missing
+ * committed entries. {@code OtherHistories} finds the members that differ:
+ *
+ * <ul>
+ * <li>A follower compares its committed entries with each append, snapshot and read index of its leader. It rejects a
+ *     leader that is missing them. It then serves no reads, not even stale reads, and forwards no writes.
+ * <li>A leader compares the commit index in each heartbeat response. It treats a follower that differs as unreachable,
+ *     and does not count that follower when it confirms reads.
+ * <li>A candidate compares the commit index in each vote, and does not count a vote that differs. So neither side can
+ *     elect a leader that destroys the other history.
+ * </ul>
+ *
+ * <p>Two histories may have different entries with the same index and term. So a message that refers to an entry also
+ * carries the random mark of that entry's term ({@code TermStarts}).
+ *
+ * <h2>Two voters</h2>
+ *
+ * <p>In a group with a database, one of two voters can continue alone if it wins a <i>tie-break</i>, which is a
+ * compare-and-set of the group record. The record <i>lists</i> the voters that have every committed entry, together
+ * with a committed index at which that was true. The winner writes its term, and lists only itself. {@code TieBreak}
+ * enforces these rules, and the package {@code internal.groupstore} has those for a failover of the database.
+ *
+ * <ul>
+ * <li><b>The leader lists both voters only once the follower has an entry that was appended while exactly these two
+ *     were the voters.</b> Otherwise the follower could be listed before it has the entries that the leader committed
+ *     as the only voter. It wins a tie-break, and those entries are lost. Or three voters were just reduced to two, and
+ *     the follower does not know that yet. Its vote elects the former third voter, while the leader continues alone.
+ * <li><b>A leader that has requested a tie-break stops listing both voters in its renewals,</b> and repeats the request
+ *     until it gets a response. Otherwise the leader wins, but its next renewal lists both voters again. The follower
+ *     then wins a second tie-break, and both voters continue alone.
+ * <li><b>Neither voter requests a tie-break if the record has a higher term, and a follower requests one only if the
+ *     record lists it.</b> Otherwise the loser could read the winner's record and overwrite it with its own tie-break.
+ * <li><b>A leader that the record does not list requests a tie-break only if it was previously the only voter, or would
+ *     be allowed to list both voters.</b> Otherwise, just after three voters were reduced to two, the leader could win
+ *     a tie-break while the follower's vote elects the former third voter as a second leader.
+ * <li><b>The list is valid only if the voters have not changed since its index.</b> A voter also requests no tie-break
+ *     if its log contains a membership change that lets others form a quorum without it. Otherwise a demoted member
+ *     could win with an outdated list, although the other voters may have committed entries without it.
+ * <li><b>A follower becomes a candidate in a new term before it requests a tie-break,</b> and waits three further
+ *     election timeouts for the response. Otherwise it could, while its request is pending, acknowledge a membership
+ *     change that lets others form a quorum without it. It then wins, and the group has two independent quorums.
+ * <li><b>A won tie-break is valid for only one term and one set of voters.</b> Otherwise a late response of the
+ *     database would make a member a quorum by itself, although the current voters may form a quorum without it.
+ * <li><b>A leader that has requested a tie-break promotes no third member until it has demoted the other voter.</b>
+ *     Otherwise the other two voters could form a quorum, although neither has the entries that the leader committed
+ *     alone.
+ * <li><b>A leader that is a quorum by itself removes the other voter from the record again in each renewal.</b>
+ *     Otherwise, if the database loses the winning write, the other voter could win at any later time, without the
+ *     entries that the leader committed alone.
+ * </ul>
+ *
+ * <p>With lease reads, the winner still waits until the read lease that it promised to the previous leader has expired.
  */
 @NullMarked
 package io.reactorraft.core;

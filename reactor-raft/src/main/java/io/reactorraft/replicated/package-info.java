@@ -33,6 +33,14 @@
  *
  * <p><b>A command of a session stays applied even if its result cannot be encoded.</b> The leader marks such commands
  * once all members know that rule. A retry is told that the result is lost.
+ *
+ * <p><b>New rules take effect only when all members support them.</b> If a leader used rules that an older member does
+ * not know, their states would silently diverge. A member that finds an unsupported version in the log stops applying
+ * entries.
+ *
+ * <p><b>The log's time is set back</b> by a {@code TIME} entry, once it has been more than a minute ahead of most
+ * voters' clocks for 30 s, and only if all members support that kind of entry. Each replica then calls
+ * {@code StateMachine.timeSetBack}. In a group with a single voter, that voter's clock is the reference.
  */
 @NullMarked
 package io.reactorraft.replicated;

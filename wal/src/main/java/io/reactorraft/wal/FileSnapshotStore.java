@@ -30,7 +30,8 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * Stores snapshots as files in {@code DATA_DIR/snapshots}. The format is described in {@code server/docs/internals/log-format.md}.
+ * Stores snapshots as files in {@code DATA_DIR/snapshots}. The format is described in
+ * {@code server/docs/internals/formats.md}.
  *
  * <p><b>Memory</b> does not depend on the size of a snapshot. Each write holds one chunk and at most four buffers. Each read holds one
  * chunk, and up to two chunks' worth of buffers.

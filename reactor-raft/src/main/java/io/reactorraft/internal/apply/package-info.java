@@ -28,6 +28,15 @@
  * <li>If the note is missing or older, and the mark is thin, the node refuses to start.
  * <li>If the note is of another data directory or group, or is not in the log, the node refuses to start.
  * </ul>
+ *
+ * <p>The store commits only when the node tells it to. It would not be enough for the store to commit on its own and
+ * report its last index, for two reasons. Sessions must keep the results that {@code apply} returned, and a restart
+ * would lose the results of commands that are not replayed. And skipping a failed command must roll back its partial
+ * changes, which a store cannot do once it has committed them.
+ *
+ * <p>A commit is due after 1 MiB of log. That limit is higher if the note is larger, and lower if
+ * {@code snapshotLogBytes} is smaller. The node commits the store before it records a thin snapshot, so the store
+ * always contains at least the state that a thin snapshot refers to. A thin snapshot is never sent to a follower.
  */
 @NullMarked
 package io.reactorraft.internal.apply;

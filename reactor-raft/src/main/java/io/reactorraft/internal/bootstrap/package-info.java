@@ -14,6 +14,18 @@
  * only itself does not bootstrap either if it reaches itself under a second address. That address may be a load
  * balancer in front of several such nodes.
  *
+ * <p><b>Until the group exists,</b> a node takes no part in elections. A leader can be elected only once a majority of
+ * the data directories contains the first entry. A host bootstraps at most 256 groups at a time, and a group counts
+ * towards that limit until it has a leader.
+ *
+ * <p><b>Restored members.</b> The first entry of a restored group is written after the restored state. If a group
+ * already exists, a restored directory belongs to it only if the group's log records that directory. Otherwise the node
+ * terminates without changing anything, because its state may differ from the group's. Members that were left out with
+ * {@code foundWithout} are removed from the group, and must be added again before they can join with empty directories.
+ *
+ * <p><b>A forced new cluster is recorded as a log entry,</b> and not in a separate file. A file would have to be kept
+ * consistent with the log and the snapshots, and would not reach members that join later.
+ *
  * <p><b>Groups of release 0.1.</b> In a group that release 0.1 bootstrapped, each first member wrote the first entry by
  * itself, and the entry names no data directories. A majority of restored members began alone. Such groups go on as
  * they are. Their leader records each directory in the log at first contact.

@@ -6,6 +6,10 @@
  * compares the check with its own record, also when it applies its log again. Begin with {@code OutcomeChecks}. The leader's
  * {@code CheckWriter} is in the package {@code proposal}.
  *
+ * <p>The leader appends a check one second after new commands. It also appends one before it transfers leadership, and
+ * before it stops if it is the only voter of a group with fixed members. A check is encoded as an empty {@code SETTING}
+ * entry without a timestamp, so it has no effect on members that do not support checks.
+ *
  * <p><b>The log is right, and not the majority,</b> because the leader has answered most callers. So a leader vouches only for commands
  * that came after its own start. Its decisions in a replay may not be those that the clients were told.
  *

@@ -48,6 +48,37 @@
  * <p><b>Shows.</b> The builder and the simulations make a {@code SelfManagedNode} from {@code InstanceSettings},
  * {@code InstanceServices} and a {@code Workspace}, such as {@code TemporaryDirectories}. The other types are public
  * for the three subpackages.
+ *
+ * <h2>A new group</h2>
+ *
+ * <ul>
+ * <li>When the founder is chosen, a partly restored state counts as empty. A member whose state machine has halted
+ *     keeps the state from before the halt.
+ * <li>If the instances have different state machines or versions of them, the leader raises no state machine's version
+ *     for 30 s, so that the older instances can join first.
+ * <li>A group's origin ({@code GroupOrigin}) consists of the first term, the founder, and the state with which the
+ *     group started. It is stored with the member list, in the field where a group with fixed members stores the id of
+ *     its first data directory. Every handshake compares that field.
+ * <li>A group remembers the last eight groups from which it inherited its state. So an instance can tell whether it
+ *     must save its own state to a file before it joins.
+ * <li>A membership's directory is deleted when the membership ends. If the process is killed, the directory is deleted
+ *     by the next membership that runs as the same user in the same parent directory.
+ * </ul>
+ *
+ * <h2>Readiness</h2>
+ *
+ * <p>An instance becomes ready if it has seen no sign of a group for the whole readiness timeout. A rejected handshake
+ * is such a sign, and so is a request from a member that has a leader. A period of failing lookups counts as at most
+ * 10 s towards the timeout. An instance that has never appeared on the address list always waits for the settle time
+ * before it reports ready.
+ *
+ * <p>A transport reports a refused connection or handshake with a {@code DialRefusedException}. Discovery draws no
+ * conclusion from any other failure. If only one side uses TLS, the other side simply closes the connection, which
+ * looks the same as a proxy closing it. So the caller connects once more with the opposite TLS setting, without
+ * identifying itself, and inspects the first bytes of the response.
+ *
+ * <p>A list that lacks a waived address does not end a waiver that is younger than the settle time, because that list
+ * may be older than the address.
  */
 @NullMarked
 package io.reactorraft.internal.discovery;

@@ -31,6 +31,40 @@
  *     leader.
  * <li>If the member has won an election, it hands over as soon as another voter has caught up.
  * </ul>
+ *
+ * <h2>The first election</h2>
+ *
+ * <p>Among voters with equal priority, the order of campaigns depends on the group's id, so that the leaders of many
+ * groups are spread over the hosts. The voters learn each other's priorities in the handshakes and probes. If a voter
+ * is missing, or already knows of a leader, the voters wait for the normal election timeout.
+ *
+ * <ul>
+ * <li>In a new group, the other voters give the preferred voter a head start of one election timeout, unless its
+ *     process has terminated. On a {@code RaftHost} the head start is five election timeouts, because a host that
+ *     starts many groups may be seconds behind its peers.
+ * <li>After a restart of all voters, the preferred voter cannot win if its log is shorter than the logs of a majority.
+ *     The next voter in the order then campaigns instead. No voter extends its election timeout.
+ * </ul>
+ *
+ * <p>A member skips the early campaign of a fast failover if it is unhealthy or is restoring a snapshot.
+ *
+ * <h2>Priorities</h2>
+ *
+ * <ul>
+ * <li>A member with a low priority still campaigns. If it refused, it could block the group, because it may have the
+ *     longest log.
+ * <li>The preferred voter must not be about to be demoted or removed. With discovery, a learner can also be chosen, and
+ *     is first promoted to voter.
+ * <li>With a database, the member must be able to reach the database. To check that, it reads the group record once a
+ *     second while its priority is higher than the leader's.
+ * <li>Each failed transfer doubles the delay before the next transfer to that member, up to 64 times the initial delay.
+ * <li>If no member has a higher priority than the leader, priorities cause no extra work.
+ * </ul>
+ *
+ * <h2>Order of signals</h2>
+ *
+ * <p>When a node loses leadership, it first cancels leader-only work, so that no subscriber sees the loss while that
+ * work is still running. Then subscribers see the role {@code FOLLOWER}, and finally the pending proposals fail.
  */
 @NullMarked
 package io.reactorraft.internal.leadership;

@@ -21,11 +21,36 @@
  * address ({@code AddressUpdate}). If the member hears from no leader, it asks the members that it knows. They forward the
  * request, because the leader may have joined while the member was away.
  *
+ * <p>A leader that is about to be demoted or removed transfers leadership first. If all remaining voters are new, it
+ * transfers leadership after the change.
+ *
+ * <p>A new node that has not processed its own admission asks to join whenever it has no leader. It cannot tell a
+ * lagging member from a group that has not admitted it. So it terminates if it is rejected in five consecutive rounds
+ * of requests, in which no other member takes its request. If the member was already replaced, the operator starts the
+ * node again.
+ *
  * <h2>Self-managing groups</h2>
  *
  * <p>{@code VoterSelection} is a pure function that chooses the voters. {@code MemberLiveness} knows which members have
  * caught up, are silent or are gone. {@code JoinAndLeaveRequests} holds the requests to join or to leave, and
  * {@code VoterReconciler} makes the next change.
+ *
+ * <ul>
+ * <li>At each tick, the leader appends at most one configuration change. One change covers all instances that are
+ *     waiting to join or to leave.
+ * <li>Members that are leaving or are known to be gone do not count towards the number of voters. While too few members
+ *     have caught up, the group uses the next smaller number. The leader never demotes itself.
+ * <li>A member is promoted only if it has acknowledged the latest configuration change, and a majority of the resulting
+ *     voters must have done so too. Otherwise, promoting a member that has just crashed could leave the group without a
+ *     majority.
+ * <li>Two voters cannot break a tie while a third member is being promoted. To keep that period short, the leader
+ *     checks just before the promotion that both other members respond, by having them acknowledge a configuration
+ *     change.
+ * <li>If the loser of a tie-break is demoted again within 30 s, its next promotion is delayed by 2 s. The delay doubles
+ *     each further time, up to 30 s.
+ * <li>Learners connect only to the voters, and not to each other. There are up to five voters, and two members have one
+ *     connection in each direction. So each additional learner adds at most ten connections.
+ * </ul>
  *
  * <h2>A planned stop</h2>
  *

@@ -17,6 +17,22 @@
  * </pre>
  *
  * <p><b>Threads.</b> The API is called on any thread. The classes of a turn run on the loop.
+ *
+ * <h2>Rules that are easy to break</h2>
+ *
+ * <ul>
+ * <li>Open the port before the node asks to join, because the leader then connects to that port.
+ * <li>Register the group with the transport before you give the transport the group's peers. The handshakes with those
+ *     peers are what distinguishes a cloned data directory from the original.
+ * <li>Let a removed member send its last messages before its connections close.
+ * </ul>
+ *
+ * <p><b>Delayed messages.</b> {@code DelayedMessages} holds a new commit index back for at most 5 ms, so that the next
+ * entries can carry it. The index is sent immediately if {@code BuiltInMachine.awaitedIndex} reports that somebody is
+ * waiting for the entry.
+ *
+ * <p><b>The idle mode</b> ({@code TickWork}) is not entered by a node that uses leases, nor by a follower that has not
+ * heard from the leader for half of its election timeout.
  */
 @NullMarked
 package io.reactorraft.internal.node;

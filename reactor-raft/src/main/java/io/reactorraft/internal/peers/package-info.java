@@ -30,7 +30,7 @@
  *
  * <p>A member does not refuse a peer whose log is ahead of its own: a later entry may have added that peer. A refused
  * member ends only if it follows no leader. Also, the refusal must come from a member that has read at least as much of
- * the log, or from most of the other members.
+ * the log, or from most of the other members. A node without a leader asks the members whether it is still a member.
  *
  * <p>If the log never named a removed member's data directory, its id may have been added again. Then a refusal counts
  * only from a leader, or from a member that has applied an entry of a later term than the refused member knows. A
@@ -42,6 +42,36 @@
  * <p>No id returns to a self-managing group, so the roster keeps only the latest removed members. A forgotten member
  * that comes back says in its handshake that it is a member, and how far it has read. A peer that has read at least as
  * far, and lacks that member, answers {@code REMOVED}.
+ *
+ * <h2>Lagging members</h2>
+ *
+ * <p>A lagging member may not know yet that a peer's data directory was replaced. It talks to the new directory if that
+ * is further ahead in the log, but does not count it.
+ *
+ * <p>A member that installs a leader's snapshot counts the snapshot's voters and their directories at once, and can be
+ * elected before its state machine is restored. Until then, it answers {@code NOT_YET} where its earlier members would
+ * make it reject a peer. A new node waits for the end of its first restore, because it knows no addresses before.
+ *
+ * <h2>A group that rejoins</h2>
+ *
+ * <p>{@code RaftHost.rejoin} gives one group of a host its own random data id.
+ *
+ * <ul>
+ * <li><b>The call is rejected if the host still has a term, an entry or a snapshot of the group.</b> A majority may
+ *     depend on that data until the member's replacement is committed.
+ * <li><b>A second call keeps the data id of the first,</b> and only {@code RaftHost.delete} discards it. The other
+ *     members may already have recorded that id, and would reject a different one.
+ * <li><b>A rejoining node never bootstraps a group,</b> because the group already exists, even if no member responds.
+ * <li><b>A rejoining node rejects members whose release does not support {@code rejoin},</b> with the result
+ *     {@code VERSION}, and ignores whether they accept it. They know only the id of the host's directory, and could
+ *     mistake the node for the earlier voter.
+ * <li><b>Each message from or to a rejoined node carries the sender's data id, and the data id that the sender has
+ *     accepted for the recipient.</b> The message is dropped unless both are still current. A connection serves all
+ *     groups of a host, so it stays open when one node is replaced and its earlier handshake no longer applies.
+ * </ul>
+ *
+ * <p>Each snapshot transfer performs its own handshake. A request from or to a rejoined node does the same, until the
+ * node's new data id has been announced on the hosts' shared connection.
  */
 @NullMarked
 package io.reactorraft.internal.peers;

@@ -15,12 +15,21 @@
  * for each piece, and two on a follower, so pieces are filled, and grow. See {@code CommandStream} and {@code PieceSize}.
  *
  * <p><b>A state that cannot be saved takes only its repair.</b> The leader decides, because with a store it is the first
- * member that notices. See {@code StateRepairs}.
+ * member that notices. See {@code StateRepairs}. The commands that wait for their trial count as pending proposals, and
+ * fail after {@code requestTimeout}. Those that a slow round does not try fail with {@code Overloaded}.
  *
  * <p><b>A skip waits for all voters.</b> A voter that has applied the entry may have acknowledged the write. So each
  * member tells its peers where it has halted, and whether it has a state from before that entry. The leader appends
  * {@code UNDO} once every voter has said so, except the voters that the operator has named. The entry lists the members
  * that had halted. Any other member that undoes the entry raises {@code WRITE_UNDONE}. See {@code SkipCheck}.
+ *
+ * <p><b>Once a proposal may be in another member's log, its outcome is reported as unknown,</b> and never as failed,
+ * because a later leader may still commit it.
+ *
+ * <p><b>Commands of event loops</b> wait to be encoded and dry-run in a queue of their own. That queue takes
+ * {@code maxPendingProposals} commands in addition to the pending proposals, and each may wait for
+ * {@code requestTimeout}. Beyond either limit, a command fails with {@code Overloaded}. The timeout of its request
+ * begins only afterwards.
  */
 @NullMarked
 package io.reactorraft.internal.proposal;

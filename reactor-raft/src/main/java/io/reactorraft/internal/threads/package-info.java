@@ -30,6 +30,19 @@
  *
  * <p><b>Discovery.</b> With discovery, the threads {@code raft-loop}, {@code raft-apply}, {@code raft-signal} and
  * {@code raft-work} have the group's id in their names, since they serve all memberships.
+ *
+ * <p><b>When a crew is used.</b> {@code raft-work} replaces the apply and signal threads if the state machine needs no
+ * fixed thread, and Reactor has {@code registerNonBlockingThreadPredicate}. A node has two such threads, and a third
+ * starts while two are busy.
+ *
+ * <p><b>Blocking.</b> A subscriber that blocks delays the other signals of its node, and delays the state machine by at
+ * most 20 ms. It never delays the run loop or the log. If a state machine blocks in the middle of a round, the
+ * notifications that its thread has collected still reach the run loops within 20 ms, and those of other threads are
+ * not delayed. A round never waits for more work, and starts no further task after 4 ms. {@code NothingBlocks}, in the
+ * test kit, fails a test if a non-blocking thread blocks.
+ *
+ * <p><b>Never emit to a Reactor sink from two threads concurrently,</b> because concurrent emissions fail. Emit to the
+ * application's subscribers on the signal thread.
  */
 @NullMarked
 package io.reactorraft.internal.threads;

@@ -5,6 +5,9 @@
  * between the databases. {@code KeptConnection} replaces a failed connection, and {@code Diagnosis} explains driver
  * errors.
  *
+ * <p><b>The table needs its primary key,</b> which lets only one instance create a record. So the store inserts no rows
+ * into a table without a primary key, and reports an error if it finds two rows for one record.
+ *
  * <p><b>Threads.</b> An SQL store runs its timers on {@code reactor-raft-sql}, and calls the driver on
  * {@code reactor-raft-sql-driver}, which may block.
  */

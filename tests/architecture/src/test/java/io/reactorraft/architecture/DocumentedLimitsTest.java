@@ -21,21 +21,22 @@ import org.junit.jupiter.api.Test;
 /** The page on limits has the values that the code has. */
 class DocumentedLimitsTest {
 
-    private static final Pattern ROW = Pattern.compile("(?m)^\\| .* \\| ([^|]+) \\| [^|]+ \\| `(\\w+)` \\|$");
+    private static final Pattern ROW = Pattern.compile("(?m)^\\| .* \\| ([^|]+) \\| [^|]+ \\| `([\\w.]+)` \\|$");
     private static final Map<String, Double> UNITS =
-            Map.of("", 1.0, " s", 1.0, " KiB", 1024.0, " MiB", 1024.0 * 1024.0);
+            Map.of("", 1.0, " s", 1.0, " min", 60.0, " KiB", 1024.0, " MiB", 1024.0 * 1024.0);
 
     @Test
     void thePageHasTheValuesOfTheCode() {
         Map<String, List<Double>> constants = constants();
-        List<MatchResult> rows = ROW.matcher(Pages.read(Pages.ROOT.resolve("server/docs/internals/limits.md")))
-                .results()
-                .toList();
-        assertThat(rows).hasSizeGreaterThan(35);
+        String page = Pages.read(Pages.ROOT.resolve("server/docs/internals/limits.md"));
+        List<MatchResult> rows = ROW.matcher(page).results().toList();
+        long written = page.lines()
+                .filter(line -> line.startsWith("| ") && !line.startsWith("| what is limited |"))
+                .count();
+        assertThat(rows).as("the rows that name their limit").isNotEmpty().hasSize((int) written);
         for (MatchResult row : rows) {
             String name = row.group(2);
-            List<Double> known =
-                    Character.isUpperCase(name.charAt(0)) ? constants.getOrDefault(name, List.of()) : settings(name);
+            List<Double> known = name.contains(".") ? constants.getOrDefault(name, List.of()) : settings(name);
             assertThat(known).as(row.group()).contains(number(row.group(1)));
         }
     }
@@ -45,7 +46,7 @@ class DocumentedLimitsTest {
         return Double.parseDouble(digits.replace(",", "")) * UNITS.getOrDefault(text.substring(digits.length()), 0.0);
     }
 
-    /** The constants of all classes by their names, of which several may have the same. */
+    /** The constants of the engine, the log and the transport, by names of the form {@code Class.CONSTANT}. */
     private static Map<String, List<Double>> constants() {
         return new ClassFileImporter()
                         .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
@@ -54,13 +55,13 @@ class DocumentedLimitsTest {
                         .filter(
                                 type -> type.getPackageName()
                                         .matches(
-                                                "io\\.reactorraft(\\.core|\\.replicated|\\.rsocket|\\.wal)?(\\.internal\\..*)?"))
+                                                "io\\.reactorraft(\\.replicated|\\.spi|\\.rsocket|\\.wal)?(\\.internal\\..*)?"))
                         .flatMap(type -> type.getFields().stream())
                         .filter(field -> field.getName().matches("[A-Z_]+"))
                         .filter(field -> List.of("int", "long", Duration.class.getName())
                                 .contains(field.getRawType().getName()))
                         .collect(Collectors.groupingBy(
-                                JavaField::getName,
+                                field -> field.getOwner().getSimpleName() + "." + field.getName(),
                                 Collectors.mapping(DocumentedLimitsTest::value, Collectors.toList())));
     }
 

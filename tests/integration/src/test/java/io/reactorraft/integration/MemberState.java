@@ -21,7 +21,7 @@ import java.util.Optional;
 
 /**
  * The state of a server as its own build wrote it into a snapshot, so that members of different releases can be compared. {@code
- * server/docs/internals/log-format.md} has the format.
+ * server/docs/internals/formats.md} has the format.
  *
  * @param locks the buffers of the coordination
  * @param store has the hash of the key-value store, and the hashes that the members have reported

@@ -11,6 +11,10 @@
  * <p>Read {@code HeldLeadership} first. A <em>stream</em> is a call whose publisher may emit many values, and so may
  * never end. A <em>run</em> is the work for one firing of a job. All timers and threads come from {@code LeaderThreads}, so
  * the simulation of jobs runs this package in virtual time.
+ *
+ * <p>A {@code Tenure} is the time from gaining a leadership until losing it. It has the Raft term or the fencing token,
+ * and cancels publishers at the loss. Before a shutdown or a planned handover, {@code HeldLeadership} rejects new calls
+ * and waits for the running calls.
  */
 @NullMarked
 package io.reactorraft.coordination.internal.leadership;

@@ -11,6 +11,9 @@
  * <p>The tree shares all unchanged parts between revisions, so a read of an old revision and the capture of a snapshot
  * copy nothing. The shared map keeps its entries in a {@code KeyTable}, too.
  *
+ * <p>Old revisions are in {@code History}. {@code IdempotencyTable} and {@code Writers} deduplicate retries, and
+ * {@code Lifetimes} finds expired keys.
+ *
  * <h2>Transactions and lifetimes</h2>
  *
  * <ul>

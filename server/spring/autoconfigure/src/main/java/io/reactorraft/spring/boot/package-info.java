@@ -12,6 +12,7 @@
  * {@code io.reactorraft.spring}.
  *
  * <ul>
+ * <li>{@code internal.aot}: checking that the properties still fit the beans that were chosen ahead of time.
  * <li>This package's wiring: the auto-configurations.
  * <li>{@code internal.diagnostics}: reports on a failed start.
  * <li>{@code internal.web}: the refusals of guarded web handlers.
@@ -21,6 +22,7 @@
  * <li>{@code internal.tables}: the start, the methods and the alarms of the application's tables.
  * <li>{@code internal.locks}: watching the application's use of locks, for meters and the shutdown.
  * <li>{@code internal.client}: a client of servers, with its health and its leadership.
+ * <li>{@code internal.groups}: the groups of an application's {@code RaftHost}.
  * <li>{@code internal.node}: a node, with its start, readiness, health, and handover at a shutdown.
  * <li>{@code internal.discovery}: the properties and reports of discovery.
  * <li>{@code internal.database}: the choice of the application's database, and the table in which the group meets.
@@ -40,12 +42,77 @@
  * <p>A scheduled method runs on the application's scheduler. The starter adds these threads:
  *
  * <ul>
- * <li>{@code raft-job-…} runs jobs that are made at run time, and stands in for threads that freed runs still keep.
+ * <li>{@code raft-job-…} runs jobs that are made at run time.
+ * <li>{@code raft-job-stand-in} replaces a scheduler thread that is stuck in a run whose lock an operator has freed.
  * <li>{@code raft-events}, {@code raft-group-events} and {@code raft-role-…} call the application's listeners.
  * <li>{@code raft-leadership} calls the subscribers of a client's leadership.
- * <li>{@code raft-leadership-clock} detects a lost leadership, and {@code raft-leadership-cancel} cancels its work.
+ * <li>{@code raft-leadership-clock} detects a lost leadership, and runs the timers of handovers.
+ * <li>{@code raft-leadership-cancel} cancels work that has lost its leadership. The whole process shares this pool of
+ *     up to 64 threads.
  * <li>{@code raft-keep-alive} keeps the process alive, and {@code raft-node-ended} handles the end of a node.
  * </ul>
+ *
+ * <h2>What relies on internals of Spring and Reactor</h2>
+ *
+ * <p>A new version of either library can break these classes without causing a compiler error, so each has a test that
+ * would fail. Check this list against Spring's release notes. {@code server/docs/internals/testing.md} has the other
+ * steps of an upgrade.
+ *
+ * <ul>
+ * <li>{@code EarlyStart} searches the call stack for Reactor's {@code block} and {@code toFuture}, and polls the state
+ *     of the thread that creates beans. A bean that waits for the group while it is being created would block the
+ *     startup, so the node has to start early. See {@code EarlyStartTest}.
+ * <li>{@code SchedulingTakeover}, {@code JobSchedulingProcessor} and {@code JobRegistrar} replace Spring's
+ *     post-processor for {@code @Scheduled}, and intercept the tasks that it registers. The group, and not Spring's
+ *     timer, decides when a job fires. See {@code RememberedJobsTest} and {@code ScheduledJobTest}.
+ * <li>{@code TaskHandle} takes the place of the {@code ScheduledFuture} inside a {@code ScheduledTask}.
+ *     {@code ScheduledTask} is final, and only its future learns that the task was cancelled. See
+ *     {@code JobAnnotationsTest}.
+ * <li>{@code ScheduledMethod} schedules a trigger that never fires, and reads the clock that Spring passes to the
+ *     trigger. Spring's {@code TaskSchedulerRouter} does not expose the clock of the scheduler that it selects. See
+ *     {@code JobAnnotationsTest}.
+ * <li>{@code ReactiveMethod} calls and observes a reactive {@code @Scheduled} method in the same way as Spring does.
+ *     Spring's own task does not report when the publisher has finished. See {@code RememberedJobsTest} and
+ *     {@code ScheduledJobTest}.
+ * <li>{@code Interruptions} reads the private field {@code waitForTasksToCompleteOnShutdown} of a scheduler, and the
+ *     names of its threads. A job may ignore the interrupt at a shutdown and return normally. Its run must still count
+ *     as aborted. See {@code RunOutcomesTest} and {@code ReflectionOnSpringTest}.
+ * <li>{@code ReactorTasks} installs a hook on all of Reactor's schedulers. Reactor throws fatal errors instead of
+ *     signalling them, so the run of a job would never end. See {@code RunOutcomesTest}.
+ * <li>{@code SelfCalls} and {@code ThisFlow} scan bytecode for calls on {@code this}. Such a call of a
+ *     {@code @LeaderOnly} method bypasses the proxy, so the startup fails. See {@code LeaderOnlyRefusalsTest}.
+ * <li>{@code RaftEvents} asks {@code ServerSentEvent} whether Spring writes a blank after {@code data:}, and reads the
+ *     application context from an attribute of an MVC request. A browser removes one blank from each line. A stream
+ *     must end before the web server stops. See {@code RaftEventsTest} and {@code MvcHandlerTest}.
+ * <li>{@code EarlyProxies} registers itself as the last bean post-processor, and unwraps proxies. In a circular
+ *     reference, Spring would schedule the bean without its proxy, and the job would run on every instance. See
+ *     {@code CircularReferenceTest}.
+ * <li>{@code DestructionOrder} destroys the application's beans before the node stops. A bean may hold a lock until the
+ *     bean is destroyed. See {@code NodeShutdownTest}.
+ * <li>{@code OnHostBean} selects one of several beans by the same rules as Spring. The starter must choose the
+ *     deployment mode before any bean exists. See {@code HostBesideANodeTest}.
+ * <li>{@code OrderedEvents} calls protected methods of Spring's event multicaster. A multicaster with an executor could
+ *     deliver leadership events out of order. See {@code OtherBeansTest}.
+ * <li>{@code ReplacedDefaults} removes bean definitions, and parses the messages of Spring Boot's conditions. An
+ *     auto-configuration that runs later must be able to replace the starter's beans. See {@code OtherBeansTest}.
+ * <li>{@code Routes} registers {@code @LeaderOnly} web handlers again, by reflection. If a handler is skipped because
+ *     this instance is not the leader, the response must be {@code 503}. See {@code GuardedHandlersTest} and
+ *     {@code MvcHandlerTest}.
+ * <li>{@code JdbcSource} and {@code R2dbcSource} remove Spring's wrappers from a {@code DataSource} or a
+ *     {@code ConnectionFactory}. The SQL statements of database discovery must bypass the application's transactions
+ *     and connection pool. See {@code SourcesTest}.
+ * <li>{@code DistributedLocks} looks up the interface {@code DistributedLock} by its name, and implements it at run
+ *     time. Only Spring Integration 7 has that interface. See {@code IntegrationLocksTest} and
+ *     {@code DistributedLockTest}.
+ * <li>{@code RSocketStrategiesFilter} excludes Spring Boot 3's RSocket auto-configurations by their package name. They
+ *     fail the startup of an application that has Jackson but not Spring Web. See {@code RSocketStrategiesFilterTest}.
+ * <li>{@code Library} reads the version of a library from the file name of its jar. If a library is too old, the
+ *     startup fails with a clear message. See {@code LibraryTest}, with sample paths.
+ * </ul>
+ *
+ * <p>These tests run on the oldest and the newest supported Spring Boot, except {@code ScheduledJobTest},
+ * {@code ReflectionOnSpringTest} and {@code DistributedLockTest}. Those three are in the module {@code starter}, which
+ * is tested with the newest version only.
  */
 @NullMarked
 package io.reactorraft.spring.boot;

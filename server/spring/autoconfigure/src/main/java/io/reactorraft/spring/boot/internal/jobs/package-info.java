@@ -13,8 +13,11 @@
  * RaftJobs ───────────────▶ RuntimeJobs ────┘
  * </pre>
  *
- * <p>Begin with {@code SchedulingTakeover}, which installs the processor, and then read from left to right. The page
- * {@code server/docs/internals/jobs.md} follows one firing through all classes.
+ * <p>Begin with {@code SchedulingTakeover}, which installs the processor, and then read from left to right. The package
+ * {@code io.reactorraft.coordination.internal.job} follows one firing through all its steps.
+ *
+ * <p>If a method has several {@code @Scheduled} annotations, its jobs are numbered in their order:
+ * {@code invoices.send}, {@code invoices.send-2} and so on.
  */
 @NullMarked
 package io.reactorraft.spring.boot.internal.jobs;

@@ -14,6 +14,13 @@
  *
  * <p>Read {@code LeaderOnlyProcessor} first, which creates the proxies, and then follow the picture. {@code ClaimedRun}
  * lets the run of a remembered job pass the guard.
+ *
+ * <ul>
+ * <li><b>The guard never skips a run whose firing is claimed.</b> Otherwise a handover between the claim and the run
+ *     would skip the method, and no other instance could run that firing, because it is already claimed.
+ * <li><b>A nested marked call that is skipped or cancelled aborts the run.</b> Such a call returns an empty result and
+ *     no error, so a run with half of its work missing would otherwise be recorded as successful.
+ * </ul>
  */
 @NullMarked
 package io.reactorraft.spring.boot.internal.leader;
