@@ -3,7 +3,8 @@
 # next failure.
 #
 # All but the last group also work for an application that embeds a node and measures with MicrometerMetrics.
-# server/docs/operating/troubleshooting.md has a paragraph about each alert, under its name.
+# Each action and runbook_url is generated from server/docs/operating/troubleshooting.md. The link is a path in the repository:
+# server/docs/operating/metrics.md#alerts-and-dashboard shows how to prefix it with the address of your copy.
 groups:
   - name: reactor-raft-page
     rules:
@@ -19,7 +20,8 @@ groups:
           severity: page
         annotations:
           summary: "{{ or $labels.cluster_id $labels.job }} has no leader: nothing can be written"
-          action: Bring back members that are down, until a majority of the voters answers.
+          action: "Start the members that are down, until a majority of the voters is running. If all are running, check the connections between them, their disks and their logs. Only if a majority has lost its data for good, recover from a lost majority."
+          runbook_url: server/docs/operating/troubleshooting.md#no-leader-rafthasnoleader
       # Members that are down show nothing, so the rule above is silent once all of them are.
       - alert: RaftIsSilent
         # A member without the id may have got one since, by an upgrade.
@@ -33,14 +35,16 @@ groups:
           severity: page
         annotations:
           summary: "No member of {{ or $labels.cluster_id $labels.job }} tells whether there is a leader"
-          action: Start the members. If they run, read their logs, and see whether Prometheus reaches them.
+          action: "Start the members. If they are running, their logs show whether they are still loading or waiting for each other. Otherwise check that Prometheus can reach them."
+          runbook_url: server/docs/operating/troubleshooting.md#no-member-reports-a-leader-raftissilent
       - alert: RaftApplierHalted
         expr: raft_applier_halted == 1
         labels:
           severity: page
         annotations:
           summary: "{{ $labels.instance }} applies no further changes"
-          action: Read its log, which has the cause, before you restart it. If several members halted, replace none.
+          action: "Read the cause in the member's log before you restart it. If several members have halted, replace none of them, because a replacement would have to apply the same failing entry."
+          runbook_url: server/docs/operating/troubleshooting.md#applier-halted-raftapplierhalted
       - alert: RaftDiskStalled
         expr: raft_disk_stalled == 1
         for: 1m
@@ -48,14 +52,16 @@ groups:
           severity: page
         annotations:
           summary: "The disk of {{ $labels.instance }} does not answer"
-          action: Look at the disk and at the machine's system log.
+          action: "Check the machine's system log, and whether other programs are overloading the disk. If the disk does not recover, kill the member's process."
+          runbook_url: server/docs/operating/troubleshooting.md#disk-stalled-raftdiskstalled
       - alert: RaftDiskFull
         expr: raft_disk_full == 1
         labels:
           severity: page
         annotations:
           summary: "The disk of {{ $labels.instance }} is full"
-          action: Make room before any restart. The member goes on by itself.
+          action: "Make room on it, or fix the other cause that the alarm gives. The member resumes automatically. Do not restart the member before that, because it also needs some space to start."
+          runbook_url: server/docs/operating/troubleshooting.md#disk-full-raftdiskfull
       - alert: RaftLogIsLarge
         expr: raft_log_bytes > 8e9 # at most 80 % of your disk
         for: 5m
@@ -63,7 +69,8 @@ groups:
           severity: page
         annotations:
           summary: "The log of {{ $labels.instance }} takes {{ $value | humanize1024 }}B"
-          action: Find out why snapshots fail. The log shrinks after the next two.
+          action: "Fix the cause that the alarm or the member's log gives, before the disk is full. A snapshot needs enough disk space for a copy of all data. The Raft log shrinks after the next two snapshots."
+          runbook_url: server/docs/operating/troubleshooting.md#snapshots-fail-raftsnapshotsfail-raftlogislarge
 
   - name: reactor-raft-ticket
     rules:
@@ -73,21 +80,24 @@ groups:
           severity: ticket
         annotations:
           summary: "{{ $labels.instance }} saw the leader change {{ $value | humanize }} times within an hour"
-          action: Look for long pauses, slow disks and lost packets.
+          action: "Look for anything that delays a member for longer than the election timeout, such as garbage collection, swapping, a slow disk or packet loss."
+          runbook_url: server/docs/operating/troubleshooting.md#the-leader-changes-often-raftchangesleaderoften
       - alert: RaftAppliesSlowly
         expr: raft_apply_slow == 1 or increase(raft_handovers_total[1h]) > 0
         labels:
           severity: ticket
         annotations:
           summary: "{{ $labels.instance }} applies changes slowly, or gave up leadership because of that"
-          action: Read the member's log. It shows what the thread was doing.
+          action: "Read the member's log, which has the stack trace of the slow thread. Look for too little memory, swapping and a paused machine."
+          runbook_url: server/docs/operating/troubleshooting.md#slow-apply-raftappliesslowly
       - alert: RaftSnapshotsFail
         expr: increase(raft_snapshot_save_failures_total[1h]) > 0 or raft_alarm{kind="snapshots-fail"} == 1
         labels:
           severity: ticket
         annotations:
           summary: "{{ $labels.instance }} cannot save snapshots, so its log grows"
-          action: Look at the free disk space and at the member's log.
+          action: "Fix the cause that the alarm or the member's log gives, before the disk is full. A snapshot needs enough disk space for a copy of all data. The Raft log shrinks after the next two snapshots."
+          runbook_url: server/docs/operating/troubleshooting.md#snapshots-fail-raftsnapshotsfail-raftlogislarge
       - alert: RaftDiskIsSlow
         expr: rate(raft_append_duration_seconds_sum[5m]) / rate(raft_append_duration_seconds_count[5m]) > 0.5
         for: 5m
@@ -95,7 +105,8 @@ groups:
           severity: ticket
         annotations:
           summary: "Appends to the log of {{ $labels.instance }} take {{ $value | humanizeDuration }}"
-          action: Give the log a faster disk, or one that it does not share.
+          action: "Put the Raft log on a faster disk, or on a disk of its own."
+          runbook_url: server/docs/operating/troubleshooting.md#the-disk-is-slow-raftdiskisslow
       - alert: RaftRefusesProposals
         expr: increase(raft_proposals_refused_total[5m]) > 0
         for: 5m
@@ -103,7 +114,8 @@ groups:
           severity: ticket
         annotations:
           summary: "{{ $labels.instance }} refuses changes"
-          action: Look for a missing leader and for a full disk first. Otherwise, clients send more than the cluster can take.
+          action: "Look for leader changes and a full disk first. Otherwise reduce the write rate, because clients are sending more than the cluster can handle."
+          runbook_url: server/docs/operating/troubleshooting.md#writes-are-rejected-or-their-outcome-is-unknown-raftrefusesproposals-raftoutcomesunknown
       - alert: RaftOutcomesUnknown
         expr: increase(raft_proposals_unknown_total[5m]) > 0
         for: 5m
@@ -111,7 +123,8 @@ groups:
           severity: ticket
         annotations:
           summary: "{{ $labels.instance }} could not tell clients whether their changes were made"
-          action: Look for changes of the leader. Clients should send idempotency keys, or use sessions.
+          action: "Look for leader changes and a full disk first. Otherwise reduce the write rate, because clients are sending more than the cluster can handle."
+          runbook_url: server/docs/operating/troubleshooting.md#writes-are-rejected-or-their-outcome-is-unknown-raftrefusesproposals-raftoutcomesunknown
       - alert: RaftSubscriberBlocks
         expr: min_over_time(raft_signals_waiting[1m]) > 0
         for: 1m
@@ -119,7 +132,8 @@ groups:
           severity: ticket
         annotations:
           summary: "A subscriber of {{ $labels.instance }} blocks the thread that signals"
-          action: Read the log, which shows the subscriber, and move its work to another thread.
+          action: "Find the subscriber in the log, and move its work to another thread, for example with publishOn."
+          runbook_url: server/docs/operating/troubleshooting.md#subscriber-blocks-raftsubscriberblocks
       - alert: RaftMemberFallsBehind
         expr: >-
           (raft_peer_lag > 10000 and deriv(raft_peer_lag[10m]) >= 0) or raft_alarm{kind="member-behind"} == 1
@@ -129,7 +143,8 @@ groups:
           severity: ticket
         annotations:
           summary: "{{ $labels.instance }} knows a member that does not catch up"
-          action: Ask /v1/status which one it is, and look at its log, disk, CPU and network.
+          action: "Read the alarm on the leader, which names the member. If that member or the leader lacks disk space, enlarge the disk. If the alarm gives no cause, compare the member's disk, CPU and network with those of the others."
+          runbook_url: server/docs/operating/troubleshooting.md#member-behind-raftmemberfallsbehind
       - alert: RaftHasNoRoomForCopy
         expr: raft_no_room_for_copy == 1
         for: 10m
@@ -137,7 +152,8 @@ groups:
           severity: ticket
         annotations:
           summary: "{{ $labels.instance }} has no room to receive the store of group {{ $labels.group }} again"
-          action: Enlarge its disk, or move a group to another host.
+          action: "Enlarge the disk, or move one of the host's groups to another machine."
+          runbook_url: server/docs/operating/troubleshooting.md#no-room-for-copy-rafthasnoroomforcopy
       - alert: RaftIsNotMeasured
         expr: up == 0 and on (job, instance) max_over_time(raft_has_leader[1d])
         for: 5m
@@ -145,14 +161,16 @@ groups:
           severity: ticket
         annotations:
           summary: "Prometheus does not reach {{ $labels.instance }}, so its other alerts stay silent"
-          action: Start it if it is down. Otherwise look at its port for metrics.
+          action: "Start the member if it is down. Otherwise make its metrics port reachable."
+          runbook_url: server/docs/operating/troubleshooting.md#a-member-cannot-be-scraped-raftisnotmeasured
       - alert: RaftRestartsOften
         expr: changes(process_start_time_seconds[1h]) > 3 and on (job, instance) max_over_time(raft_has_leader[1h])
         labels:
           severity: page
         annotations:
           summary: "{{ $labels.instance }} was started {{ $value | humanize }} times within an hour"
-          action: Read what it says before it ends. A member that comes and goes does not count as one that is up.
+          action: "Fix the cause that its last lines on standard error give. Until then, stop no other member, because the cluster could lose its majority."
+          runbook_url: server/docs/operating/troubleshooting.md#a-member-keeps-restarting-raftrestartsoften
       - alert: RaftClocksDiffer
         expr: abs(raft_peer_clock_skew_seconds) > 1
         for: 5m
@@ -160,7 +178,8 @@ groups:
           severity: ticket
         annotations:
           summary: "The clocks of {{ $labels.instance }} and {{ $labels.peer }} differ by {{ $value | humanizeDuration }}"
-          action: Set both clocks right, with NTP for instance.
+          action: "Synchronize the members' clocks, for example with NTP."
+          runbook_url: server/docs/operating/troubleshooting.md#clocks-differ-raftclocksdiffer
 
   - name: raft-server
     rules:
@@ -175,28 +194,32 @@ groups:
           severity: page
         annotations:
           summary: "No member of {{ or $labels.cluster_id $labels.job }} can reach {{ $labels.peer }}"
-          action: Start it again, or replace it. In a cluster of three, one more failure stops all writes.
+          action: "Restart the member, or fix the network. The member catches up automatically. If its data directory is lost, replace the member. In a cluster of three, one more failure stops all writes."
+          runbook_url: server/docs/operating/troubleshooting.md#a-member-is-down-raftmemberisdown
       - alert: RaftReplicasDiffer
         expr: raft_alarm{kind=~"divergence|outcome-differs"} == 1
         labels:
           severity: page
         annotations:
           summary: "The replicas of {{ $labels.job }} differ"
-          action: If the status names one member, keep a copy of its directory and replace it. If it names several, replace none yet.
+          action: "If the status names one member, save a copy of its data directory for a bug report, and replace the member. If it names several, replace none yet, because their state may be the right one."
+          runbook_url: server/docs/operating/troubleshooting.md#divergence-outcome-differs-raftreplicasdiffer
       - alert: RaftTwoGroups
         expr: raft_alarm{kind="two-groups"} == 1
         labels:
           severity: page
         annotations:
           summary: "{{ $labels.instance }} belongs to another cluster of the same name than some of its peers"
-          action: Stop the cluster that was started by mistake.
+          action: "Stop the cluster whose data you do not need. If clients have written to it, save a copy of its data directories. Then let its members join the remaining cluster with empty data directories."
+          runbook_url: server/docs/operating/troubleshooting.md#two-groups-rafttwogroups
       - alert: RaftTwoHistories
         expr: raft_alarm{kind="two-histories"} == 1
         labels:
           severity: page
         annotations:
           summary: "Members of {{ $labels.job }} have acknowledged different writes"
-          action: Save the store of the member that the status names (raft-server backup --consistency stale), before anything else.
+          action: "Before anything else, back up the member that the alarm names, because it has writes that no other member has. On a server, run raft-server backup --to lost.backup --consistency stale with that member in --endpoints."
+          runbook_url: server/docs/operating/troubleshooting.md#two-histories-rafttwohistories
       - alert: RaftNotFounded
         expr: raft_alarm{kind="not-founded"} == 1
         for: 5m
@@ -204,35 +227,40 @@ groups:
           severity: ticket
         annotations:
           summary: "{{ $labels.instance }} waits for the other first members of its cluster"
-          action: Start the members that the status names, or correct their lists.
+          action: "Start the members that the alarm lists, or give all members the same initial member list."
+          runbook_url: server/docs/operating/troubleshooting.md#not-founded-raftnotfounded
       - alert: RaftClonedDisk
         expr: raft_alarm{kind="cloned-disk"} == 1
         labels:
           severity: page
         annotations:
           summary: "Two processes of {{ $labels.job }} run with copies of one data directory"
-          action: Stop the one that the status names.
+          action: "Stop the process that should not be running. If you meant to add a member, give it its own id and an empty data directory."
+          runbook_url: server/docs/operating/troubleshooting.md#cloned-disk-raftcloneddisk
       - alert: RaftLostEntries
         expr: raft_alarm{kind="lost-entries"} == 1
         labels:
           severity: ticket
         annotations:
           summary: "A member of {{ $labels.job }} has lost acknowledged entries with the power"
-          action: Nothing, if most members kept theirs. Else compare the data with a backup.
+          action: "If only a minority lost power, do nothing, because the others send the entries again. If a majority lost power, writes may be permanently lost, so compare your data with a backup."
+          runbook_url: server/docs/operating/troubleshooting.md#lost-entries-raftlostentries
       - alert: RaftWriteUndone
         expr: raft_alarm{kind="write-undone"} == 1
         labels:
           severity: page
         annotations:
           summary: "{{ $labels.instance }} has undone a write that it may have acknowledged"
-          action: Check what depends on the skipped command. Then restart the member.
+          action: "Check whether anything relies on the effect of the skipped command. Then restart the member to clear the alarm."
+          runbook_url: server/docs/operating/troubleshooting.md#write-undone-raftwriteundone
       - alert: RaftTimeAhead
         expr: raft_alarm{kind="time-ahead"} == 1
         labels:
           severity: ticket
         annotations:
           summary: "The clock of the cluster {{ $labels.job }} is ahead of its machines"
-          action: Set the clocks of all machines right. The cluster follows.
+          action: "Fix the clocks of all machines. The cluster corrects its time after about half a minute, if a majority of the voters is reachable."
+          runbook_url: server/docs/operating/troubleshooting.md#time-ahead-rafttimeahead
       - alert: RaftWritesAreRefused
         expr: >-
           raft_kv_bytes > 0.99 * raft_kv_quota_bytes
@@ -243,28 +271,32 @@ groups:
           severity: page
         annotations:
           summary: "{{ $labels.instance }} refuses writes, because the store or a disk is full"
-          action: Look at the alarms. If there is none, delete keys, or raise the quota.
+          action: "Delete keys, or raise the quota with a command such as raft-server settings quota=512MiB, if the members have enough memory. If a member has the alarm disk-full, free space on its disk instead."
+          runbook_url: server/docs/operating/troubleshooting.md#the-store-is-full-raftwritesarerefused-raftstorenearlyfull
       - alert: RaftStoreNearlyFull
         expr: raft_kv_bytes > 0.9 * raft_kv_quota_bytes
         labels:
           severity: ticket
         annotations:
           summary: "The store of {{ $labels.instance }} is nearly full"
-          action: Delete keys, or raise the quota.
+          action: "Delete keys, or raise the quota with a command such as raft-server settings quota=512MiB, if the members have enough memory. If a member has the alarm disk-full, free space on its disk instead."
+          runbook_url: server/docs/operating/troubleshooting.md#the-store-is-full-raftwritesarerefused-raftstorenearlyfull
       - alert: RaftIdempotencyKeysNearlyFull
         expr: raft_kv_remembered > 0.9 * raft_kv_remembered_limit
         labels:
           severity: ticket
         annotations:
           summary: "{{ $labels.instance }} soon remembers no further idempotency keys"
-          action: Raise the quota, or shorten the idempotency window.
+          action: "Raise the setting quota, which determines their maximum number, or shorten idempotencyWindow."
+          runbook_url: server/docs/operating/troubleshooting.md#no-room-for-idempotency-keys-raftidempotencykeysnearlyfull
       - alert: RaftSessionsOrLocksNearlyFull
         expr: raft_alarm{kind=~"sessions-nearly-full|locks-nearly-full"} == 1
         labels:
           severity: page
         annotations:
           summary: "{{ $labels.instance }} raises {{ $labels.kind }}: soon no job gets its lock"
-          action: Find the client that leaks them with raft-server sessions or raft-server locks, and stop it.
+          action: "Find the client that has too many with raft-server sessions or raft-server locks, and stop it. Then wait for its sessions to expire, or close them."
+          runbook_url: server/docs/operating/troubleshooting.md#sessions-nearly-full-locks-nearly-full-raftsessionsorlocksnearlyfull
       # The latest backup that a running member of the cluster knows, or 0. A time in the future counts as 0, or a wrong clock would
       # silence the alert until then.
       - record: raft:reported_backup:timestamp_seconds
@@ -285,21 +317,24 @@ groups:
           severity: ticket
         annotations:
           summary: "No member of {{ $labels.cluster_id }} has reported a backup for {{ $value | humanizeDuration }}"
-          action: Read the log of the backup job, or set one up.
+          action: "Read the log of your backup job, or set one up."
+          runbook_url: server/docs/operating/troubleshooting.md#no-recent-backup-raftbackupisoverdue
       - alert: RaftCertificateExpires
         expr: raft_certificate_expiry_seconds < 14 * 86400
         labels:
           severity: ticket
         annotations:
           summary: "A certificate of {{ $labels.instance }} ({{ $labels.port }}) expires in {{ $value | humanizeDuration }}"
-          action: Renew it. Members read the new files without a restart.
+          action: "Renew the certificate. Members read the new files without a restart. If the certificate authority is expiring, replace the authority."
+          runbook_url: server/docs/operating/troubleshooting.md#a-certificate-expires-raftcertificatehasexpired-raftcertificateexpires
       - alert: RaftCertificateHasExpired
         expr: raft_certificate_expiry_seconds < 86400
         labels:
           severity: page
         annotations:
           summary: "A certificate of {{ $labels.instance }} ({{ $labels.port }}) has expired, or does so within a day"
-          action: Renew it now. With an expired certificate, nobody connects to the member.
+          action: "Renew the certificate. Members read the new files without a restart. If the certificate authority is expiring, replace the authority."
+          runbook_url: server/docs/operating/troubleshooting.md#a-certificate-expires-raftcertificatehasexpired-raftcertificateexpires
       - alert: RaftRefusesPeers
         expr: increase(raft_refused_total{port="peer"}[5m]) > 0
         for: 10m
@@ -307,7 +342,8 @@ groups:
           severity: ticket
         annotations:
           summary: "{{ $labels.instance }} refuses connections of peers, because of {{ $labels.reason }}"
-          action: Read the member's log, which names the address and the reason.
+          action: "Read the remote address and the reason in the member's log. If the address is a member's, give that member a valid certificate for its own id or host. Otherwise stop the program that connects."
+          runbook_url: server/docs/operating/troubleshooting.md#members-are-rejected-raftrefusespeers
       - alert: RaftMostRequestsFail
         expr: >-
           sum by (job, instance) (rate(raft_http_request_duration_seconds_count{route=~"/v1/.*",status=~"5.."}[5m]))
@@ -317,7 +353,8 @@ groups:
           severity: page
         annotations:
           summary: "Most requests to {{ $labels.instance }} fail"
-          action: Ask /v1/status for alarms. The answers say what is wrong, and so does the log.
+          action: "Check the member's status for alarms. Then look up the error type that the body of a failed response gives."
+          runbook_url: server/docs/operating/troubleshooting.md#requests-fail-raftmostrequestsfail-raftrequestsfail
       - alert: RaftRequestsFail
         expr: >-
           sum by (job, instance) (rate(raft_http_request_duration_seconds_count{route=~"/v1/.*",status=~"5.."}[5m]))
@@ -327,4 +364,5 @@ groups:
           severity: ticket
         annotations:
           summary: "More than 1 % of the requests to {{ $labels.instance }} fail"
-          action: Ask /v1/status for alarms. The answers say what is wrong, and so does the log.
+          action: "Check the member's status for alarms. Then look up the error type that the body of a failed response gives."
+          runbook_url: server/docs/operating/troubleshooting.md#requests-fail-raftmostrequestsfail-raftrequestsfail

@@ -1,6 +1,7 @@
 # Alert rules for Prometheus, for applications whose group remembers jobs or meets in a database.
 # Give each application a job or a namespace of its own.
-# server/docs/operating/metrics.md explains the meters, and troubleshooting.md beside it each alert.
+# Each action and runbook_url is generated from server/docs/operating/troubleshooting.md. The link is a path in the repository:
+# server/docs/operating/metrics.md#alerts-and-dashboard shows how to prefix it with the address of your copy.
 groups:
   - name: reactor-raft-jobs
     rules:
@@ -14,9 +15,8 @@ groups:
           severity: page
         annotations:
           summary: "The job {{ $labels.job_id }} of {{ $labels.job }} is overdue by {{ $value | humanizeDuration }}"
-          action: >-
-            Look at /actuator/raftjobs. Without an answer the group lacks a majority. An open run of this job or another may hang.
-            If the leader lacks the job, give the job a leadership of its own.
+          action: "Look the job up in /actuator/raftjobs. If that returns 503, start the members that are down, or fix the database. If an earlier run is still in progress and hangs, free its lock. Otherwise find out why the job did not run."
+          runbook_url: server/docs/operating/troubleshooting.md#a-job-is-overdue-raftjobisoverdue
       # The second term is for a new instance, which may report a firing before its first scrape.
       - alert: RaftJobLostAFiring
         expr: >-
@@ -28,7 +28,8 @@ groups:
           severity: ticket
         annotations:
           summary: "A firing of the job {{ $labels.job_id }} of {{ $labels.job }} has the outcome {{ $labels.outcome }}"
-          action: Look at the last run in /actuator/raftjobs. If the work is still to be done, post to /actuator/raftjobs/run.
+          action: "Check the job's last run in /actuator/raftjobs. If the work still needs to be done, post the job's name to /actuator/raftjobs/run."
+          runbook_url: server/docs/operating/troubleshooting.md#a-firing-is-lost-raftjoblostafiring
   - name: reactor-raft-database
     rules:
       # One instance with the lease is enough. A takeover after a crash takes less than the minute.
@@ -39,7 +40,8 @@ groups:
           severity: page
         annotations:
           summary: "The group of {{ $labels.job }} has no lease"
-          action: Locks and jobs stand still. The health of raft and the log name the cause. Look at the database first.
+          action: "Check that the database is reachable and accepts writes, and that no transaction holds a lock on the table reactor_raft. The group then resumes automatically. Restarting the instances does not help."
+          runbook_url: server/docs/operating/troubleshooting.md#no-lease-rafthasnolease
       # Only instances with the lease count: one that is cut off does not hear of later saves.
       - alert: RaftStateIsNotSaved
         expr: max by (job, namespace, group) (raft_store_unsaved_age_seconds and raft_store_lease_held == 1) > 300
@@ -48,4 +50,5 @@ groups:
           severity: page
         annotations:
           summary: "The state of {{ $labels.job }} has had unsaved changes for {{ $value | humanizeDuration }}"
-          action: A crash of all instances would lose these changes. The health of raft and the log of the leader name the cause.
+          action: "Fix the error that the raft health or the leader's log shows, such as a full disk. Keep an instance running until the alarm has ended."
+          runbook_url: server/docs/operating/troubleshooting.md#state-not-saved-raftstateisnotsaved

@@ -1,6 +1,7 @@
 # Alert rules for Prometheus, for applications with tables.
 # Give each application a job or a namespace of its own.
-# server/docs/operating/metrics.md explains the meters, and jobs-and-pods.md beside it each alert.
+# Each action and runbook_url is generated from server/docs/operating/troubleshooting.md. The link is a path in the repository:
+# server/docs/operating/metrics.md#alerts-and-dashboard shows how to prefix it with the address of your copy.
 groups:
   - name: reactor-raft-tables
     rules:
@@ -12,14 +13,16 @@ groups:
           severity: ticket
         annotations:
           summary: "{{ $labels.job }} has {{ $labels.kind }} whose method keeps failing"
-          action: The troubles in /actuator/rafttables name the error. Remove its cause, or drop the timer or the event.
+          action: "Read its error under troubles in /actuator/rafttables, and fix the method or the system that it calls. If the work is not needed, post its id to drop-timer or drop-event."
+          runbook_url: server/docs/operating/troubleshooting.md#rafttableworkisfailing
       - alert: RaftTableWorkIsOverdue
         expr: min by (job, namespace, kind) (raft_tables_backlog_delay_seconds) > 300
         labels:
           severity: page
         annotations:
           summary: "The {{ $labels.kind }} of {{ $labels.job }} are overdue by {{ $value | humanizeDuration }}"
-          action: Look at the troubles in /actuator/rafttables. An event may be failing, or no instance may have the method.
+          action: "Look at troubles in /actuator/rafttables. If the first event has an error, remove the cause or drop that event, because all later events wait for it."
+          runbook_url: server/docs/operating/troubleshooting.md#rafttableworkisoverdue
       - alert: RaftTablesAreNearlyFull
         expr: max by (job, namespace) (raft_tables_size_bytes / raft_tables_quota_bytes) > 0.8
         for: 5m
@@ -27,4 +30,5 @@ groups:
           severity: ticket
         annotations:
           summary: "The tables of {{ $labels.job }} take {{ $value | humanizePercentage }} of their quota"
-          action: Full tables reject new rows. Remove rows, or raise reactor-raft.tables.quota together with the heap.
+          action: "See in /actuator/rafttables whether rows, events or idempotency keys have grown. Remove rows, shorten reactor-raft.tables.idempotency-window, or raise reactor-raft.tables.quota on all instances, to less than half of the heap."
+          runbook_url: server/docs/operating/troubleshooting.md#rafttablesarenearlyfull

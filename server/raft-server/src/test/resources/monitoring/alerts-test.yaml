@@ -175,7 +175,8 @@ tests:
               group: default
             exp_annotations:
               summary: "one has no leader: nothing can be written"
-              action: Bring back members that are down, until a majority of the voters answers.
+              action: "Start the members that are down, until a majority of the voters is running. If all are running, check the connections between them, their disks and their logs. Only if a majority has lost its data for good, recover from a lost majority."
+              runbook_url: server/docs/operating/troubleshooting.md#no-leader-rafthasnoleader
 
   # All pods are one job. A cluster without a leader, one that is gone, and a member that is down are found beside healthy ones that have
   # members and groups of the same names.

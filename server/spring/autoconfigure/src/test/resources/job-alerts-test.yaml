@@ -17,9 +17,8 @@ tests:
           - exp_labels: {severity: page, job: orders, job_id: invoices.send}
             exp_annotations:
               summary: The job invoices.send of orders is overdue by 6m 0s
-              action: >-
-                Look at /actuator/raftjobs. Without an answer the group lacks a majority. An open run of this job or another may hang.
-                If the leader lacks the job, give the job a leadership of its own.
+              action: "Look the job up in /actuator/raftjobs. If that returns 503, start the members that are down, or fix the database. If an earlier run is still in progress and hangs, free its lock. Otherwise find out why the job did not run."
+              runbook_url: server/docs/operating/troubleshooting.md#a-job-is-overdue-raftjobisoverdue
   - interval: 1m
     input_series:
       - {series: 'raft_job_firings_total{job="orders", instance="a", job_id="mail", outcome="failed"}', values: 0x20 1x40}
@@ -34,11 +33,13 @@ tests:
           - exp_labels: {severity: ticket, job: orders, job_id: mail, outcome: failed}
             exp_annotations:
               summary: A firing of the job mail of orders has the outcome failed
-              action: Look at the last run in /actuator/raftjobs. If the work is still to be done, post to /actuator/raftjobs/run.
+              action: "Check the job's last run in /actuator/raftjobs. If the work still needs to be done, post the job's name to /actuator/raftjobs/run."
+              runbook_url: server/docs/operating/troubleshooting.md#a-firing-is-lost-raftjoblostafiring
           - exp_labels: {severity: ticket, job: orders, job_id: export, outcome: broken_off}
             exp_annotations:
               summary: A firing of the job export of orders has the outcome broken_off
-              action: Look at the last run in /actuator/raftjobs. If the work is still to be done, post to /actuator/raftjobs/run.
+              action: "Check the job's last run in /actuator/raftjobs. If the work still needs to be done, post the job's name to /actuator/raftjobs/run."
+              runbook_url: server/docs/operating/troubleshooting.md#a-firing-is-lost-raftjoblostafiring
       - {eval_time: 40m, alertname: RaftJobLostAFiring, exp_alerts: []}
   - interval: 1m
     input_series:
@@ -57,7 +58,8 @@ tests:
           - exp_labels: {severity: page, job: orders, group: default}
             exp_annotations:
               summary: The group of orders has no lease
-              action: Locks and jobs stand still. The health of raft and the log name the cause. Look at the database first.
+              action: "Check that the database is reachable and accepts writes, and that no transaction holds a lock on the table reactor_raft. The group then resumes automatically. Restarting the instances does not help."
+              runbook_url: server/docs/operating/troubleshooting.md#no-lease-rafthasnolease
       - {eval_time: 6m, alertname: RaftStateIsNotSaved, exp_alerts: []}
       - eval_time: 7m
         alertname: RaftStateIsNotSaved
@@ -65,7 +67,8 @@ tests:
           - exp_labels: {severity: page, job: shop, group: default}
             exp_annotations:
               summary: The state of shop has had unsaved changes for 7m 0s
-              action: A crash of all instances would lose these changes. The health of raft and the log of the leader name the cause.
+              action: "Fix the error that the raft health or the leader's log shows, such as a full disk. Keep an instance running until the alarm has ended."
+              runbook_url: server/docs/operating/troubleshooting.md#state-not-saved-raftstateisnotsaved
   - interval: 1m
     input_series:
       - {series: 'raft_tables_backlog_failing{job="hall", instance="a", kind="events"}', values: 1x10}
@@ -87,7 +90,8 @@ tests:
           - exp_labels: {severity: ticket, job: hall, kind: events}
             exp_annotations:
               summary: hall has events whose method keeps failing
-              action: The troubles in /actuator/rafttables name the error. Remove its cause, or drop the timer or the event.
+              action: "Read its error under troubles in /actuator/rafttables, and fix the method or the system that it calls. If the work is not needed, post its id to drop-timer or drop-event."
+              runbook_url: server/docs/operating/troubleshooting.md#rafttableworkisfailing
       - {eval_time: 5m, alertname: RaftTableWorkIsOverdue, exp_alerts: []}
       - eval_time: 6m
         alertname: RaftTableWorkIsOverdue
@@ -95,11 +99,13 @@ tests:
           - exp_labels: {severity: page, job: hall, kind: events}
             exp_annotations:
               summary: The events of hall are overdue by 6m 0s
-              action: Look at the troubles in /actuator/rafttables. An event may be failing, or no instance may have the method.
+              action: "Look at troubles in /actuator/rafttables. If the first event has an error, remove the cause or drop that event, because all later events wait for it."
+              runbook_url: server/docs/operating/troubleshooting.md#rafttableworkisoverdue
       - eval_time: 6m
         alertname: RaftTablesAreNearlyFull
         exp_alerts:
           - exp_labels: {severity: ticket, job: hall}
             exp_annotations:
               summary: The tables of hall take 90% of their quota
-              action: Full tables reject new rows. Remove rows, or raise reactor-raft.tables.quota together with the heap.
+              action: "See in /actuator/rafttables whether rows, events or idempotency keys have grown. Remove rows, shorten reactor-raft.tables.idempotency-window, or raise reactor-raft.tables.quota on all instances, to less than half of the heap."
+              runbook_url: server/docs/operating/troubleshooting.md#rafttablesarenearlyfull

@@ -3,22 +3,23 @@ package io.reactorraft.micrometer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.reactorraft.harness.Generated;
 import io.reactorraft.spi.Metric;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
-import java.util.Set;
-import java.util.TreeSet;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class MicrometerMetricsTest {
 
     private static final Path PAGE = Path.of("../../server/docs/operating/metrics.md");
+    private static final Path METRIC_SOURCE =
+            Path.of("../../reactor-raft/src/main/java/io/reactorraft/spi/Metric.java");
 
     private final SimpleMeterRegistry registry = new SimpleMeterRegistry();
     private final MicrometerMetrics metrics = new MicrometerMetrics(registry);
@@ -144,17 +145,26 @@ class MicrometerMetricsTest {
     }
 
     @Test
-    void thePageNamesEveryMetricWithItsKindAndNoOther() throws IOException {
-        Set<String> written = new TreeSet<>();
-        Matcher rows =
-                Pattern.compile("(?m)^\\| `(raft\\.[a-z.]+)` \\| (\\w+) \\|").matcher(Files.readString(PAGE));
-        while (rows.find()) {
-            written.add(rows.group(1) + " " + rows.group(2));
-        }
-        Set<String> known = Arrays.stream(Metric.values())
-                .map(metric -> MicrometerMetrics.name(metric) + " "
-                        + metric.kind().name().toLowerCase(java.util.Locale.ROOT))
-                .collect(Collectors.toCollection(TreeSet::new));
-        assertThat(written).isEqualTo(known);
+    void thePageHasEveryMetricWithItsKindAndItsJavadoc() throws IOException {
+        String source = Files.readString(METRIC_SOURCE);
+        Stream<List<String>> rows = Stream.of(Metric.values())
+                .sorted(Comparator.comparing(MicrometerMetrics::name))
+                .map(metric -> List.of(
+                        "`" + MicrometerMetrics.name(metric) + "`",
+                        metric.kind().name().toLowerCase(Locale.ROOT),
+                        firstParagraph(metric, source)));
+        Stream<List<String>> header = Stream.of(List.of("name", "kind", "meaning"));
+
+        Generated.table(PAGE, "node", Stream.concat(header, rows).toList());
+    }
+
+    private static String firstParagraph(Metric metric, String source) {
+        String before = source.substring(0, source.indexOf(" " + metric.name() + "(Kind."));
+        assertThat(before.strip()).as("the Javadoc of %s", metric).endsWith("*/");
+        return before.substring(before.lastIndexOf("/**") + 3, before.lastIndexOf("*/"))
+                .replaceFirst("(?s)<p>.*", "")
+                .replaceAll("[\\s*]+", " ")
+                .replaceAll("\\{@\\w+ ([^}]*)}", "`$1`")
+                .strip();
     }
 }

@@ -30,6 +30,9 @@ final class NodeMeters implements RaftMetrics {
     /** A server has one group; what all groups of a node share, its log for instance, is that one's too. */
     static final String GROUP = "default";
 
+    /** The description of {@code raft.alarm}, whose rows {@link ServerMetrics} also adds to. */
+    static final String ALARM = "1 while the alarm of this kind is raised.";
+
     /** Counted for each peer. */
     private static final Set<Metric> OF_PEERS = EnumSet.of(
             Metric.SNAPSHOT_SEND_FAILURES,
@@ -87,10 +90,10 @@ final class NodeMeters implements RaftMetrics {
     /** The row of {@code raft.alarm} that shows this metric, or null if the metric is no alarm. */
     private @Nullable LongConsumer alarm(Metric metric, Tags tags) {
         return switch (metric) {
-            case APPLIER_HALTED -> latest("raft.alarm", tags.and("kind", "applier-halted"));
-            case APPLY_SLOW -> latest("raft.alarm", tags.and("kind", "slow-apply"));
-            case DISK_FULL -> latest("raft.alarm", tags.and("kind", "disk-full"));
-            case DISK_STALLED -> latest("raft.alarm", tags.and("kind", "disk-stalled"));
+            case APPLIER_HALTED -> latest("raft.alarm", ALARM, tags.and("kind", "applier-halted"));
+            case APPLY_SLOW -> latest("raft.alarm", ALARM, tags.and("kind", "slow-apply"));
+            case DISK_FULL -> latest("raft.alarm", ALARM, tags.and("kind", "disk-full"));
+            case DISK_STALLED -> latest("raft.alarm", ALARM, tags.and("kind", "disk-stalled"));
             default -> null;
         };
     }
@@ -99,9 +102,10 @@ final class NodeMeters implements RaftMetrics {
         return registry.counter(name, tags)::increment;
     }
 
-    private LongConsumer latest(String name, Tags tags) {
+    private LongConsumer latest(String name, @Nullable String description, Tags tags) {
         AtomicLong latest = new AtomicLong();
         Gauge.builder(name, latest, AtomicLong::get)
+                .description(description)
                 .tags(tags)
                 .strongReference(true)
                 .register(registry);
@@ -113,7 +117,7 @@ final class NodeMeters implements RaftMetrics {
         return switch (metric.kind()) {
             case COUNTER -> counter(name, tags);
             case TIMER -> timer(name, tags);
-            case GAUGE -> latest(name, tags);
+            case GAUGE -> latest(name, null, tags);
         };
     }
 

@@ -19,6 +19,7 @@ import java.util.function.Supplier;
 public final class SecurityMeters {
 
     private static final String NAME = "raft.refused";
+    private static final String DESCRIPTION = "The rejected connections and requests.";
 
     /** No handshake, no known caller, one that may not do what it asks for, and one that does not finish its request. */
     private static final List<String> REASONS = List.of("tls", "unauthenticated", "forbidden", "slow");
@@ -36,7 +37,7 @@ public final class SecurityMeters {
 
     private Counter counter(String port, String reason) {
         return Counter.builder(NAME)
-                .description("Connections and requests that were turned away, by port and reason")
+                .description(DESCRIPTION)
                 .tags("group", NodeMeters.GROUP, "port", port, "reason", reason)
                 .register(registry);
     }
@@ -55,7 +56,7 @@ public final class SecurityMeters {
                         "raft.certificate.expiry.seconds",
                         end,
                         latest -> latest.get() - Instant.now().getEpochSecond())
-                .description("Seconds for which this member's certificate is still valid")
+                .description("The time until the port's certificate expires.")
                 .tags("group", NodeMeters.GROUP, "port", port)
                 .strongReference(true)
                 .register(registry);
@@ -69,6 +70,7 @@ public final class SecurityMeters {
                 .keySet()
                 .forEach(reason -> FunctionCounter.builder(
                                 NAME, this, meters -> meters.peers.get().getOrDefault(reason, 0L))
+                        .description(DESCRIPTION)
                         .tags("group", NodeMeters.GROUP, "port", "peer", "reason", reason)
                         .register(registry));
     }

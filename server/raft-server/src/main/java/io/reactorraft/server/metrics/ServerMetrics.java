@@ -74,13 +74,18 @@ public final class ServerMetrics implements AutoCloseable {
             rows("raft.peer.clock.skew.seconds", "Seconds that the peer's wall clock is ahead of ours");
     private final MultiGauge lag = rows("raft.peer.lag", "Entries that the peer's log is behind, as its leader knows");
     private final MultiGauge tolerance =
-            rows("raft.failure.tolerance", "Voters that may fail before the group stops, as its leader knows");
+            rows("raft.failure.tolerance", "How many more voters may fail. Only the leader reports it.");
 
     /** Of a member of this cluster. */
     public ServerMetrics(String version, String clusterId) {
-        info = "# TYPE raft_info gauge\nraft_info{group=\"default\",version=\"" + version + "\"} 1.0\n"
-                + "# TYPE raft_cluster_info gauge\nraft_cluster_info{cluster_id=\"" + escaped(clusterId)
-                + "\",group=\"default\"} 1.0\n";
+        info = """
+                # HELP raft_info Always 1. The tag contains the server's version.
+                # TYPE raft_info gauge
+                raft_info{group="default",version="%s"} 1.0
+                # HELP raft_cluster_info Always 1. The tag contains the cluster id.
+                # TYPE raft_cluster_info gauge
+                raft_cluster_info{cluster_id="%s",group="default"} 1.0
+                """.formatted(version, escaped(clusterId));
         new JvmMemoryMetrics().bindTo(registry);
         new JvmThreadMetrics().bindTo(registry);
         new ClassLoaderMetrics().bindTo(registry);
@@ -90,11 +95,11 @@ public final class ServerMetrics implements AutoCloseable {
         garbage.bindTo(registry);
         stalledBackups = Counter.builder("raft.backup.stalled")
                 .tags("group", NodeMeters.GROUP)
-                .description("Backups that were broken off because their client did not read")
+                .description("The backups that were aborted because the client stopped reading.")
                 .register(registry);
         Gauge.builder("raft.backup.completed.timestamp.seconds", lastBackupMillis, millis -> millis.get() / 1e3)
                 .tags("group", NodeMeters.GROUP)
-                .description("When this member last sent a backup to its end; zero if it has sent none since its start")
+                .description("When this member last finished sending a backup, or 0 if not since its start.")
                 .register(registry);
     }
 
@@ -128,52 +133,146 @@ public final class ServerMetrics implements AutoCloseable {
     public void show(Replica replica) {
         bound.set(replica);
         Tags group = Tags.of("group", replica.node().groupId());
-        gauge("raft.watchers", group, replica, each -> each.watches().count());
-        gauge("raft.kv.bytes", group, replica, each -> each.store().bytes());
-        gauge(
-                "raft.kv.quota.bytes",
-                group,
-                replica,
-                each -> each.store().settings().getQuotaBytes());
-        gauge("raft.kv.compacted.revision", group, replica, each -> each.store().compactedRevision());
-        gauge("raft.kv.revision", group, replica, each -> each.store().revision());
-        gauge("raft.kv.remembered", group, replica, each -> each.store().remembered());
-        gauge("raft.kv.remembered.limit", group, replica, each -> each.store().mostRemembered());
-        gauge("raft.kv.writers", group, replica, each -> each.store().writers());
+        showStore(replica, group);
         showKeys(replica, group);
         showCoordination(replica, group);
-        gauge("raft.alarm", group.and("kind", "divergence"), replica, each -> each.divergence() == null ? 0 : 1);
+        gauge(
+                "raft.alarm",
+                NodeMeters.ALARM,
+                group.and("kind", "divergence"),
+                replica,
+                each -> each.divergence() == null ? 0 : 1);
         for (Alarm.Kind kind : Alarm.Kind.values()) {
             if (!RECORDED.contains(kind)) {
-                gauge("raft.alarm", group.and("kind", EnumNames.of(kind)), replica, each -> each.raises(kind) ? 1 : 0);
+                gauge(
+                        "raft.alarm",
+                        NodeMeters.ALARM,
+                        group.and("kind", EnumNames.of(kind)),
+                        replica,
+                        each -> each.raises(kind) ? 1 : 0);
             }
         }
         for (Role role : Role.values()) {
-            gauge("raft.role", group.and("role", EnumNames.of(role)), replica, each -> role(each) == role ? 1 : 0);
+            gauge(
+                    "raft.role",
+                    "1 for the member's current Raft role.",
+                    group.and("role", EnumNames.of(role)),
+                    replica,
+                    each -> role(each) == role ? 1 : 0);
         }
     }
 
+    private void showStore(Replica replica, Tags group) {
+        gauge(
+                "raft.watchers",
+                "The open watches.",
+                group,
+                replica,
+                each -> each.watches().count());
+        gauge(
+                "raft.kv.bytes",
+                "The total size of all keys and values.",
+                group,
+                replica,
+                each -> each.store().bytes());
+        gauge(
+                "raft.kv.quota.bytes",
+                "The limit on the total size of all keys and values.",
+                group,
+                replica,
+                each -> each.store().settings().getQuotaBytes());
+        gauge(
+                "raft.kv.compacted.revision",
+                "The latest revision that was compacted out of the history.",
+                group,
+                replica,
+                each -> each.store().compactedRevision());
+        gauge(
+                "raft.kv.revision",
+                "The latest revision of the key-value store.",
+                group,
+                replica,
+                each -> each.store().revision());
+        gauge(
+                "raft.kv.remembered",
+                "The idempotency keys whose results are stored.",
+                group,
+                replica,
+                each -> each.store().remembered());
+        gauge(
+                "raft.kv.remembered.limit",
+                "The limit on the number of stored idempotency keys.",
+                group,
+                replica,
+                each -> each.store().mostRemembered());
+        gauge(
+                "raft.kv.writers",
+                "The clients that use numbered writes.",
+                group,
+                replica,
+                each -> each.store().writers());
+    }
+
     private void showKeys(Replica replica, Tags group) {
-        gauge("raft.kv.keys", group, replica, each -> each.store().keyCount());
-        gauge("raft.kv.expiring.keys", group, replica, each -> each.store().expiringKeyCount());
+        gauge(
+                "raft.kv.keys",
+                "The keys in the key-value store.",
+                group,
+                replica,
+                each -> each.store().keyCount());
+        gauge(
+                "raft.kv.expiring.keys",
+                "The keys that have a time to live or a session.",
+                group,
+                replica,
+                each -> each.store().expiringKeyCount());
+        String expired = "The keys whose ttl or session ended. Every member counts each key, and again in a replay.";
         FunctionCounter.builder("raft.kv.expired", replica.store(), KeyValueStore::expiredKeys)
+                .description(expired)
                 .tags(group.and("cause", "ttl"))
                 .register(registry);
         FunctionCounter.builder("raft.kv.expired", replica.store(), KeyValueStore::keysEndedWithSession)
+                .description(expired)
                 .tags(group.and("cause", "session"))
                 .register(registry);
     }
 
     private void showCoordination(Replica replica, Tags group) {
         SessionLists lists = replica.sessions().lists();
-        gauge("raft.lock.sessions", group, replica, each -> lists.counted().sessions());
-        gauge("raft.lock.sessions.idle", group, replica, each -> lists.counted().idleSessions());
-        gauge("raft.lock.sessions.limit", group, replica, Replica::maxSessions);
-        gauge("raft.lock.requests", group, replica, each -> lists.counted().requests());
-        gauge("raft.lock.requests.limit", group, replica, each -> lists.maxRequests());
+        gauge(
+                "raft.lock.sessions",
+                "The open client sessions for locks.",
+                group,
+                replica,
+                each -> lists.counted().sessions());
+        gauge(
+                "raft.lock.sessions.idle",
+                "The client sessions that neither hold nor wait for a lock or leadership.",
+                group,
+                replica,
+                each -> lists.counted().idleSessions());
+        gauge(
+                "raft.lock.sessions.limit",
+                "The limit on the number of client sessions.",
+                group,
+                replica,
+                Replica::maxSessions);
+        gauge(
+                "raft.lock.requests",
+                "The granted and waiting requests for locks and leaderships.",
+                group,
+                replica,
+                each -> lists.counted().requests());
+        gauge(
+                "raft.lock.requests.limit",
+                "The limit on the number of those requests.",
+                group,
+                replica,
+                each -> lists.maxRequests());
         for (ServerAlarm kind : ServerAlarm.values()) {
             gauge(
                     "raft.alarm",
+                    NodeMeters.ALARM,
                     group.and("kind", EnumNames.of(kind)),
                     replica,
                     each -> kind.message(each) == null ? 0 : 1);
@@ -193,13 +292,18 @@ public final class ServerMetrics implements AutoCloseable {
         return replica.node().status().leadership().role();
     }
 
-    private void gauge(String name, Tags tags, Replica replica, ToDoubleFunction<Replica> value) {
-        Gauge.builder(name, replica, value).tags(tags).strongReference(true).register(registry);
+    private void gauge(String name, String description, Tags tags, Replica replica, ToDoubleFunction<Replica> value) {
+        Gauge.builder(name, replica, value)
+                .description(description)
+                .tags(tags)
+                .strongReference(true)
+                .register(registry);
     }
 
     /** A request of this route was answered; streams are not counted, for they have no duration worth a bucket. */
     public void answered(String route, int status, long nanos) {
         Timer.builder("raft.http.request.duration")
+                .description("The duration of HTTP requests, excluding streams.")
                 .tags("group", NodeMeters.GROUP, "route", route, "status", Integer.toString(status))
                 .serviceLevelObjectives(BUCKETS)
                 .register(registry)

@@ -6,14 +6,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.Peer;
 import io.reactorraft.Role;
+import io.reactorraft.harness.Generated;
 import io.reactorraft.server.http.HttpFixture.Response;
 import io.reactorraft.spi.Metric;
 import io.reactorraft.spi.internal.HostPort;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -86,7 +86,7 @@ class MetricsRouteTest {
 
     /** Beside the node's own meters, which another test compares with the page. */
     @Test
-    void thePageHasEveryMeterThatTheServerAdds() throws IOException {
+    void thePageHasEveryMeterThatTheServerAdds() {
         Set<String> ofNodes = Stream.of(Metric.values())
                 .map(metric -> "raft_" + metric.name().toLowerCase(Locale.ROOT))
                 .collect(Collectors.toSet());
@@ -97,20 +97,34 @@ class MetricsRouteTest {
                             .record(metric, "default", metric.name().startsWith("PEER_") ? "n2" : null, 1));
             http.metrics.security().expires("http", Instant.now());
             http.get("/v1/kv/none");
-            Set<String> added = http.get("/metrics")
-                    .body()
-                    .lines()
-                    .filter(line -> line.startsWith("raft_"))
-                    .map(line -> line.replaceFirst("[{ ].*", "").replaceFirst("_(bucket|count|sum|max)$", ""))
+            String scraped = http.get("/metrics").body();
+            Stream<List<String>> rows = found("(?m)^(raft_[a-z_]+)", scraped)
+                    .map(name -> name.replaceFirst("_(bucket|count|sum|max)$", ""))
                     .filter(name -> !ofNodes.contains(name.replaceFirst("_(total|seconds)$", "")))
-                    .collect(Collectors.toSet());
-            Set<String> written = Pattern.compile("(?m)^\\| `(raft_[a-z_]+)` \\|")
-                    .matcher(Files.readString(PAGE))
-                    .results()
-                    .map(row -> row.group(1))
-                    .collect(Collectors.toSet());
-            assertThat(written).isEqualTo(added);
+                    .distinct()
+                    .sorted()
+                    .map(name -> row(name, scraped));
+            Stream<List<String>> header = Stream.of(List.of("name", "tags", "meaning"));
+
+            Generated.table(PAGE, "server", Stream.concat(header, rows).toList());
         }
+    }
+
+    private static List<String> row(String meter, String scraped) {
+        String tags = found("(?m)^" + meter + "(?:_count)?(\\{.*)", scraped)
+                .flatMap(sample -> found("[{,](\\w+)=", sample))
+                .filter(tag -> !tag.equals("group"))
+                .distinct()
+                .map(tag -> "`" + tag + "`")
+                .collect(Collectors.joining(", "));
+        String description = found("# HELP " + meter + " (\\S.*)", scraped)
+                .findFirst()
+                .orElseThrow(() -> new AssertionError(meter + " needs a description"));
+        return List.of("`" + meter + "`", tags, description);
+    }
+
+    private static Stream<String> found(String pattern, String text) {
+        return Pattern.compile(pattern).matcher(text).results().map(match -> match.group(1));
     }
 
     @Test

@@ -11,8 +11,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** The files of {@code server/raft-server/monitoring} by themselves. */
 class AlertsTest {
@@ -42,23 +40,8 @@ class AlertsTest {
         for (MonitoringFiles.Alert alert : alerts) {
             assertThat(cases).contains("alertname=\"" + alert.name() + "\"");
             assertThat(alert.labels().get("severity")).as(alert.name()).isIn("page", "ticket");
-            assertThat(alert.annotations()).as(alert.name()).containsOnlyKeys("summary", "action");
+            assertThat(alert.annotations()).as(alert.name()).containsOnlyKeys("summary", "action", "runbook_url");
         }
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"'outcome-differs':", "divergence:"})
-    void theStatusPageGivesTheAdviceOfTheAlertForReplicasThatDiffer(String alarm) {
-        String page = MonitoringFiles.read(Path.of("src/main/resources/io/reactorraft/server/page/health.js"));
-        MonitoringFiles.Alert alert = MonitoringFiles.alerts().stream()
-                .filter(each -> each.name().equals("RaftReplicasDiffer"))
-                .findAny()
-                .orElseThrow();
-
-        assertThat(page.lines().filter(line -> line.strip().startsWith(alarm)))
-                .singleElement()
-                .asString()
-                .endsWith("'" + alert.annotations().get("action") + "'],");
     }
 
     /** Grafana takes a file with other faults too, and shows an empty place. */

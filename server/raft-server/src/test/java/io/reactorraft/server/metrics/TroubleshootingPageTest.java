@@ -2,79 +2,154 @@ package io.reactorraft.server.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.node.TextNode;
 import io.reactorraft.Alarm;
+import io.reactorraft.harness.Generated;
 import io.reactorraft.server.api.ServerAlarm;
 import io.reactorraft.server.text.EnumNames;
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Set;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** The page on troubleshooting has a section for each alarm and each alert. */
+/**
+ * The page on troubleshooting is the one source of advice. The heading of an entry names its alarms and alerts, and its
+ * first paragraph has a bold title and the action. The alert files and the web page get that paragraph as plain text.
+ */
 class TroubleshootingPageTest {
 
-    private static final Path PAGE = Path.of("../docs/operating/troubleshooting.md");
-    private static final Path JOB_ALERTS = Path.of("../spring/monitoring/job-alerts.yaml");
-    private static final Path ADVICE = Path.of("src/main/resources/io/reactorraft/server/page/health.js");
+    private static final String PAGE = "server/docs/operating/troubleshooting.md";
+    private static final Path SCRIPTS = Path.of("src/main/resources/io/reactorraft/server/page");
+    private static final Pattern ENTRY = Pattern.compile("(?s)### ([^\n]+)\n\n\\*\\*(.+?)\\.\\*\\*(.+?)\n\n.*");
+    private static final Pattern ALERT = Pattern.compile("\\balert(?:name)?: (\\w+)");
 
-    /** A server has fixed members, and never raises these. */
-    private static final Set<Alarm.Kind> OF_DISCOVERY = Set.of(
-            Alarm.Kind.NOT_LISTED,
-            Alarm.Kind.NO_MAJORITY,
-            Alarm.Kind.MIXED_APPLICATIONS,
-            Alarm.Kind.NO_LEASE,
-            Alarm.Kind.STATE_NOT_SAVED,
-            Alarm.Kind.STORE_UNREADABLE,
-            Alarm.Kind.STORE_TURNED_BACK);
+    /** The rules, and the cases for promtool, which must repeat all annotations of an alert. */
+    private static final List<Path> FOLDERS_OF_ALERTS = List.of(
+            MonitoringFiles.FOLDER,
+            Path.of("src/test/resources/monitoring"),
+            Path.of("../spring/monitoring"),
+            Path.of("../spring/autoconfigure/src/test/resources"));
 
-    /** The server's state machines have no hash, no evolving codec and no store on disk. */
-    private static final Set<Alarm.Kind> OF_APPLICATIONS =
-            Set.of(Alarm.Kind.STATE_DIFFERS, Alarm.Kind.NO_ROOM_FOR_COPY);
+    private final List<Entry> entries = Stream.of(
+                    MonitoringFiles.read(Path.of("../..", PAGE)).split("(?m)^(?=##)", -1))
+            .filter(section -> section.startsWith("### "))
+            .map(Entry::parse)
+            .toList();
 
-    private static List<String> headings() {
-        return Pattern.compile("(?m)^### (.+)")
-                .matcher(MonitoringFiles.read(PAGE))
+    private record Entry(String heading, String title, String action, String text) {
+        static Entry parse(String text) {
+            Matcher parts = ENTRY.matcher(text);
+            assertThat(parts.matches())
+                    .as("a bold title and an action: %s", text)
+                    .isTrue();
+            String action = parts.group(3)
+                    .replaceAll("\\[([^]]*)]\\([^)]*\\)", "$1")
+                    .replaceAll("`|\\*\\*", "")
+                    .replaceAll("\\s+", " ")
+                    .strip();
+            return new Entry(parts.group(1), parts.group(2), action, text);
+        }
+
+        String anchor() {
+            return heading.toLowerCase(Locale.ROOT)
+                    .replaceAll("[^a-z0-9 _-]", "")
+                    .replace(' ', '-');
+        }
+    }
+
+    @Test
+    void everyAlarmHasOneEntryWithBothSpellings() {
+        assertThat(alarms())
+                .hasSizeGreaterThan(25)
+                .allSatisfy(alarm -> assertThat(entry(alarm).text())
+                        .contains("`" + alarm.toUpperCase(Locale.ROOT).replace('-', '_') + "`"));
+    }
+
+    @Test
+    void everyAlertHasTheActionAndTheAddressOfItsEntry() throws IOException {
+        List<Path> files = new ArrayList<>();
+        for (Path folder : FOLDERS_OF_ALERTS) {
+            try (DirectoryStream<Path> found = Files.newDirectoryStream(folder, "*alerts*.yaml")) {
+                found.forEach(files::add);
+            }
+        }
+        assertThat(files).hasSizeGreaterThan(5).allSatisfy(file -> Generated.file(file, this::withAdvice));
+        assertThat(files.stream()
+                        .filter(file -> file.toString().endsWith("alerts.yaml"))
+                        .flatMap(file -> MonitoringFiles.alerts(file).stream()))
+                .hasSizeGreaterThan(40)
+                .allSatisfy(alert -> assertThat(alert.annotations())
+                        .containsOnlyKeys("summary", "action", "runbook_url")
+                        .containsEntry("action", entry(alert.name()).action())
+                        .containsEntry(
+                                "runbook_url", PAGE + "#" + entry(alert.name()).anchor()));
+    }
+
+    /** The page also finds some problems by itself, and uses the entries of their alerts. */
+    @Test
+    void theWebPageHasTheAdviceOfEveryAlarm() {
+        Stream<String> alerts = Pattern.compile("ADVICE\\.(\\w+)")
+                .matcher(MonitoringFiles.read(SCRIPTS.resolve("health.js")))
                 .results()
-                .map(found -> found.group(1))
+                .map(found -> found.group(1));
+        String advice = Stream.concat(alarms(), alerts)
+                .map(name ->
+                        "  " + quoted(name) + ": { title: " + quoted(entry(name).title()) + ", advice: "
+                                + quoted(entry(name).action()) + " },\n")
+                .collect(Collectors.joining());
+
+        Generated.file(
+                SCRIPTS.resolve("advice.js"),
+                _ -> "// TroubleshootingPageTest generates this file from " + PAGE + ".\n\nexport const ADVICE = {\n"
+                        + advice + "};\n");
+    }
+
+    /** Puts the generated annotations after each summary. */
+    private String withAdvice(String yaml) {
+        StringBuilder rendered = new StringBuilder();
+        String alert = "";
+        for (String line :
+                yaml.replaceAll("(?m)^ *(action|runbook_url): .*\n", "").lines().toList()) {
+            Matcher named = ALERT.matcher(line);
+            alert = named.find() ? named.group(1) : alert;
+            rendered.append(line).append('\n');
+            if (line.strip().startsWith("summary:")) {
+                String indent = line.substring(0, line.indexOf("summary:"));
+                rendered.append(indent + "action: " + quoted(entry(alert).action()) + "\n");
+                rendered.append(
+                        indent + "runbook_url: " + PAGE + "#" + entry(alert).anchor() + "\n");
+            }
+        }
+        return rendered.toString();
+    }
+
+    private static Stream<String> alarms() {
+        Stream<String> kinds = Stream.concat(
+                Stream.of(Alarm.Kind.values()).map(EnumNames::of),
+                Stream.of(ServerAlarm.values()).map(EnumNames::of));
+        return Stream.concat(kinds, Stream.of("divergence")).sorted();
+    }
+
+    private Entry entry(String name) {
+        List<Entry> found = entries.stream()
+                .filter(entry -> List.of(entry.heading().split("[ ,()]+", -1)).contains(name))
                 .toList();
+        assertThat(found)
+                .as("the entries of %s with %s in their heading", PAGE, name)
+                .hasSize(1);
+        return found.getFirst();
     }
 
-    private static String name(Alarm.Kind kind) {
-        return kind.name().toLowerCase(Locale.ROOT).replace('_', '-');
-    }
-
-    @Test
-    void everyAlarmOfDiscoveryHasASection() {
-        OF_DISCOVERY.forEach(kind -> assertThat(headings()).anyMatch(heading -> heading.startsWith(name(kind))));
-    }
-
-    @Test
-    void everyAlertHasASection() {
-        List<MonitoringFiles.Alert> alerts = new ArrayList<>(MonitoringFiles.alerts(JOB_ALERTS));
-        assertThat(alerts).isNotEmpty();
-        alerts.addAll(MonitoringFiles.alerts());
-        for (MonitoringFiles.Alert alert : alerts) {
-            assertThat(headings())
-                    .as(alert.name())
-                    .anyMatch(heading -> heading.matches(".*\\b" + alert.name() + "\\b.*"));
-        }
-    }
-
-    @Test
-    void everyAlarmHasASectionAndAdviceOnThePage() {
-        List<String> kinds = new ArrayList<>(List.of("divergence"));
-        Stream.of(ServerAlarm.values()).map(EnumNames::of).forEach(kinds::add);
-        Stream.of(Alarm.Kind.values())
-                .filter(kind -> !OF_DISCOVERY.contains(kind) && !OF_APPLICATIONS.contains(kind))
-                .map(TroubleshootingPageTest::name)
-                .forEach(kinds::add);
-        for (String kind : kinds) {
-            assertThat(headings()).as(kind).anyMatch(heading -> heading.contains(kind));
-            assertThat(MonitoringFiles.read(ADVICE)).containsPattern("(?m)^  '?" + kind + "'?: \\[");
-        }
+    /** A JSON string is also one in YAML and in JavaScript. */
+    private static String quoted(String text) {
+        return new TextNode(text).toString();
     }
 }

@@ -12,52 +12,56 @@ public final class ClientOptions {
             names = "--endpoints",
             paramLabel = "URL,...",
             defaultValue = "http://127.0.0.1:8001",
-            description = "Members to ask, one after the other until one answers. Default: ${DEFAULT-VALUE}.")
+            description = "The members to contact. The command tries them in order until one responds. Default:"
+                    + " ${DEFAULT-VALUE}.")
     public String endpoints = "";
 
     @Option(
             names = {"-o", "--output"},
             paramLabel = "table|json",
             defaultValue = "table",
-            description = "For people, or for programs: one JSON object a line. Default: ${DEFAULT-VALUE}.")
+            description = "The output format. With json, each line is one object. Default: ${DEFAULT-VALUE}.")
     Output output = Output.TABLE;
 
     @Option(
             names = "--timeout",
             paramLabel = "TIME",
             defaultValue = "10s",
-            description = "How long to try, over all endpoints. Default: ${DEFAULT-VALUE}.")
+            description = "The total time for which the command keeps trying, across all endpoints. Default:"
+                    + " ${DEFAULT-VALUE}.")
     public Duration timeout = Duration.ZERO;
 
     @Option(
             names = "--profile",
             paramLabel = "FILE",
-            description = "Settings as YAML: these flags without dashes. 'raft-server certs' writes one.")
+            description = "A YAML file with these settings, without the leading dashes. 'raft-server certs'"
+                    + " generates one.")
     @Nullable
     Path profile;
 
-    @Option(
-            names = "--token-file",
-            paramLabel = "FILE",
-            description = "The token that members ask for, in the first line.")
+    @Option(names = "--token-file", paramLabel = "FILE", description = "A file whose first line is the access token.")
     public @Nullable Path tokenFile;
 
     @Option(
             names = "--tls-ca",
             paramLabel = "FILE",
-            description = "The authorities that vouch for members at https://. Default: those that Java knows.")
+            description = "The certificate authorities that issued the members' certificates. Default: Java's trust"
+                    + " store.")
     public @Nullable Path authorities;
 
-    @Option(names = "--tls-cert", paramLabel = "FILE", description = "A certificate to show in place of a token.")
+    @Option(
+            names = "--tls-cert",
+            paramLabel = "FILE",
+            description = "A client certificate with which to authenticate instead of a token.")
     public @Nullable Path certificate;
 
-    @Option(names = "--tls-key", paramLabel = "FILE", description = "Its private key.")
+    @Option(names = "--tls-key", paramLabel = "FILE", description = "The private key of the client certificate.")
     public @Nullable Path key;
 
     @Option(
             names = "--tls-key-password-file",
             paramLabel = "FILE",
-            description = "The password of that key, in the first line.")
+            description = "A file whose first line is the password of the private key.")
     public @Nullable Path keyPassword;
 
     enum Output {

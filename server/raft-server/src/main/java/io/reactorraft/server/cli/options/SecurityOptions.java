@@ -14,49 +14,51 @@ public final class SecurityOptions {
     @Option(
             names = "--peer-tls-cert",
             paramLabel = "FILE",
-            description = "This member's certificate, as PEM. It names the member's id or host.")
+            description = "The PEM certificate, with its chain, that this member presents to other members. It must"
+                    + " name the member's id or host, and allow both server and client authentication.")
     public @Nullable Path peerCertificate;
 
-    @Option(names = "--peer-tls-key", paramLabel = "FILE", description = "Its private key.")
+    @Option(names = "--peer-tls-key", paramLabel = "FILE", description = "The private key of the peer certificate.")
     public @Nullable Path peerKey;
 
     @Option(
             names = "--peer-tls-key-password-file",
             paramLabel = "FILE",
-            description = "The password of that key, in the first line.")
+            description = "A file whose first line is the password of the peer key.")
     public @Nullable Path peerKeyPassword;
 
     @Option(
             names = "--peer-tls-ca",
             paramLabel = "FILE",
-            description = "The authorities whose certificates members have.")
+            description = "The certificate authorities that issued the members' peer certificates.")
     public @Nullable Path peerAuthorities;
 
     @Option(
             names = "--http-tls-cert",
             paramLabel = "FILE",
-            description = "The certificate for clients, over HTTP and RSocket. It names the hosts that they ask for.")
+            description = "The certificate for HTTP and RSocket clients. It must cover the host names that they"
+                    + " connect to.")
     public @Nullable Path httpCertificate;
 
-    @Option(names = "--http-tls-key", paramLabel = "FILE", description = "Its private key.")
+    @Option(names = "--http-tls-key", paramLabel = "FILE", description = "The private key of the HTTP certificate.")
     public @Nullable Path httpKey;
 
     @Option(
             names = "--http-tls-key-password-file",
             paramLabel = "FILE",
-            description = "The password of that key, in the first line.")
+            description = "A file whose first line is the password of the HTTP key.")
     public @Nullable Path httpKeyPassword;
 
     @Option(
             names = "--http-tls-client-ca",
             paramLabel = "FILE",
-            description = "The authorities whose certificates clients may show in place of a token.")
+            description = "The certificate authorities whose certificates clients may present instead of a token.")
     public @Nullable Path httpClientAuthorities;
 
     @Option(
             names = "--http-tokens",
             paramLabel = "FILE",
-            description = "Who may come in: lines of TOKEN|sha256:HEX|cert:NAME read|write|admin [NAME]."
+            description = "The allowed clients, in lines of TOKEN|sha256:HEX|cert:NAME read|write|admin [NAME]."
                     + " Roles may have prefixes: read:config/,write:services/orders/.")
     public @Nullable Path tokens;
 
@@ -65,8 +67,7 @@ public final class SecurityOptions {
             arity = "0..1",
             fallbackValue = "true",
             paramLabel = "peer,http,tokens",
-            description =
-                    "While a running cluster changes to TLS and tokens: peers (peer) and clients (http,tokens) may still"
-                            + " come without.")
+            description = "Makes TLS and tokens optional while you migrate a running cluster to them. A list"
+                    + " restricts this to members (peer) or clients (http,tokens).")
     public String transition = "";
 }

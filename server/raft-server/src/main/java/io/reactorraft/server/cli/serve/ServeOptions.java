@@ -16,38 +16,48 @@ public final class ServeOptions {
 
     public static final String DEFAULT_CLUSTER_ID = "default";
 
-    @Option(names = "--config", paramLabel = "FILE", description = "Settings as YAML: these flags without dashes.")
+    @Option(
+            names = "--config",
+            paramLabel = "FILE",
+            description = "A YAML file with these settings, without the leading dashes.")
     @Nullable
     Path config;
 
-    @Option(names = "--id", required = true, paramLabel = "ID", description = "This member's name, n1 for instance.")
+    @Option(
+            names = "--id",
+            required = true,
+            paramLabel = "ID",
+            description = "The name of this member: 1 to 64 letters, digits, dots, dashes or underscores.")
     String id = "";
 
     @Option(
             names = "--data-dir",
             required = true,
             paramLabel = "DIR",
-            description = "Where the log lies. Belongs to this member alone, for ever.")
+            description = "The directory for this member's Raft log and snapshots. No other member can use it.")
     Path dataDir = Path.of("");
 
     @Option(
             names = "--cluster-id",
             paramLabel = "NAME",
             defaultValue = DEFAULT_CLUSTER_ID,
-            description = "Keeps clusters apart: members of another one are refused. Default: ${DEFAULT-VALUE}.")
+            description = "The name of the cluster. A member rejects peers that have a different cluster id."
+                    + " Default: ${DEFAULT-VALUE}.")
     String clusterId = "";
 
     @Option(
             names = "--peer-listen",
             paramLabel = "HOST:PORT",
-            description = "Where this member listens for its peers. Default: where --initial-cluster says it is.")
+            description = "The address on which this member listens for other members. Default: the address in"
+                    + " --initial-cluster.")
     @Nullable
     HostPort peerListen;
 
     @Option(
             names = "--peer-advertise",
             paramLabel = "HOST:PORT",
-            description = "Where its peers reach it. Default: where --initial-cluster says it is.")
+            description = "The address at which other members reach this member. Default: the address in"
+                    + " --initial-cluster.")
     @Nullable
     HostPort peerAdvertise;
 
@@ -55,94 +65,98 @@ public final class ServeOptions {
             names = "--http-listen",
             paramLabel = "HOST:PORT",
             defaultValue = "127.0.0.1:8001",
-            description = "Where it listens for clients; port 0 picks a free one. Default: ${DEFAULT-VALUE}.")
+            description = "The address on which this member listens for HTTP clients. Port 0 selects a free port."
+                    + " Default: ${DEFAULT-VALUE}.")
     HostPort httpListen = new HostPort("127.0.0.1", 8001);
 
     @Option(
             names = "--http-advertise",
             paramLabel = "HOST:PORT",
-            description = "Where clients reach it, told to all members. Default: where it listens.")
+            description = "The address at which HTTP clients reach this member. All members share it. Default: the"
+                    + " listen address.")
     @Nullable
     HostPort httpAdvertise;
 
     @Option(
             names = "--http-hosts",
             paramLabel = "NAME[,NAME...]",
-            description = "Further names that HTTP requests may be for, of a proxy before it for instance.")
+            description = "Additional host names to accept in the Host header, such as the name that a proxy sends.")
     String httpHosts = "";
 
     @Option(
             names = "--http-own-sessions",
             fallbackValue = FlagValues.YES,
             defaultValue = "true",
-            description = "Not needed: with tokens, a session always belongs to its client.")
+            description =
+                    "Not needed, because a session always belongs to its client. With tokens, false is" + " refused.")
     boolean httpOwnSessions = true;
 
     @Option(
             names = "--rsocket-listen",
             paramLabel = "HOST:PORT",
-            description = "Where it listens for RSocket clients. Default: nowhere.")
+            description = "The address on which this member listens for RSocket clients. The Java client needs this"
+                    + " port.")
     @Nullable
     HostPort rsocketListen;
 
     @Option(
             names = "--rsocket-advertise",
             paramLabel = "HOST:PORT",
-            description =
-                    "Where RSocket clients reach it, told to all members and their clients. Default: where it listens,"
-                            + " for 0.0.0.0 with the host of --http-advertise, or else the host for peers.")
+            description = "The address at which RSocket clients reach this member. Every member announces it. In"
+                    + " the default, 0.0.0.0 is replaced by the host of --http-advertise, or else of the peer"
+                    + " address. Default: the listen address.")
     @Nullable
     HostPort rsocketAdvertise;
 
     @Option(
             names = "--metrics-listen",
             paramLabel = "HOST:PORT",
-            description = "A port with probes and metrics only. Default: none; they are at --http-listen too.")
+            description = "An additional port that serves only the health probes and /metrics, in plain HTTP and"
+                    + " without a token.")
     @Nullable
     HostPort metricsListen;
 
     @Option(
             names = "--initial-cluster",
             paramLabel = "ID=HOST:PORT,...",
-            description =
-                    "The members that found the cluster, the same on each. Needed for an empty data directory, which waits until"
-                            + " each of them has answered; later it says where members may be found.")
+            description = "The members that bootstrap the cluster. Pass the same list to each of them. After the"
+                    + " bootstrap, the list only helps to locate members.")
     String initialCluster = "";
 
     @Option(
             names = "--found-without",
             paramLabel = "ID,...",
-            description =
-                    "Members of --initial-cluster that were lost before the bootstrap: the others bootstrap the cluster"
-                            + " without them. Only for members that certainly hold no data but a restored backup.")
+            description = "Bootstraps the cluster without these members of --initial-cluster. List a member only if"
+                    + " you are certain that it holds no data except a restored backup, or you can get two separate"
+                    + " clusters.")
     String foundWithout = "";
 
     @Option(
             names = "--join",
             paramLabel = "HOST:PORT,...",
-            description =
-                    "Peer addresses of members to ask to be let in, where --id is none of --initial-cluster. Counts for"
-                            + " an empty data directory only.")
+            description = "The peer addresses through which a new member joins a cluster. They are used only while"
+                    + " the data directory is empty and --id is not in --initial-cluster.")
     String join = "";
 
-    @Option(names = "--learner", fallbackValue = FlagValues.YES, description = "Joins without a vote.")
+    @Option(
+            names = "--learner",
+            fallbackValue = FlagValues.YES,
+            description = "Joins the cluster as a learner, which replicates the data but does not vote.")
     boolean learner;
 
     @Option(
             names = "--force-new-cluster",
             paramLabel = "ID@LASTINDEX",
-            description =
-                    "Last resort, where a majority is lost for good: this member goes on alone with all that its log holds,"
-                            + " which ends at LASTINDEX ('raft-server wal inspect' tells). Once; later it only warns.")
+            description = "The last resort after a majority is lost for good: this member continues alone with its"
+                    + " log, which ends at LASTINDEX ('raft-server wal inspect' shows it). It takes effect once.")
     String forceNewCluster = "";
 
     @Option(
             names = "--leader-priority",
             paramLabel = "N",
             defaultValue = "0",
-            description =
-                    "A leader hands over to a fit voter with a higher priority. May be negative; every voter may still be"
-                            + " elected. Default: ${DEFAULT-VALUE}.")
+            description = "The leader hands over to a healthy, up-to-date voter with a higher priority. The value"
+                    + " may be negative. Default: ${DEFAULT-VALUE}.")
     int leaderPriority;
 
     @Option(
@@ -151,39 +165,39 @@ public final class ServeOptions {
             arity = "0..1",
             fallbackValue = "true",
             defaultValue = "true",
-            description = "Whether this member halts when it decides a write otherwise than the cluster. If false, it"
-                    + " only raises an alarm, and serves from its differing state. Default: ${DEFAULT-VALUE}.")
+            description = "Whether the member halts if it computes a different outcome for a write than the cluster"
+                    + " did. If false, it only raises an alarm, and serves from its differing state. Default:"
+                    + " ${DEFAULT-VALUE}.")
     boolean haltOnOtherOutcome;
 
     @Option(
             names = "--heartbeat",
             paramLabel = "TIME",
             defaultValue = "100ms",
-            description = "How often a leader shows that it lives. Default: ${DEFAULT-VALUE}.")
+            description = "The interval between the leader's heartbeats. Default: ${DEFAULT-VALUE}.")
     Duration heartbeat = Duration.ZERO;
 
     @Option(
             names = "--election-timeout",
             paramLabel = "TIME",
             defaultValue = "1s",
-            description = "How long a follower waits for that before it campaigns. Default: ${DEFAULT-VALUE}.")
+            description = "How long a follower waits without a heartbeat before it starts an election. It must be"
+                    + " at least three heartbeat intervals, and at most 1h. Default: ${DEFAULT-VALUE}.")
     Duration electionTimeout = Duration.ZERO;
 
     @Option(
             names = "--request-timeout",
             paramLabel = "TIME",
             defaultValue = "10s",
-            description = "Every request is answered by then. Default: ${DEFAULT-VALUE}.")
+            description = "The time after which an unfinished request returns an error. Default: ${DEFAULT-VALUE}.")
     Duration requestTimeout = Duration.ZERO;
 
     @Option(
             names = "--sync",
             paramLabel = "batch|none",
             defaultValue = "batch",
-            description =
-                    "Whether writes are on the disk before they are acknowledged. With none, a killed process loses"
-                            + " nothing, but a machine that loses power may lose acknowledged writes, on all members if all do."
-                            + " Default: ${DEFAULT-VALUE}.")
+            description = "With batch, writes are fsynced before they are acknowledged. With none, a killed process"
+                    + " loses nothing, but a power failure can lose acknowledged writes. Default: ${DEFAULT-VALUE}.")
     ServerConfig.Sync sync = ServerConfig.Sync.BATCH;
 
     @Option(
@@ -191,16 +205,16 @@ public final class ServeOptions {
             paramLabel = "SIZE",
             converter = FlagValues.Size.class,
             defaultValue = "64MiB",
-            description =
-                    "A snapshot is taken when the log since the last one is larger, and larger than that snapshot. Default:"
-                            + " ${DEFAULT-VALUE}.")
+            description = "The member takes a snapshot when its Raft log has grown by this size since the last"
+                    + " snapshot, and by at least the size of that snapshot. Default: ${DEFAULT-VALUE}.")
     long snapshotBytes = ServerConfig.Snapshots.DEFAULTS.logBytes();
 
     @Option(
             names = "--snapshot-entries",
             paramLabel = "N",
             defaultValue = "0",
-            description = "And when so many entries were applied since. Default: ${DEFAULT-VALUE}, by size alone.")
+            description = "The member also takes a snapshot after this number of entries. With 0, only the size"
+                    + " counts. Default: ${DEFAULT-VALUE}.")
     long snapshotEntries;
 
     @Mixin
@@ -211,15 +225,15 @@ public final class ServeOptions {
             arity = "0..1",
             fallbackValue = "true",
             paramLabel = "peer,http,tokens",
-            description =
-                    "Allows addresses beyond loopback, without TLS and tokens: the network itself must be trusted."
-                            + " With a list, only for peers (peer) or for clients (http,tokens).")
+            description = "Allows addresses other than loopback without TLS and tokens. Anyone on the network can"
+                    + " then read and write all data. A list restricts this to members (peer) or clients"
+                    + " (http,tokens).")
     String insecure = "";
 
     @Option(
             names = "--log-format",
             paramLabel = "text|json",
             defaultValue = "text",
-            description = "How logs are written, on standard error. Default: ${DEFAULT-VALUE}.")
+            description = "The format of the log messages on standard error. Default: ${DEFAULT-VALUE}.")
     Logging.Format logFormat = Logging.Format.TEXT;
 }

@@ -27,7 +27,7 @@ public final class CallMeters implements CallListener {
 
     private Counter counter(Method method, String result) {
         return Counter.builder("raft.leader.only.calls")
-                .description("Calls of a @LeaderOnly method, without the runs of jobs that the group remembers")
+                .description("Calls of @LeaderOnly methods that the group does not record, which ran or were skipped")
                 .tags("method", method.getDeclaringClass().getName() + "." + method.getName(), "result", result)
                 .register(registry);
     }

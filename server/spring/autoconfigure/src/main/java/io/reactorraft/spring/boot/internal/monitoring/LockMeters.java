@@ -20,7 +20,7 @@ public final class LockMeters {
 
     private static Timer timer(MeterRegistry registry, String result) {
         return Timer.builder("raft.lock.waits")
-                .description("Time from the request for a lock until it is granted, refused or given up")
+                .description("Time that the application waits for a lock, with the result granted or not_granted")
                 .tag("result", result)
                 .register(registry);
     }

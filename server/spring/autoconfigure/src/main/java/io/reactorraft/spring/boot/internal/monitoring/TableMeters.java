@@ -38,7 +38,10 @@ public final class TableMeters implements Consumer<TablesStatus> {
         }
         for (String table : status.rows().keySet()) {
             if (tables.size() < MAX_TABLES && tables.add(table)) {
-                gauge("rows", "Rows of a table", now -> now.rows().getOrDefault(table, 0))
+                gauge(
+                                "rows",
+                                "Rows of a table, for up to " + MAX_TABLES + " tables",
+                                now -> now.rows().getOrDefault(table, 0))
                         .tag("table", table)
                         .register(registry);
             }
@@ -46,10 +49,10 @@ public final class TableMeters implements Consumer<TablesStatus> {
     }
 
     private void registerTotals() {
-        gauge("size", "Heap that counts against the quota", TablesStatus::bytes)
+        gauge("size", "Bytes of heap that count against the quota", TablesStatus::bytes)
                 .baseUnit("bytes")
                 .register(registry);
-        gauge("quota", "Heap that the tables may take", TablesStatus::quotaBytes)
+        gauge("quota", "Bytes of heap that the tables may take", TablesStatus::quotaBytes)
                 .baseUnit("bytes")
                 .register(registry);
         gauge("idempotency.keys", "Requests whose results are remembered", TablesStatus::idempotencyKeys)
@@ -65,7 +68,7 @@ public final class TableMeters implements Consumer<TablesStatus> {
                 .register(registry);
         gauge(
                         "backlog.due",
-                        "Timers or events that are due",
+                        "Timers or events that are due, which every event is",
                         now -> of.apply(now).due())
                 .tag("kind", kind)
                 .register(registry);
@@ -77,7 +80,7 @@ public final class TableMeters implements Consumer<TablesStatus> {
                 .register(registry);
         gauge(
                         "backlog.delay",
-                        "Time since the first timer or event became due",
+                        "Seconds since the first timer or event became due",
                         now -> of.apply(now).delay().toMillis() / 1000.0)
                 .baseUnit("seconds")
                 .tag("kind", kind)

@@ -47,7 +47,7 @@ final class TaggedMeters {
         if (jobs++ == 0) {
             overdueSeconds = 0;
             gauge = Gauge.builder("raft.job.overdue", this, meters -> meters.overdueSeconds)
-                    .description("Time since something keeps the job from running")
+                    .description("Seconds for which the job has been overdue, read from the group every 10 s")
                     .baseUnit("seconds")
                     .tag(JOB_TAG, tag)
                     .register(registry);

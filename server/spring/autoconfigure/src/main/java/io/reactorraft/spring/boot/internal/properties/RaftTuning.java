@@ -29,7 +29,8 @@ import org.springframework.util.unit.DataSize;
  * @param maxPendingReads Maximum number of pending reads on this node.
  * @param proposeAllWindow Maximum number of commands that one proposeAll stream has in flight.
  * @param maxSessions Maximum number of open sessions for retrying commands in the group.
- * @param snapshotLogSize Log growth since the last snapshot that triggers the next snapshot.
+ * @param snapshotLogSize Log growth since the last snapshot that triggers the next snapshot, if the growth also
+ *     exceeds the last snapshot's size.
  * @param snapshotEntries Number of entries since the last snapshot that triggers the next snapshot. With 0, only the
  *     log size triggers snapshots.
  * @param snapshotPause Minimum pause between automatic snapshots.

@@ -164,6 +164,18 @@ class JobMetersTest {
     }
 
     @Test
+    void thePageHasEveryMeterOfJobsAndLocks() throws NoSuchMethodException {
+        jobs.started(JOB);
+        for (JobEvent.Kind kind : JobEvent.Kind.values()) {
+            jobs.happened(new JobEvent(JOB.id(), kind, start, start, 1, Duration.ZERO, null));
+        }
+        new LockMeters(registry).waited(Duration.ZERO, true);
+        new CallMeters(registry).called(Runnable.class.getMethod("run"), true);
+
+        MeterTables.check("jobs", registry);
+    }
+
+    @Test
     void theAlertsFireForJobsTablesAndTheDatabase() throws Exception {
         Optional<Path> promtool = Stream.of(System.getenv("PATH").split(File.pathSeparator))
                 .map(folder -> Path.of(folder, "promtool"))

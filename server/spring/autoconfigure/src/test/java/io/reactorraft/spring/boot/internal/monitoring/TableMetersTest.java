@@ -48,7 +48,7 @@ class TableMetersTest {
     }
 
     @Test
-    void eachAlertReadsOurMetersAndHasASection() throws IOException {
+    void eachAlertReadsOurMeters() throws IOException {
         report(1);
         String alerts = Files.readString(Path.of("../monitoring/table-alerts.yaml"));
 
@@ -60,10 +60,12 @@ class TableMetersTest {
                                         ? ""
                                         : "_" + meter.getId().getBaseUnit()))
                         .toList());
-        assertThat(found("alert: (\\w+)", alerts))
-                .isNotEmpty()
-                .isSubsetOf(
-                        found("(?m)^### (\\w+)$", Files.readString(Path.of("../../docs/operating/jobs-and-pods.md")))
-                                .toList());
+    }
+
+    @Test
+    void thePageHasEveryMeter() {
+        report(1);
+
+        MeterTables.check("tables", registry);
     }
 }
