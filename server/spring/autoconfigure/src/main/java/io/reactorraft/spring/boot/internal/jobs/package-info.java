@@ -14,7 +14,7 @@
  * </pre>
  *
  * <p>Begin with {@code SchedulingTakeover}, which installs the processor, and then read from left to right. The package
- * {@code io.reactorraft.coordination.internal.job} follows one firing through all its steps.
+ * {@code internal.job} of the coordination follows one firing through all its steps.
  *
  * <p>If a method has several {@code @Scheduled} annotations, its jobs are numbered in their order:
  * {@code invoices.send}, {@code invoices.send-2} and so on.
