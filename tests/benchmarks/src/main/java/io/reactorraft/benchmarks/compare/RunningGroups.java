@@ -90,11 +90,13 @@ final class RunningGroups {
             results.add(LoadResult.decode(ResultLine.parse(RunningSystem.await(writer, "result", window))));
         }
         ResultLine line = measurement.line(LoadResult.together(results).line(), before, measurement.sample());
+        long asleep = sum(ask("sleep"), "asleep");
         verify();
         return system.heading(load.kind())
                 .with("conc", load.callers())
                 .with("groups", groups)
                 .with("led", led(leaders))
+                .with("asleep", asleep)
                 .with(line);
     }
 
