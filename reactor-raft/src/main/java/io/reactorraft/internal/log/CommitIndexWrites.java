@@ -22,12 +22,16 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Threads.</b> Loop only.
  */
 final class CommitIndexWrites {
+    /** A group that sleeps is written seldom, so its commit index waits longer for the next write. */
+    static final Duration DELAY_IN_SLEEP = Duration.ofSeconds(3);
+
     private final long freshNanos;
     private HardState written;
     private long configuredAt;
     private @Nullable LogPiece notice;
     private Message promise = Message.getDefaultInstance();
     private long promisedNanos;
+    private long noticedNanos;
 
     /**
      * Begins with what the log holds.
@@ -54,6 +58,7 @@ final class CommitIndexWrites {
                 && next.getVote().equals(written.getVote())
                 && written.getCommit() >= configuredAt;
         if (onlyCommits && piece.responses().stream().allMatch(each -> isRepeated(each, nowNanos))) {
+            noticedNanos = notice == null ? nowNanos : noticedNanos;
             notice = new LogPiece(null, next, List.of(), List.of()).completing(piece.lastWrite());
             return true;
         }
@@ -92,6 +97,11 @@ final class CommitIndexWrites {
             }
         }
         return whole;
+    }
+
+    /** The time until a sleeping node has to write the commit index that waits. */
+    long nanosUntilDue(long nowNanos) {
+        return notice == null ? Long.MAX_VALUE : Math.max(0, noticedNanos + DELAY_IN_SLEEP.toNanos() - nowNanos);
     }
 
     /** The commit index that waits; null: none does. */

@@ -114,9 +114,9 @@ public final class LogQueue {
         return outstanding == 0 ? 0 : nowNanos - quietSinceNanos;
     }
 
-    /** Whether the log has answered all that the core wants written. */
-    public boolean isIdle() {
-        return outstanding == 0 && refused.isEmpty();
+    /** The time until a sleeping node needs a {@link #tick}, which is at once if the log has not answered all that the core wants written. */
+    public long nanosUntilDue() {
+        return outstanding == 0 && refused.isEmpty() ? notices.nanosUntilDue(node.nanoTime()) : 0;
     }
 
     /** Whether a full disk holds up what the core wants written. */
@@ -128,8 +128,10 @@ public final class LogQueue {
      * Once a tick: writes the latest commit index, and what a full disk refused if there is room now. If there is none, it writes votes
      * alone.
      */
-    public void tick(RawNode core) {
-        writeNotice();
+    public void tick(RawNode core, boolean isAsleep) {
+        if (!isAsleep || notices.nanosUntilDue(node.nanoTime()) == 0) {
+            writeNotice();
+        }
         if (refused.isEmpty() || outstanding > 0) {
             return;
         }

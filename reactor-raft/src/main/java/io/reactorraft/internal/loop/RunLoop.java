@@ -1,5 +1,6 @@
 package io.reactorraft.internal.loop;
 
+import java.util.Objects;
 import io.reactorraft.RaftException;
 import io.reactorraft.core.RawNode;
 import io.reactorraft.core.Ready;
@@ -127,6 +128,17 @@ public final class RunLoop {
     /** Posts the event after a delay. The event is dropped if the node stops first. */
     public void postLater(Duration delay, Inbox.Event event) {
         worker.schedule(() -> post(event), delay.toNanos(), TimeUnit.NANOSECONDS);
+    }
+
+    /** Like {@link #postLater}, for an event that only reads the core, and so needs no turn. Call this only on the loop's thread. */
+    public void runLater(Duration delay, Inbox.Event event) {
+        RawNode raft = Objects.requireNonNull(core);
+        Runnable unlessEnded = () -> {
+            if (!ended) {
+                event.runOn(raft);
+            }
+        };
+        worker.schedule(unlessEnded, delay.toNanos(), TimeUnit.NANOSECONDS);
     }
 
     /** Queues a message from a peer. Returns false if the message was dropped, because the inbox is full or the loop has ended. */

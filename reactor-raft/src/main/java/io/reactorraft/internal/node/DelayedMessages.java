@@ -106,7 +106,7 @@ final class DelayedMessages {
         held.put(message.getTo(), message);
         if (!isReleaseAwaited) {
             isReleaseAwaited = true;
-            node.loop().postLater(untilRelease(), this::releaseLate);
+            node.loop().runLater(untilRelease(), this::releaseLate);
         }
         return false;
     }

@@ -80,10 +80,12 @@ final class PeerSurvey implements RunLoop.Turn {
 
     /** The time until a sleeping node surveys again. */
     long nanosUntilDue() {
+        long idleNanos = IDLE_PAUSES * pauseNanos;
         boolean isSettled = surveyedNanos - stirredNanos >= pauseNanos;
-        long pause =
-                isSettled ? Math.max(PAUSE_IN_SLEEP.toNanos(), IDLE_PAUSES * pauseNanos) : IDLE_PAUSES * pauseNanos;
-        return Math.max(0, surveyedNanos + pause - node.nanoTime());
+        long due = isSettled
+                ? surveyedNanos + Math.max(PAUSE_IN_SLEEP.toNanos(), idleNanos)
+                : Math.max(surveyedNanos, stirredNanos) + idleNanos; // The tick after the next write may save this one.
+        return Math.max(0, due - node.nanoTime());
     }
 
     private void measure(Alarm.Kind kind, Metric gauge) {

@@ -29,7 +29,7 @@ final class SleepingTicks {
         this.deadlines = List.of(
                 nowUnless(parts.proposals()::isIdle),
                 nowUnless(parts.reads()::isIdle),
-                nowUnless(log::isIdle),
+                log::nanosUntilDue,
                 nowUnless(() -> !sleep.isDisturbed()),
                 checks::nanosUntilDue,
                 nowUnless(() -> !parts.streams().needsTick()),

@@ -85,7 +85,7 @@ final class TickWork implements RunLoop.Turn {
     /** The awaited tick has passed. */
     void tick(RawNode core) {
         leases.update(core);
-        log.tick(core);
+        log.tick(core, sleep.isAsleep());
         parts.health().tick(core, log, parts.applier(), parts.snapshots());
         if (!sleep.isAsleep()) {
             tieBreaker.passTime(core);

@@ -38,6 +38,8 @@ public final class GroupSleep {
     private volatile @Nullable Sleeper sleeper;
     private volatile @Nullable Message latestHeartbeat;
     private volatile boolean isPartnerGone;
+    private volatile boolean isAlerted;
+    private long lookedNanos;
     private @Nullable Rest rest;
     private volatile List<String> absent = List.of();
     private boolean isCalm;
@@ -78,7 +80,7 @@ public final class GroupSleep {
     public GroupSleep(HostHeartbeat host, RaftConfig config, Node node) {
         this.host = host;
         this.node = node;
-        this.owner = new Sleeper.Owner(Pace.of(config), node::send, this::needsTick, node::alert);
+        this.owner = new Sleeper.Owner(Pace.of(config), node::send, this::needsTick, this::alerted);
     }
 
     /** Any thread. */
@@ -101,6 +103,11 @@ public final class GroupSleep {
     /** Whether a write or a read is under way in this sleep, so that a tick has to see whether it ends. */
     public boolean isDisturbed() {
         return !isCalm;
+    }
+
+    private void alerted() {
+        isAlerted = true;
+        node.alert();
     }
 
     private boolean needsTick() {
@@ -154,6 +161,12 @@ public final class GroupSleep {
         if (now == null || !now.isAsleep) {
             return;
         }
+        long nanos = node.nanoTime();
+        if (!isAlerted && !isPartnerGone && nanos - lookedNanos < owner.pace().tickNanos()) {
+            return; // A write takes several turns, and the host has news only once a tick.
+        }
+        isAlerted = false;
+        lookedNanos = nanos;
         List<String> silent = host.silentPartners(now);
         for (String partner : now.partners) {
             if (!isPartnerGone && !silent.contains(partner)) {
@@ -186,9 +199,11 @@ public final class GroupSleep {
         if (wasCalm && !isCalm) {
             disturbedNanos = node.nanoTime();
         }
-        boolean isOverdue = !isCalm && node.nanoTime() - disturbedNanos >= owner.pace().graceNanos();
         boolean isOffered = core.role() == RaftRole.LEADER ? !core.isTransferring() : offeredToken(core) == now.token;
-        if (!isSameTerm || !isOffered || isOverdue || isPartnerGone || isAnyoneBack() || !node.maySleep(core, absent)) {
+        boolean hasReason = isCalm
+                ? isAnyoneBack() || !node.maySleep(core, absent)
+                : node.nanoTime() - disturbedNanos >= owner.pace().graceNanos();
+        if (!isSameTerm || !isOffered || isPartnerGone || hasReason) {
             wake(core);
         } else if (isCalm && !now.isAsleep && host.fallAsleep(now)) {
             fallAsleep(core, now);
