@@ -1,7 +1,7 @@
 package io.reactorraft.core;
 
-import java.util.Collection;
 import io.reactorraft.proto.Message;
+import java.util.Collection;
 
 /** The role of a node that waits to hear of a leader, and passes requests on to that leader. {@link Following} keeps its log. */
 final class Follower implements RoleState {

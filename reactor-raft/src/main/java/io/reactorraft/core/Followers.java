@@ -1,8 +1,8 @@
 package io.reactorraft.core;
 
-import java.util.Collection;
 import io.reactorraft.core.Status.PeerProgress;
 import io.reactorraft.quorum.Quorum;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;

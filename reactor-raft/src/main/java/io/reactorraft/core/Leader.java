@@ -1,9 +1,9 @@
 package io.reactorraft.core;
 
-import java.util.Collection;
 import io.reactorraft.proto.Entry;
 import io.reactorraft.proto.Message;
 import io.reactorraft.proto.MessageType;
+import java.util.Collection;
 import java.util.List;
 
 /**

@@ -1,7 +1,7 @@
 package io.reactorraft.core;
 
-import java.util.Collection;
 import io.reactorraft.proto.Message;
+import java.util.Collection;
 
 /**
  * The state and behaviour of a node in one role: follower, candidate or leader (§5.1). A role holds only the data that

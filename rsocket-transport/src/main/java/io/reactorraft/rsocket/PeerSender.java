@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import io.reactorraft.proto.Message;
 import io.reactorraft.rsocket.internal.frames.Batch;
 import io.reactorraft.rsocket.internal.frames.Lane;
-
 import org.jspecify.annotations.Nullable;
 
 /** Sends Raft messages to one peer. It counts dropped messages, and reports to the groups that the peer is unreachable. */
@@ -12,7 +11,6 @@ final class PeerSender {
     private final String peerId;
     private final Wiring wiring;
     private final PeerGroups groups;
-    
 
     PeerSender(String peerId, Wiring wiring, PeerGroups groups) {
         this.peerId = peerId;
@@ -38,7 +36,8 @@ final class PeerSender {
                             + "': more than maxMessageBytes="
                             + wiring.config().maxMessageBytes());
         }
-        if (current == null || isRefused) { // The other groups may sleep, and have heard of the lost connection already.
+        if (current == null
+                || isRefused) { // The other groups may sleep, and have heard of the lost connection already.
             if (groups.reportIsDue(groupId)) {
                 wiring.loops().execute(() -> wiring.groups().unreachable(groupId, peerId));
             }

@@ -34,6 +34,9 @@ final class WalThread {
     /** The log counts as idle after this long without work. */
     private static final long QUIET_NANOS = 10_000_000;
 
+    /** The least time between two fsyncs of {@code wal.mark}. A log that is written now and then would otherwise pay for each write twice. */
+    private static final long SETTLE_PAUSE_NANOS = 1_000_000_000;
+
     private final String name;
     private final int maxQueued;
     private final Callable<WalWriter> opening;
@@ -47,6 +50,7 @@ final class WalThread {
     private final Rounds rounds = new Rounds(System::nanoTime, failed -> log.error("a wake-up failed", failed));
     private volatile @Nullable WalWriter writer;
     private boolean drained;
+    private long maySettleNanos = System.nanoTime();
 
     /** The error with which new writes are rejected. It is set before {@link #ended}. */
     private volatile @Nullable Throwable end;
@@ -213,13 +217,15 @@ final class WalThread {
         Work next = queue.poll();
         long quietFrom = System.nanoTime() + QUIET_NANOS;
         while (next == null) {
-            long left = quietFrom - System.nanoTime();
+            long now = System.nanoTime();
+            long left = Math.max(quietFrom - now, maySettleNanos - now);
             if (writer.isSettled()) {
                 LockSupport.park(this);
             } else if (left > 0) {
                 LockSupport.parkNanos(this, left);
             } else {
                 writer.settle();
+                maySettleNanos = now + SETTLE_PAUSE_NANOS;
             }
             if (Thread.interrupted()) {
                 // only foreign code interrupts this thread, and that must not stop the log

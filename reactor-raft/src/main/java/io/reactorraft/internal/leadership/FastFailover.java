@@ -78,7 +78,11 @@ public final class FastFailover {
 
     /** The process of this peer is gone. Any thread. */
     public void gone(String peerId, boolean wasAsleep) {
-        node.loop().post(wasAsleep ? core -> lostInSleep(core, peerId) : core -> lost(core, peerId, WAIT_A_RANK, List.of()));
+        node.loop()
+                .post(
+                        wasAsleep
+                                ? core -> lostInSleep(core, peerId)
+                                : core -> lost(core, peerId, WAIT_A_RANK, List.of()));
     }
 
     /**
@@ -102,7 +106,9 @@ public final class FastFailover {
         List<String> candidates = CampaignOrder.of(
                 node.groupId(),
                 Map.of(node.settings().id(), node.settings().leaderPriority()),
-                voters.stream().filter(id -> !id.equals(peerId) && !absent.contains(id)).toList(),
+                voters.stream()
+                        .filter(id -> !id.equals(peerId) && !absent.contains(id))
+                        .toList(),
                 node.peerStatuses());
         int rank = candidates.indexOf(node.settings().id());
         Duration round = WAIT_A_RANK.multipliedBy(candidates.size());

@@ -1,6 +1,5 @@
 package io.reactorraft.internal.leadership;
 
-import java.util.List;
 import io.reactorraft.core.RaftRole;
 import io.reactorraft.core.RawNode;
 import io.reactorraft.core.Status.PeerProgress;
@@ -11,6 +10,7 @@ import io.reactorraft.replicated.Roster;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

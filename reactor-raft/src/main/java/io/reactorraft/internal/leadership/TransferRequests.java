@@ -1,6 +1,5 @@
 package io.reactorraft.internal.leadership;
 
-import java.util.List;
 import io.reactorraft.Leadership;
 import io.reactorraft.Member;
 import io.reactorraft.RaftException;
@@ -11,6 +10,7 @@ import io.reactorraft.internal.directory.MemberDirectory;
 import io.reactorraft.internal.proposal.ForwardingProtocol;
 import io.reactorraft.proto.ForwardRequest;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;

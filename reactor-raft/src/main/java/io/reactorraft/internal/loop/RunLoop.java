@@ -1,6 +1,5 @@
 package io.reactorraft.internal.loop;
 
-import java.util.Objects;
 import io.reactorraft.RaftException;
 import io.reactorraft.core.RawNode;
 import io.reactorraft.core.Ready;
@@ -8,6 +7,7 @@ import io.reactorraft.internal.threads.NodeCrew;
 import io.reactorraft.proto.Message;
 import io.reactorraft.proto.MessageType;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;

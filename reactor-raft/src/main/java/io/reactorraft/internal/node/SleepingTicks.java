@@ -1,9 +1,9 @@
 package io.reactorraft.internal.node;
 
-import io.reactorraft.internal.sleep.GroupSleep;
 import io.reactorraft.internal.log.LogQueue;
 import io.reactorraft.internal.loop.Ticker;
 import io.reactorraft.internal.proposal.CheckWriter;
+import io.reactorraft.internal.sleep.GroupSleep;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
@@ -23,7 +23,13 @@ final class SleepingTicks {
     private final int restTicks;
     private boolean isNextFar;
 
-    SleepingTicks(NodeComponents<?, ?> parts, Ticker ticker, LogQueue log, CheckWriter checks, PeerSurvey survey, GroupSleep sleep) {
+    SleepingTicks(
+            NodeComponents<?, ?> parts,
+            Ticker ticker,
+            LogQueue log,
+            CheckWriter checks,
+            PeerSurvey survey,
+            GroupSleep sleep) {
         this.ticker = ticker;
         this.survey = survey;
         this.deadlines = List.of(

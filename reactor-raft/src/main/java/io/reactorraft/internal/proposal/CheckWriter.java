@@ -74,7 +74,11 @@ public final class CheckWriter {
     public void joinWrite(RawNode core) {
         Long since = waitingNanos;
         boolean hasAppended = core.lastIndex() != seenIndex;
-        if (hasAppended && since != null && node.share() != null && node.nanoTime() - since >= DELAY.toNanos() && mayWrite(core)) {
+        if (hasAppended
+                && since != null
+                && node.share() != null
+                && node.nanoTime() - since >= DELAY.toNanos()
+                && mayWrite(core)) {
             write(core);
         }
         seenIndex = core.lastIndex();
@@ -83,7 +87,8 @@ public final class CheckWriter {
     /** The last state that a stop saves must cover the whole log. */
     private boolean mayWrite(RawNode core) {
         Written last = latest;
-        boolean isUnderWay = last != null && last.term == core.term() && applier.view().index() < last.index;
+        boolean isUnderWay =
+                last != null && last.term == core.term() && applier.view().index() < last.index;
         return !isUnderWay && node.lifecycle().refusal() == null;
     }
 

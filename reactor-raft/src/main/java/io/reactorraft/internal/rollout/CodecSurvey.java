@@ -1,6 +1,5 @@
 package io.reactorraft.internal.rollout;
 
-import java.util.List;
 import io.reactorraft.Member;
 import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.directory.MemberDirectory;
@@ -13,6 +12,7 @@ import io.reactorraft.replicated.Roster;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;

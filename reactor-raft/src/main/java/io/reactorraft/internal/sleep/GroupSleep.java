@@ -1,14 +1,14 @@
 package io.reactorraft.internal.sleep;
 
-import io.reactorraft.internal.loop.RunLoop;
-import java.util.stream.Stream;
 import io.reactorraft.RaftConfig;
 import io.reactorraft.core.RaftRole;
 import io.reactorraft.core.RawNode;
+import io.reactorraft.internal.loop.RunLoop;
 import io.reactorraft.proto.Message;
 import io.reactorraft.proto.MessageType;
 import io.reactorraft.proto.SleepOffer;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -126,7 +126,8 @@ public final class GroupSleep {
 
     /** The loop has been given this message of a peer. Any thread. */
     public void received(Message message) {
-        if (message.getType() == MessageType.MSG_HEARTBEAT && message.getContext().isEmpty()) {
+        if (message.getType() == MessageType.MSG_HEARTBEAT
+                && message.getContext().isEmpty()) {
             latestHeartbeat = message;
         }
         if (isAsleep() && RunLoop.mayDefer(message)) {
@@ -188,7 +189,8 @@ public final class GroupSleep {
             rest = new Rest(core.term(), core.lastIndex(), node.nanoTime());
         } else if (core.role() != RaftRole.LEADER) {
             answer(core);
-        } else if (hasTicked && node.nanoTime() - before.sinceNanos >= owner.pace().timeoutNanos()) {
+        } else if (hasTicked
+                && node.nanoTime() - before.sinceNanos >= owner.pace().timeoutNanos()) {
             offer(core);
         }
     }

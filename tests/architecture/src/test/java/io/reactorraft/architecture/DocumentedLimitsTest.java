@@ -52,10 +52,9 @@ class DocumentedLimitsTest {
                         .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
                         .importPackages("io.reactorraft")
                         .stream()
-                        .filter(
-                                type -> type.getPackageName()
-                                        .matches(
-                                                "io\\.reactorraft(\\.replicated|\\.spi|\\.rsocket|\\.wal)?(\\.internal\\..*)?"))
+                        .filter(type -> type.getPackageName()
+                                .matches(
+                                        "io\\.reactorraft(\\.replicated|\\.spi|\\.rsocket|\\.wal)?(\\.internal\\..*)?"))
                         .flatMap(type -> type.getFields().stream())
                         .filter(field -> field.getName().matches("[A-Z_]+"))
                         .filter(field -> List.of("int", "long", Duration.class.getName())

@@ -180,7 +180,8 @@ public final class GroupsCommand implements Callable<Integer> {
         }
         if (faults) {
             out.println(idle.freeze(0).with("warnings", countWarnings(system)));
-            out.println(idle.kill(1, Duration.ofSeconds(seconds)).with("warnings", countWarnings(system))); // last, because it leaves a cold JVM
+            out.println(idle.kill(1, Duration.ofSeconds(seconds))
+                    .with("warnings", countWarnings(system))); // last, because it leaves a cold JVM
         }
     }
 

@@ -112,7 +112,9 @@ final class IdleGroups {
         Pause.REAL.pass(window);
         double[] percents = running.percentsOfCore(window);
         return ResultLine.empty()
-                .with("downPercentOfCore", Place.forAll(each -> each == member ? "-" : ResultTable.decimals(percents[each], 1)));
+                .with(
+                        "downPercentOfCore",
+                        Place.forAll(each -> each == member ? "-" : ResultTable.decimals(percents[each], 1)));
     }
 
     /** The check of the writes comes last, because its reads cost CPU time. */

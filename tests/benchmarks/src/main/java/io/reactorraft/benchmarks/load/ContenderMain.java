@@ -1,6 +1,5 @@
 package io.reactorraft.benchmarks.load;
 
-import java.util.function.Supplier;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
 import java.io.PrintStream;
@@ -15,6 +14,7 @@ import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -112,7 +112,8 @@ public final class ContenderMain {
         Duration settle = window.dividedBy(SETTLE_DIVISOR);
         Runnable onMeasure = () -> answers.println("@measuring");
         if (groups != null && kind.equals("sparse")) {
-            return PacedLoad.run(callers, safely(groups.writesInTurn()), settle, window, onMeasure).encode();
+            return PacedLoad.run(callers, safely(groups.writesInTurn()), settle, window, onMeasure)
+                    .encode();
         }
         if (groups != null) {
             return driver(groups.writesInTurn())

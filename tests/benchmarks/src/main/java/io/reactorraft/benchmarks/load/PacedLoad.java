@@ -32,7 +32,12 @@ final class PacedLoad {
     }
 
     /** Loads for {@code settle}, calls {@code onMeasure}, and measures for {@code window}. */
-    static LoadResult run(int perSecond, Supplier<? extends CompletionStage<?>> operation, Duration settle, Duration window, Runnable onMeasure)
+    static LoadResult run(
+            int perSecond,
+            Supplier<? extends CompletionStage<?>> operation,
+            Duration settle,
+            Duration window,
+            Runnable onMeasure)
             throws InterruptedException {
         PacedLoad load = new PacedLoad(perSecond, operation);
         Pause.REAL.pass(settle);

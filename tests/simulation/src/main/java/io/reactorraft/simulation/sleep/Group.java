@@ -207,11 +207,13 @@ final class Group {
     /** Followers need not hear each other. A minority to which the leader has no connection may be in any state. */
     private void lookAtSleeper(Shard shard, List<Shard> shards) {
         Host leader = scene.host(Objects.requireNonNullElse(shard.leadership().leaderId(), shard.host.id));
-        Predicate<Shard> isFit = each -> each.runs() && !each.host.hasStuckLoop() && !each.host.isFull && each.host.isLinkedTo(leader);
+        Predicate<Shard> isFit =
+                each -> each.runs() && !each.host.hasStuckLoop() && !each.host.isFull && each.host.isLinkedTo(leader);
         boolean areAllFit = leader.shards.containsKey(this) && isFit.test(shard) && isMajority(shards, isFit);
         for (Host host : members.keySet()) {
             Shard each = host.shards.get(this);
-            areAllFit = areAllFit && ((each != null && isFit.test(each)) || leader.lacksConnectionTo(host, shard.node.groupId()));
+            areAllFit = areAllFit
+                    && ((each != null && isFit.test(each)) || leader.lacksConnectionTo(host, shard.node.groupId()));
         }
         if (!maySleep() && !leader.lacksConnectionTo(scene.host(founders.get(0).id()), shard.node.groupId())) {
             scene.limit(shard, "sleeps in a group that has to stay awake while its odd member is there", millis(2));

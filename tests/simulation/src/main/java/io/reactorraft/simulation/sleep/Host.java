@@ -104,7 +104,8 @@ final class Host {
     }
 
     boolean lacksConnectionTo(Host other, String groupId) {
-        return running().wire.status(groupId).stream().anyMatch(peer -> peer.peerId().equals(other.id) && !peer.reachable());
+        return running().wire.status(groupId).stream()
+                .anyMatch(peer -> peer.peerId().equals(other.id) && !peer.reachable());
     }
 
     boolean hasStuckLoop() {

@@ -1,6 +1,5 @@
 package io.reactorraft.simulation.sleep;
 
-import java.util.function.BooleanSupplier;
 import io.reactorraft.Alarm;
 import io.reactorraft.Consistency;
 import io.reactorraft.simulation.hosts.HostRun;
@@ -15,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -151,12 +151,14 @@ public final class SleepRun {
     private void outage() {
         Group group = scene.groups.get(1);
         Host away = world.oneOf(scene.hosts);
-        List<Shard> others = group.shards().stream().filter(shard -> shard.host != away).toList();
+        List<Shard> others =
+                group.shards().stream().filter(shard -> shard.host != away).toList();
         if (!group.isMajority(others, any -> true)) {
             return;
         }
         scene.count(Reached.OUTAGE);
-        Runnable end = world.oneOf(List.of(Fault.KILLED_HOST, Fault.POWER_LOSS, Fault.PARTITION)).begin(away, 20_000);
+        Runnable end = world.oneOf(List.of(Fault.KILLED_HOST, Fault.POWER_LOSS, Fault.PARTITION))
+                .begin(away, 20_000);
         scene.pass(3_000);
         BooleanSupplier areAsleep = () -> others.stream().allMatch(Shard::isAsleep);
         scene.require(group.kind, "does not sleep while a host is away", 17_000, areAsleep);
@@ -198,7 +200,9 @@ public final class SleepRun {
 
     /** The leader hears the first process only through its host, and has to keep the second one out all the same. */
     private void startClone(Group group) {
-        scene.pass(4_000); // A clone that lacks the check of a late write would be refused as an older copy, without the alarm.
+        scene.pass(
+                4_000); // A clone that lacks the check of a late write would be refused as an older copy, without the
+        // alarm.
         Shard leader = Objects.requireNonNull(group.leader());
         Host original = world.oneOf(
                         group.shards().stream().filter(shard -> shard != leader).toList())

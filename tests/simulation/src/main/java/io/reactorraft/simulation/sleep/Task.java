@@ -1,12 +1,12 @@
 package io.reactorraft.simulation.sleep;
 
-import java.util.Objects;
 import io.reactorraft.Alarm;
 import io.reactorraft.Consistency;
 import io.reactorraft.Member;
 import io.reactorraft.core.LogView;
 import io.reactorraft.stream.Position;
 import java.util.List;
+import java.util.Objects;
 import reactor.core.Disposable;
 import reactor.core.publisher.Mono;
 
@@ -103,7 +103,8 @@ enum Task {
             scene.pass(2_000);
         }
         Shard leader = Objects.requireNonNull(shard.group.leader());
-        if (leader.status.peers().stream().anyMatch(peer -> peer.succession() != null && peer.succession().obstacle() != null)) {
+        if (leader.status.peers().stream()
+                .anyMatch(peer -> peer.succession() != null && peer.succession().obstacle() != null)) {
             leader.violation("takes a sleeping follower for unfit: " + leader.status.peers());
         }
         complete(shard, shard.node.transferLeadership(shard.host.id));
@@ -117,7 +118,11 @@ enum Task {
         leader.write();
         scene.pass(100);
         leader.host.losesRequests = false;
-        scene.require(shard, "does not get a write whose append was lost", group.millis(1), () -> group.acknowledgedCount > count && shard.hasAllWrites());
+        scene.require(
+                shard,
+                "does not get a write whose append was lost",
+                group.millis(1),
+                () -> group.acknowledgedCount > count && shard.hasAllWrites());
     }
 
     private static void prefer(Shard shard, Group group, Scene scene) {

@@ -71,7 +71,9 @@ class GroupInDatabaseTest {
                     .isEqualTo("7");
             Soon.until("it is up", () -> health(context).status() == HealthReport.Status.UP);
             // The time of the saved state comes with a report of the leader, which may follow the start.
-            Soon.until("it shows the saved state", () -> health(context).details().toString().contains("savedAt="));
+            Soon.until(
+                    "it shows the saved state",
+                    () -> health(context).details().toString().contains("savedAt="));
             assertThat(health(context).details().toString()).contains("hasLease=true");
         });
     }
