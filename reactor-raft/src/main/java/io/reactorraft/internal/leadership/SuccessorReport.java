@@ -45,7 +45,7 @@ final class SuccessorReport {
 
     synchronized void answeredAgain(long keptUpTo, long nowNanos) {
         committedIndex = Math.max(committedIndex, keptUpTo);
-        appliedIndex = committedIndex;
+        appliedIndex = Math.max(appliedIndex, keptUpTo);
         answeredNanos = nowNanos;
     }
 

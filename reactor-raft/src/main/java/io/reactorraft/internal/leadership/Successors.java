@@ -65,11 +65,11 @@ public final class Successors {
         }
     }
 
-    /** The host of this sleeping member was heard, so the member is still fit, and keeps up with the writes. */
+    /** The host of this sleeping member was heard, so the member is still fit, and has applied all but the latest writes. */
     public void heardAgain(String id) {
         SuccessorReport report = reports.get(id);
         if (report != null) {
-            report.answeredAgain(health.appliedIndex(), node.nanoTime());
+            report.answeredAgain(nextCaughtUpIndex, node.nanoTime());
         }
     }
 

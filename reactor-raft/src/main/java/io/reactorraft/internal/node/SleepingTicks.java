@@ -3,7 +3,7 @@ package io.reactorraft.internal.node;
 import io.reactorraft.internal.log.LogQueue;
 import io.reactorraft.internal.loop.Ticker;
 import io.reactorraft.internal.proposal.CheckWriter;
-import io.reactorraft.internal.sleep.GroupSleep;
+
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
@@ -28,15 +28,13 @@ final class SleepingTicks {
             Ticker ticker,
             LogQueue log,
             CheckWriter checks,
-            PeerSurvey survey,
-            GroupSleep sleep) {
+            PeerSurvey survey) {
         this.ticker = ticker;
         this.survey = survey;
         this.deadlines = List.of(
                 nowUnless(parts.proposals()::isIdle),
                 nowUnless(parts.reads()::isIdle),
                 log::nanosUntilDue,
-                nowUnless(() -> !sleep.isDisturbed()),
                 checks::nanosUntilDue,
                 nowUnless(() -> !parts.streams().needsTick()),
                 nowUnless(() -> !parts.health().needsTick(parts.applier())),

@@ -102,7 +102,7 @@ public final class CodecSurvey {
         }
         surveyed = members.roster();
         questions.keySet().retainAll(surveyed.members().keySet());
-        members.all().stream().filter(member -> !absent.contains(member.id())).forEach(this::askIfDue);
+        members.all().forEach(member -> askIfDue(member, absent.contains(member.id())));
         Map<String, Map<String, String>> recorded = byMember(applied.get().codecs());
         SortedMap<String, Map<String, String>> known = new TreeMap<>();
         boolean awaitsFirstAnswers = false;
@@ -129,7 +129,7 @@ public final class CodecSurvey {
         return recorded.build();
     }
 
-    private void askIfDue(Member member) {
+    private void askIfDue(Member member, boolean isAbsent) {
         Question question = questions.computeIfAbsent(member.id(), first -> new Question());
         Duration patience = node.config().electionTimeout();
         if (member.id().equals(node.settings().id())) {
@@ -137,7 +137,7 @@ public final class CodecSurvey {
         }
         boolean pauses =
                 question.failedNanos != null && node.nanoTime() - question.failedNanos < patience.toNanos() / 4;
-        if (question.answer != null || question.isOpen || pauses) {
+        if (question.answer != null || question.isOpen || pauses || isAbsent) {
             return;
         }
         question.isOpen = true;
