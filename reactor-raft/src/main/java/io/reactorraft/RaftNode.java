@@ -266,7 +266,8 @@ public interface RaftNode<C, R> {
      * demand. If a queue is full, the stream waits for up to {@link RaftConfig#requestTimeout}.
      *
      * <p>Commands are sent in batches, one batch at a time. On a high-latency network, the subscriber should therefore
-     * request many results. For example, {@code publishOn} requests only 256 by default.
+     * request many results. For example, {@code publishOn} requests only 256 by default, and {@code flatMap} requests
+     * only 32 results from each inner stream.
      *
      * <p>The applied commands are always a prefix of the stream: nothing is applied after a command that was not
      * appended or that the state machine rejected. Results emitted before an error are final. If the error is

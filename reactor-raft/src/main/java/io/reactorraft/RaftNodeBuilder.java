@@ -214,7 +214,12 @@ public final class RaftNodeBuilder<C, R> {
         return this;
     }
 
-    /** Adds metadata about this node that all members can read, for example the key {@code http} with a URL. */
+    /**
+     * Adds metadata about this node that all members can read, for example the key {@code http} with a URL.
+     *
+     * <p>With a {@link Discovery}, the tag {@code zone} names this instance's availability zone, and the group spreads
+     * its voters across the zones.
+     */
     public RaftNodeBuilder<C, R> tag(String key, String value) {
         plan.tags.put(key, value);
         return this;

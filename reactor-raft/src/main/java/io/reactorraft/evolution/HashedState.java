@@ -26,10 +26,11 @@ import io.reactorraft.StateMachine;
  *   <li>Different effects and results. If {@code apply} returns "sold out" instead of throwing, only a hash can reveal
  *       a difference. Conversely, a member halts if it ignores a command that the leader rejects, even though its state
  *       may be correct.
- *   <li>Differences during the second before the check. Until a member receives the leader's outcomes, it may return
+ *   <li>Differences during the second before the check, or about 3 s on a {@code RaftHost}.
+ *       Until a member receives the leader's outcomes, it may return
  *       wrong results, and may even acknowledge a write that the leader rejects.
  *   <li>Commands that were compacted into a snapshot, because they are not replayed.
- *   <li>Commands in the last second before all members crash or stop together. The leader has not yet recorded their
+ *   <li>Commands in that time before all members crash or stop together. The leader has not yet recorded their
  *       outcomes.
  *   <li>Responses that a leader sent just before it crashed. For those commands, members compare their outcomes with
  *       those of the next leader instead. The error message points this out.

@@ -109,6 +109,8 @@ public interface GroupStore {
      * Emits the current time of a clock that all instances share, with millisecond precision, or completes empty if the database has no
      * clock. A new instance uses it to determine how long ago the previous group failed, and shortens its wait accordingly. The clock must
      * not jump ahead by seconds.
+     *
+     * <p>Without a clock, a new instance waits the full 23 s from its own start.
      */
     default Mono<Instant> time() {
         return Mono.empty();

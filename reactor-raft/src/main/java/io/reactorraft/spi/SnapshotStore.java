@@ -90,6 +90,9 @@ public interface SnapshotStore {
      * the log is replayed while there is no snapshot. It replaces any earlier initial state, is not recorded in the log, and is kept until
      * {@link #delete}. A store that does not support initial states does not subscribe to the content.
      *
+     * <p>Override this method and {@link #firstState} if a state machine keeps its own files. Otherwise, its commands
+     * are applied twice after a restart without a snapshot.
+     *
      * @param part the name of the part, or empty for the application's main state machine
      * @param content the buffers, as for {@link #save}. May be empty
      */
@@ -100,6 +103,8 @@ public interface SnapshotStore {
     /**
      * Emits a state machine's state before any command, as saved by {@link #saveFirstState}, if any. Each subscription to the content reads
      * it again.
+     *
+     * <p>The manual calls this first state the <em>initial state</em>.
      */
     default Mono<Flux<ByteBuffer>> firstState(String groupId, String part) {
         return Mono.empty();

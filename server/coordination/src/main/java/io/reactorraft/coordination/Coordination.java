@@ -88,7 +88,11 @@ public interface Coordination {
      */
     Tables tables(TableSettings settings);
 
-    /** Emits the ids of the running instances as seen by this instance, on subscription and after each change. */
+    /**
+     * Emits the ids of the running instances as seen by this instance, on subscription and after each change.
+     *
+     * <p>The first value is emitted when the node has caught up with a leader.
+     */
     Flux<Set<String>> instances();
 
     /**

@@ -34,6 +34,8 @@ public interface Election {
     /**
      * Emits this instance's view of which instance holds this named leadership, or empty if none does, on subscription and after each
      * change.
+     *
+     * <p>The first value is emitted when the node has caught up with a leader.
      */
     Flux<Optional<String>> leader();
 

@@ -56,6 +56,8 @@ public interface SharedMap<V> {
     /**
      * Emits an immutable copy of the whole map, on subscription and after changes. A slow subscriber skips to the
      * latest copy. Fails only if the codec fails, and completes when the node terminates.
+     *
+     * <p>The first value is emitted when the node has caught up with a leader.
      */
     Flux<Map<String, Entry<V>>> watch();
 

@@ -85,7 +85,8 @@ import java.lang.annotation.Target;
  *       or the database lease, such calls are skipped, except for a publisher within the job's own publisher. A call on
  *       another thread, such as an event loop, does not show to which run it belongs. If it is skipped because a
  *       leadership was lost, every run of that leadership that is in progress is aborted. During a planned handover, it
- *       is skipped without aborting a run, so make it on the job's thread or return it as a publisher.
+ *       is skipped without aborting a run, so make it on the job's thread or return it as a publisher. A run in
+ *       which a call was skipped or cancelled stays aborted, even if it reports a late outcome.
  *   <li>A shutdown interrupts it. On a thread pool, this applies even if the run ignores the interrupt.
  *   <li>It throws during a shutdown, and either {@code leader-only.stop-timeout} has expired or an executor has
  *       rejected a task.
