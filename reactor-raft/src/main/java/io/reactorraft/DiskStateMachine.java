@@ -24,6 +24,17 @@ import reactor.core.publisher.Mono;
  *
  * <p>The node may call the codec methods and the version methods while the store is closed.
  *
+ * <p>Because of the store, the node may refuse to start with these kinds of {@code StartRefusedException}:
+ *
+ * <ul>
+ *   <li>{@code DAMAGED}: the store is missing or outdated, and the latest snapshot does not contain the state. Or the
+ *       store is ahead of the Raft log, or its note is corrupt.
+ *   <li>{@code FOREIGN}: the store belongs to another member or group.
+ *   <li>{@code NEWER}: a newer release wrote the note, so run that release.
+ *   <li>{@code STATE_MACHINE}: {@link #open} failed, or an ordinary state machine was started on a directory whose
+ *       latest snapshot does not contain the state.
+ * </ul>
+ *
  * @param <C> the type of the commands
  * @param <R> the type of the results
  */
@@ -31,6 +42,8 @@ public interface DiskStateMachine<C, R> extends StateMachine<C, R> {
     /**
      * Opens the state machine's on-disk store as of the last {@link #commit}, or creates a new store if the directory is empty. The node
      * may call this method again after {@link #close}, so discard anything that is cached in memory.
+     *
+     * <p>The node closes and reopens the store to undo uncommitted commands.
      *
      * @param directory the store's own directory, which exists inside the data directory. The node may empty it
      * @return the bytes that the node passed to the last {@link #commit}, or empty if the store was never committed
@@ -57,6 +70,8 @@ public interface DiskStateMachine<C, R> extends StateMachine<C, R> {
      * first cancels any running {@link #snapshot} or {@link #restore}. If those run on your own scheduler, wait here until they have
      * finished.
      *
+     * <p>Spring calls this method again after the node has called it.
+     *
      * @throws Exception to terminate the node, unless it is already stopping
      */
     void close() throws Exception;
@@ -66,6 +81,9 @@ public interface DiskStateMachine<C, R> extends StateMachine<C, R> {
      * committed the on-disk store, so a read transaction on that store sees every applied command. Start the transaction before returning,
      * and end it when the Flux terminates or is cancelled. If other code calls this while the store has uncommitted changes, either include
      * them or throw.
+     *
+     * <p>The transaction may stay open for hours while commands and commits continue, so read data only as the
+     * subscriber requests it.
      */
     @Override
     Flux<ByteBuffer> snapshot();

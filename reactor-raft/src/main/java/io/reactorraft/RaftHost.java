@@ -119,6 +119,11 @@ public interface RaftHost {
      * <p>The group need not have existed on this host before. A second call has no effect. Fails with an
      * {@link IllegalStateException} if the group has data on this host or a node that has not stopped, and with an
      * {@link UnsupportedOperationException} if the log or the transport does not support rejoining.
+     *
+     * <p>Until the first step has completed, the group may need this host for a majority. If you skipped that step, the
+     * node terminates with a message that explains this. Call {@code replace}, and then build and start the node again.
+     * If the host has no configured members, build the node with {@code join}, and do so at every restart until the
+     * node has received its first log entry.
      */
     Mono<Void> rejoin(String groupId);
 

@@ -90,6 +90,8 @@ public final class RaftHostBuilder {
      * or the reads of one group may use at most half, and further ones fail with {@link RaftException.Overloaded}. The same
      * limit applies to entries waiting to be written, and to entries waiting to be applied. It must be at least twice each
      * group's {@link RaftConfig#maxProposalBytes}.
+     *
+     * <p>So the other groups still have capacity while one group is stuck.
      */
     public RaftHostBuilder maxPendingBytes(long maxPendingBytes) {
         if (maxPendingBytes < 1) {

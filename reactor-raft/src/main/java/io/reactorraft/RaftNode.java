@@ -42,6 +42,9 @@ import reactor.core.publisher.Mono;
  *       used. An invalid argument throws an {@link IllegalArgumentException} immediately.
  * </ul>
  *
+ * <p>A subscriber that blocks delays all other subscribers. After 5 s, the node raises {@link
+ * Alarm.Kind#SUBSCRIBER_BLOCKS}.
+ *
  * @param <C> the type of the state machine's commands
  * @param <R> the type of the state machine's results
  */
@@ -429,6 +432,11 @@ public interface RaftNode<C, R> {
      * stops applying entries, {@link RaftException.NotLeader} if the node's log has diverged from the leader's
      * ({@link Alarm.Kind#TWO_HISTORIES}), and {@link RaftException.Overloaded} if too many streams are open. After a {@link RaftException},
      * resume from the same position on any member. Errors from reading the log or from the codec are propagated.
+     *
+     * <p>While an open stream is lagging, its member retains up to 256 MiB of additional log. With a {@link Discovery},
+     * the temporary log keeps fewer entries than a durable log. A member may delete entries early when it receives a
+     * snapshot from the leader, when its temporary log is full, and when a log of several groups exceeds its size
+     * budget.
      */
     Flux<Committed<C>> committed(Position after);
 

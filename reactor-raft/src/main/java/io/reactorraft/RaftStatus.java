@@ -82,6 +82,12 @@ public record RaftStatus(
      * {@code REPLICATING} grows during the restore, the member may have no space for more entries until the restore has
      * finished.
      *
+     * <p>If that count still grows after the member has restored its snapshot, the group is writing faster than the
+     * member can catch up. Reduce the write rate, or give the member a faster network or disk.
+     *
+     * <p>On a high-latency link, the TCP send buffer limits the transfer. On the sending machines, set {@code
+     * net.core.wmem_max} to at least 4 MiB, or increase the last value of {@code net.ipv4.tcp_wmem} to 16 MiB.
+     *
      * @param bytes the bytes sent, received or restored in this phase. While the member is not responding ({@code ABSENT}) or is receiving
      *     log entries ({@code REPLICATING}), the size of the entries that the member is still missing
      * @param expectedBytes the snapshot's size, or 0 if unknown. For state on disk, it is estimated from the file sizes

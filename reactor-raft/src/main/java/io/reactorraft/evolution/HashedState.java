@@ -29,7 +29,8 @@ import io.reactorraft.StateMachine;
  *   <li>Differences during the second before the check, or about 3 s on a {@code RaftHost}.
  *       Until a member receives the leader's outcomes, it may return
  *       wrong results, and may even acknowledge a write that the leader rejects.
- *   <li>Commands that were compacted into a snapshot, because they are not replayed.
+ *   <li>Commands that were compacted into a snapshot, because they are not replayed. So a changed rule can stay
+ *       undetected until some member replays an older log.
  *   <li>Commands in that time before all members crash or stop together. The leader has not yet recorded their
  *       outcomes.
  *   <li>Responses that a leader sent just before it crashed. For those commands, members compare their outcomes with

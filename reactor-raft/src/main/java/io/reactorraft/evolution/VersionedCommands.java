@@ -28,8 +28,9 @@ import io.reactorraft.codec.EvolvingCodec;
  *
  * <p>A group that starts empty also moves only to the wanted version, so increase {@code wantedVersion()} once you no
  * longer need a rollback. A group that starts from a surviving instance or from a group store keeps the version of that
- * state. A group {@linkplain RaftNodeBuilder#found bootstrapped from a backup} uses the latest version that all its
- * members support, because a backup does not record its version.
+ * state. So does a group that restores a backup into a database. A group of fixed members that is
+ * {@linkplain RaftNodeBuilder#found bootstrapped from a backup} uses the latest version that all its members support,
+ * because its first snapshot takes only the state from the backup.
  *
  * <p>Rollback also requires snapshots that the old code can read: see {@link StateMachine#snapshot(int)}.
  * {@link RaftStatus#rules} shows the version in effect.

@@ -85,6 +85,10 @@
  *
  * <h2>Platforms</h2>
  *
+ * <p>The JVM option {@code --sun-misc-unsafe-memory-access=allow} suppresses the warning that Chronicle Queue uses
+ * {@code sun.misc.Unsafe}. A {@code jlink} image must include the {@code jdk.unsupported} module. Chronicle's warnings
+ * about thread affinity are harmless. To hide them, set the level of the {@code net.openhft} logger to {@code ERROR}.
+ *
  * <p>The body of a document is written to the mapped pages with the {@code write} system call. On Linux, {@code msync}
  * of those pages is enough for an fsync. On other systems {@code FileChannel.force} follows, because on macOS only that
  * call flushes the drive's cache. On btrfs, ZFS and bcachefs, preallocation does not guarantee space, so the log checks

@@ -32,6 +32,17 @@ import reactor.core.publisher.Mono;
  * directly, so the JVM's cache cannot hide a changed address. From about 100 requests per second, it connects directly
  * to the leader. It recognizes its cluster by the unique id of the cluster's log history.
  *
+ * <p>Apart from {@code OutcomeUnknown}, the exceptions have these causes:
+ *
+ * <ul>
+ *   <li>{@code NotLeader}: no server responded, no server was the leader, or the request needs a version upgrade that
+ *       is waiting for a member that is down. The message lists the cause for each server address.
+ *   <li>{@code Overloaded}: there are too many requests, or the leader's disk is full.
+ *   <li>{@code Rejected}: the request is invalid or too large, the key-value store is full, or the token does not have
+ *       the required permission.
+ *   <li>{@code Stopped}: the client has been closed.
+ * </ul>
+ *
  * <p>One client has these limits:
  *
  * <ul>

@@ -85,6 +85,9 @@ public final class RaftClientBuilder {
     /**
      * Sets how long a server may be unresponsive before the client fails over to another server. Default: 3 s, or a
      * fifth of the session timeout if that is shorter.
+     *
+     * <p>The network must be fast enough to transfer your largest value within this time, or the client abandons the
+     * server.
      */
     public RaftClientBuilder silenceTimeout(Duration time) {
         silenceTimeout = requireTime("the silence timeout", time, MIN_SILENCE_TIMEOUT);

@@ -36,6 +36,16 @@ import reactor.core.publisher.Flux;
  * <p>When an instance leaves a failed group for a new one, it first cancels the work under its locks, and waits up to
  * 15 s for a thread that holds a lock. Pending lock requests, subscriptions to leaderships, and watches continue in the
  * new group.
+ *
+ * <p><b>Limits.</b>
+ *
+ * <ul>
+ *   <li>A process may hold or wait for 150,000 locks and leaderships, and a group for 200,000. 100,000 of them use
+ *       about 20 MB of memory.
+ *   <li>The names of all held locks and leaderships may have 16 MiB in UTF-8.
+ *   <li>All maps may have 16 MiB. The size of an entry is the sum of its map's prefix, its key and its value, plus 65
+ *       bytes. An entry with a time to live or a session counts 128 bytes more.
+ * </ul>
  */
 public interface Coordination {
 

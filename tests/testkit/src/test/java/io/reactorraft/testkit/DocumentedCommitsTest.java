@@ -1,6 +1,7 @@
 package io.reactorraft.testkit;
 
 import static io.reactorraft.testkit.DocumentedProgramsTest.compile;
+import static io.reactorraft.testkit.DocumentedProgramsTest.example;
 import static io.reactorraft.testkit.DocumentedProgramsTest.programNamed;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -53,7 +54,7 @@ class DocumentedCommitsTest {
     static void compileThePage(@TempDir Path directory) throws IOException {
         compile(directory, "Counter", programNamed("Counter", PAGES.resolve("state-machines.md")));
         for (String name : List.of("LiveTotal", "Projection")) {
-            compile(directory, name, programNamed(name, PAGES.resolve("commits.md")));
+            compile(directory, name, example("streams/" + name + ".java"));
         }
         shown = new URLClassLoader(new URL[] {directory.toUri().toURL()}, DocumentedCommitsTest.class.getClassLoader());
     }

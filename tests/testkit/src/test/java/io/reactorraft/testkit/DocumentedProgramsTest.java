@@ -49,12 +49,12 @@ class DocumentedProgramsTest {
 
     @Test
     void aDeposedLeaderIsReplaced() throws Exception {
-        run("DeposedCounterTest");
+        run("DeposedCounterTest", example("testing/DeposedCounterTest.java"));
     }
 
     @Test
     void timeAdvances() throws Exception {
-        run("LaterTest");
+        run("LaterTest", example("testing/LaterTest.java"));
     }
 
     /** The page's classes are in a class loader of their own, as with some build tools. */
@@ -67,7 +67,7 @@ class DocumentedProgramsTest {
 
     @Test
     void aPartIsUsedFromAnyNode() throws Exception {
-        compile("Visitors", programNamed("Visitors", STATE_MACHINE));
+        compile("Visitors", example("parts/Visitors.java"));
         try (URLClassLoader loader = new URLClassLoader(
                         new URL[] {directory.toUri().toURL()}, getClass().getClassLoader());
                 TestRaft raft = new TestRaft().part("visitors", () -> counter(loader))) {
@@ -96,7 +96,11 @@ class DocumentedProgramsTest {
 
     /** Runs each of its tests. */
     private void run(String name) throws Exception {
-        compile(name, programNamed(name, THIS_PAGE));
+        run(name, programNamed(name, THIS_PAGE));
+    }
+
+    private void run(String name, String source) throws Exception {
+        compile(name, source);
         int tests = 0;
         try (URLClassLoader loader = new URLClassLoader(
                 new URL[] {directory.toUri().toURL()}, getClass().getClassLoader())) {
@@ -112,6 +116,11 @@ class DocumentedProgramsTest {
             }
         }
         assertThat(tests).as("tests of " + name).isPositive();
+    }
+
+    /** A file that the pages link to. */
+    static String example(String file) throws IOException {
+        return Files.readString(Path.of("../../server/examples", file));
     }
 
     /** The Java block of the page that declares this class. */

@@ -30,6 +30,8 @@ import org.springframework.core.ParameterizedTypeReference;
  *
  * <p>With the starter's settings, all supported versions of Jackson write identical JSON, with one exception. Jackson 3
  * includes the time of day when it writes a {@code java.sql.Date}.
+ *
+ * <p>Spring Boot 3 uses Jackson 2, and Spring Boot 4 uses Jackson 3. Both read what the other wrote.
  */
 public interface JsonCodecs {
 

@@ -47,7 +47,9 @@ import org.springframework.util.function.SingletonSupplier;
  *       value)}.
  *   <li>Times keep their zone and offset.
  *   <li>The persistent collections of PCollections share almost all of their memory with their previous version. Start
- *       with {@code HashTreePMap.empty()} in a property of type {@code PMap}, for example.
+ *       with {@code HashTreePMap.empty()} in a property of type {@code PMap}, for example, and change it with
+ *       {@code plus} and {@code minus}. That needs the dependency {@code org.pcollections:pcollections:5.0.0}. A
+ *       {@code PMap} has the same JSON as a {@code Map}, so you can change the type in a running application.
  * </ul>
  *
  * <p><b>What is refused,</b> and what to do:

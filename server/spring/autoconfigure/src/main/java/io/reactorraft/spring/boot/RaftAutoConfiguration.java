@@ -78,6 +78,12 @@ import reactor.core.publisher.Flux;
  * <ul>
  *   <li>Runners wait for a leader if one of them depends on the node. A dependency through other beans counts, but one
  *       through an {@code ObjectProvider} does not.
+ *   <li>While the application is not yet ready, requests to tables, to the shared map and to the node wait for a
+ *       leader. {@code tryLock()} and {@code within} may give up earlier, so use {@code lock()} or {@code hold} without
+ *       a limit during startup.
+ *   <li>A bean can wait for a lock, a table, the shared map or the node during its initialization, for example in
+ *       {@code @PostConstruct}. The node then starts early, and replays its log before the remaining beans exist. If no
+ *       leader is elected within {@code start-timeout}, startup fails.
  *   <li>The node keeps the JVM running without a web server, unless {@code spring.main.keep-alive} is false.
  *   <li>Listeners are called directly and in order, even if the multicaster has an executor. The order is not
  *       guaranteed for an {@code @Async} listener, or if the multicaster is not a
@@ -110,6 +116,13 @@ import reactor.core.publisher.Flux;
  *   <li>The node stops. With a database, the last instance marks the group as ended, and the data source is closed
  *       afterwards.
  * </ol>
+ *
+ * <h2>Problem responses</h2>
+ *
+ * <p>With {@code reactor-raft.web.problems}, your own {@code @ExceptionHandler} takes precedence, even if it is a
+ * catch-all handler. So does a {@code ResponseStatusException} around the exception. A WebFlux functional route gets a
+ * problem response only if its {@code Mono<ServerResponse>} fails, so build the response after the command's result has
+ * arrived. Do not rely on problem responses in MVC functional routes.
  *
  * <h2>Database discovery</h2>
  *

@@ -30,6 +30,9 @@ import org.springframework.integration.support.locks.LockRegistry;
  * recognizes another election by a bean that is a leader initiator, a {@code Candidate} or a
  * {@code LeaderEventPublisher}. It notices an election without such a bean only at its first event.
  * {@code reactor-raft.integration.group-events} overrides this choice.
+ *
+ * <p>The reason is that most listeners do not check an event's role. They could act as the leader on two instances if
+ * they received the events of two elections.
  */
 @AutoConfiguration(after = RaftCoordinationAutoConfiguration.class)
 @ConditionalOnClass({Coordination.class, LockRegistry.class})

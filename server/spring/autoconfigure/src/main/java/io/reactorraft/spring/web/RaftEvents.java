@@ -39,7 +39,8 @@ import reactor.util.context.ContextView;
  * If a handler takes the {@code Last-Event-ID} header as a {@code Position} and the header is not valid, Spring
  * responds with 400.
  *
- * <p>The event stream fails if its source fails with {@code Rejected}. It completes normally after any other
+ * <p>The event stream fails if its source fails with {@code Rejected}, because the query would be rejected again after
+ * every reconnect. The stream commits its status immediately, so it completes normally after any other
  * {@code RaftException} or a {@code GapException}. During a shutdown, it completes before the web server stops, also
  * for the groups of a {@code RaftHost}. The node's own streams fail that early only if the starter has created the
  * node, and not with a {@code RaftNode} bean of your own or with {@code AutoConfigureTestRaft}.

@@ -109,6 +109,13 @@ class DeployFilesTest {
                 .containsOnly(template.at("/metadata/labels"));
         assertThat(container.at("/livenessProbe/httpGet/path").asString()).isEqualTo("/actuator/health/liveness");
         assertThat(container.at("/volumeMounts/0/mountPath").asString()).isEqualTo("/tmp");
+
+        JsonNode management = container.at("/ports/2");
+        assertThat(page).contains("management.server.port=" + management.path("containerPort") + "\n");
+        assertThat(container.findValues("httpGet"))
+                .hasSize(3)
+                .allSatisfy(probe -> assertThat(probe.path("port")).isEqualTo(management.path("name")));
+        assertThat(policy.findValues("port")).doesNotContain(management.path("containerPort"));
     }
 
     @Test

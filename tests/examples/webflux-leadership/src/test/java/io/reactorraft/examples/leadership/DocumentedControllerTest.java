@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.RaftNode;
+import io.reactorraft.coordination.table.Tables;
 import io.reactorraft.spring.test.TestRaftAutoConfiguration;
 import io.reactorraft.testkit.TestRaft;
 import io.reactorraft.testkit.internal.fixtures.NothingBlocks;
@@ -148,6 +149,29 @@ class DocumentedControllerTest {
             }
             """;
 
+    /** Fills more than two pages with coupons, of which every third is valid, and counts what the job leaves. */
+    private static final String COUPONS = """
+            import io.reactorraft.coordination.table.Tables;
+            import java.time.Instant;
+            import org.springframework.web.bind.annotation.*;
+            import reactor.core.publisher.Mono;
+
+            @RestController
+            record Coupons(Tables tables) {
+                @PostMapping("/purge")
+                Mono<Long> purge() {
+                    var coupons = tables.table("coupons", String.class, Purge.Coupon.class);
+                    Mono<Void> fill = tables.execute(tx -> {
+                        for (int i = 0; i < 1_200; i++) {
+                            Instant expires = tx.now().plusSeconds(i % 3 == 0 ? 3_600 : -1);
+                            tx.put(coupons, "code" + i, new Purge.Coupon(expires));
+                        }
+                    });
+                    return fill.then(new Purge(tables).run()).then(coupons.list().count());
+                }
+            }
+            """;
+
     private static final Duration SOON = Duration.ofSeconds(60);
 
     private static final ParameterizedTypeReference<ServerSentEvent<Map<String, Object>>> EVENTS =
@@ -261,6 +285,22 @@ class DocumentedControllerTest {
             assertThat(answer(http.get().uri("/users/new"))).isEqualTo("200 user1");
 
             assertThat(answer(http.post().uri("/seats/Ada"))).isEqualTo("200 1 of {1=Ada}");
+        }
+    }
+
+    @Test
+    void theJobPurgesEveryPage() throws Exception {
+        write("Purge", programNamed("Purge", "tables.md"));
+        write("Coupons", COUPONS);
+        compile("Purge", "Coupons");
+        try (URLClassLoader shown = new URLClassLoader(
+                        new URL[] {directory.toUri().toURL()}, getClass().getClassLoader());
+                ConfigurableApplicationContext application = application(shown.loadClass("Coupons"))) {
+            Class<?> coupon = shown.loadClass("Purge$Coupon");
+            application.getBean(Tables.class).table("coupons", String.class, coupon);
+            WebClient http = WebClient.create(
+                    "http://localhost:" + application.getEnvironment().getProperty("local.server.port"));
+            assertThat(answer(http.post().uri("/purge"))).isEqualTo("200 400");
         }
     }
 

@@ -118,11 +118,11 @@ class ToLeaderTest {
     }
 
     @Test
-    void thePageShowsThisFilter() throws IOException {
+    void theExampleIsThisFilter() throws IOException {
         String filter =
                 Files.readString(Path.of("src/test/java/io/reactorraft/spring/boot/internal/web/ToLeader.java"));
 
-        assertThat(Path.of("../../docs/embedding/web-handlers.md"))
+        assertThat(Path.of("../../examples/forwarding/ToLeader.java"))
                 .content()
                 .contains(filter.substring(filter.indexOf("@Component")));
     }
