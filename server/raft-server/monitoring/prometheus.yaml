@@ -3,6 +3,8 @@
 global:
   scrape_interval: 15s
   evaluation_interval: 15s
+  # The address of your copy of the repository, with which each alert's runbook_url begins:
+  # external_labels: {raft_repository_url: "https://git.example.org/reactor-raft/blob/main/"}
 # Alerts reach nobody without an Alertmanager:
 # alerting: {alertmanagers: [{static_configs: [{targets: ["alertmanager:9093"]}]}]}
 rule_files:

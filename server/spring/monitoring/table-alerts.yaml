@@ -1,7 +1,7 @@
 # Alert rules for Prometheus, for applications with tables.
 # Give each application a job or a namespace of its own.
-# Each action and runbook_url is generated from server/docs/operating/troubleshooting.md. The link is a path in the repository:
-# server/docs/operating/metrics.md#alerts-and-dashboard shows how to prefix it with the address of your copy.
+# Each action and runbook_url is generated from server/docs/operating/troubleshooting.md. The link is a path in the repository,
+# after the external label raft_repository_url if you set it. See server/docs/operating/metrics.md#alerts-and-dashboard.
 groups:
   - name: reactor-raft-tables
     rules:

@@ -2,7 +2,13 @@ package io.reactorraft;
 
 import org.slf4j.LoggerFactory;
 
-/** The version of Reactor Raft that is on the class path, and the Git commit it was built from. Thread-safe, and never blocks. */
+/**
+ * The version of Reactor Raft that is on the class path, and the Git commit it was built from. Thread-safe, and never
+ * blocks.
+ *
+ * <p>The suffix {@code -dirty} means that the build included uncommitted changes to tracked files. The commit is {@code
+ * unknown} if the build had neither Git's repository nor a source archive that Git created.
+ */
 public final class RaftVersion {
     private static final int COMMIT_DIGITS = 8;
 

@@ -158,6 +158,8 @@ tests:
 
   # Of three clusters in jobs of their own one has no leader, and is found.
   - interval: 1m
+    external_labels:
+      raft_repository_url: https://git.example.org/blob/main/
     input_series:
       - series: 'raft_has_leader{job="one",instance="a",group="default"}'
         values: 0x90

@@ -81,7 +81,7 @@ public enum Metric {
     LOG_BYTES(Kind.GAUGE),
     /** Bytes of a group's newest entries that the log keeps in memory. */
     LOG_CACHE_BYTES(Kind.GAUGE),
-    /** The number of entries by which the peer is behind. Only the leader knows it. */
+    /** The number of entries by which the peer is behind. It is 0 on a node that is not the leader. */
     PEER_LAG(Kind.GAUGE),
     /** Whether the peer is connected. */
     PEER_UP(Kind.GAUGE),
@@ -143,7 +143,7 @@ public enum Metric {
     MEMBER_BEHIND(Kind.GAUGE),
     /** Whether the disk has too little space for a second copy of the on-disk state. */
     NO_ROOM_FOR_COPY(Kind.GAUGE),
-    /** Whether this node of a {@code RaftHost} sleeps because its group is idle. */
+    /** Whether this node of a {@code RaftHost} sleeps. It stays asleep through lone writes and reads. */
     ASLEEP(Kind.GAUGE);
 
     private final Kind kind;

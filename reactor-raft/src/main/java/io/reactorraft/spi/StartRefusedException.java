@@ -34,11 +34,14 @@ public final class StartRefusedException extends RuntimeException {
         LOCKED,
         /** Durable data is corrupt or missing. Replace the member or restore a backup. */
         DAMAGED,
-        /** The group expects a different data directory. Replace the member, or bring back its original directory. */
+        /**
+         * The group expects a different data directory. Replace the member, or bring back its original directory. If
+         * the member was removed, add it again.
+         */
         WIPED,
         /** The group was re-created without this member. Its data is kept, but it needs an empty directory to join. */
         LEFT_BEHIND,
-        /** A newer version wrote the directory, and this version cannot use it. */
+        /** A newer version of Reactor Raft or of your state machine wrote the directory. Run that version. */
         NEWER,
         /** A JVM flag, module or library that the log needs is missing. The message says what to add. */
         FLAGS,
@@ -50,12 +53,18 @@ public final class StartRefusedException extends RuntimeException {
         CERTIFICATE,
         /** Without TLS, the port would let in anybody from the network. Configure TLS, or accept that with {@code insecure()}. */
         INSECURE,
-        /** The group currently does not admit this member. Start it again after resolving the cause in the group. */
+        /**
+         * The group currently does not admit this member, for example because another member has the same address.
+         * Start it again after resolving the cause in the group.
+         */
         NOT_LET_IN,
         /**
          * The state machine object is in use by another node of the same group, or holds the state of such a node that
          * has terminated, so pass a new object. Also reported if {@code restore} fails on the saved initial state, or
          * if the state machine cannot open its store on disk.
+         *
+         * <p>If {@code snapshot()} failed to capture the initial state, fix that method. If {@code restore} failed to
+         * load it, fix that method or delete the state machine's files.
          */
         STATE_MACHINE
     }

@@ -20,6 +20,10 @@ import org.slf4j.LoggerFactory;
 /**
  * Collects the addresses of a node's builder that can never work, and refuses them if the transport {@linkplain Transport#dialsHosts dials
  * hosts}. Any other transport gives its own meaning to an address.
+ *
+ * <p>A fixed member with existing data still starts with such an address if it can open its port. It logs a warning,
+ * and the group keeps its previous address. A server tolerates only those addresses of {@code --initial-cluster} that
+ * its data directory already contains.
  */
 public final class AddressValidation {
     private static final Logger LOG = LoggerFactory.getLogger(AddressValidation.class);

@@ -140,7 +140,8 @@ public final class SelfRemoval {
                                     + " which " + others + " belongs, has a member of this id. Keep "
                                     + settings.dataDir() + ", which alone has what was written here, and have '"
                                     + settings.id()
-                                    + "' join with an empty directory (join(...) of the builder, or --join)")
+                                    + "' join with an empty directory (join(...) of the builder, or --join"
+                                    + " instead of --initial-cluster)")
                     : new StartRefusedException(
                             StartRefusedException.Kind.FOREIGN,
                             "the members that '" + settings.id() + "' was started with have groups of their own: "

@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
  * lack it. A group whose first members all have one says so in its first entry. In any other, the leader asks what members say of
  * themselves.
  *
+ * <p>So during an upgrade, a group that has never received a write may accept its first write only after the leader has
+ * heard from every member.
+ *
  * <p><b>Threads.</b> Loop only.
  */
 final class FirstCommandCheck {

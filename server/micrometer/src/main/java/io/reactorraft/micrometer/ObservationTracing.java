@@ -14,8 +14,14 @@ import reactor.util.context.ContextView;
 
 /**
  * Records an {@link Observation} for each proposal. {@code raft.proposal} lasts from the subscription to the result.
- * The leader also records {@code raft.proposal.forwarded} for a proposal that another member forwarded. See
- * {@code server/docs/operating/metrics.md} for the tags.
+ * The leader also records {@code raft.proposal.forwarded} for a proposal that another member forwarded.
+ *
+ * <p>Both have the tags {@code group} and {@code outcome}. The outcome is {@code applied}, {@code rejected}, {@code
+ * overloaded}, {@code not-leader}, {@code stopped}, {@code unknown} or {@code cancelled} (before the entry was
+ * appended). Spans also contain the {@code term} and {@code index} of the applied entry.
+ *
+ * <p>The internal writes for locks and jobs are observed only if they have a parent observation, so an idle application
+ * starts no traces. {@link Tracing#BEGINS_NO_TRACE} does the same for your own proposal.
  *
  * <p>The parent is the observation in the Reactor {@code Context} under Micrometer's standard key, or else the current
  * observation of the subscribing thread. The trace propagates to the leader if the tracer supports

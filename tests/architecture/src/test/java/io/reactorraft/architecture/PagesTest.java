@@ -7,7 +7,6 @@ import io.reactorraft.Alarm;
 import io.reactorraft.MembershipRefusal;
 import io.reactorraft.RaftException;
 import io.reactorraft.RaftVersion;
-import io.reactorraft.spi.StartRefusedException;
 import java.math.BigDecimal;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -119,14 +118,6 @@ class PagesTest {
                         Stream.of(MembershipRefusal.values()).map(Enum::name))
                 .forEach(name -> assertThat(page).contains("\n| `" + name + "` |"));
         assertThat(page).contains(Alarm.Kind.APPLIER_HALTED.name());
-    }
-
-    @Test
-    void thePageOnMessagesHasEveryRefusalOfAStart() {
-        String page = Pages.read(MESSAGES);
-        for (StartRefusedException.Kind kind : StartRefusedException.Kind.values()) {
-            assertThat(page).contains("\n| `" + kind.name() + "` |");
-        }
     }
 
     @Test

@@ -15,6 +15,24 @@ import java.util.function.Supplier;
  * The meters for the security of the ports. They count refused callers by port and reason, as
  * {@code raft_refused_total}, and show when certificates expire. All counters begin at zero, so that the first refusal
  * is an increase. Any thread.
+ *
+ * <p>The reasons, with their ports:
+ *
+ * <ul>
+ *   <li>{@code tls} (all): The caller does not use TLS, or presents a certificate that has expired or comes from an
+ *       untrusted CA.
+ *   <li>{@code unauthenticated} ({@code http}, {@code rsocket}): The client sends no token or an unknown token, or
+ *       presents a certificate that is not listed in the token file.
+ *   <li>{@code forbidden} ({@code http}, {@code rsocket}): The client's role does not allow the request, the request is
+ *       outside the client's prefixes, or it refers to another caller's session.
+ *   <li>{@code slow} ({@code http}): The client does not finish sending its request headers in time.
+ *   <li>{@code setup} ({@code peer}): The caller presents a certificate that was issued for another member or host, or
+ *       does not identify itself as a member.
+ *   <li>{@code too-many-connections} ({@code peer}): The port has reached its connection limit.
+ *   <li>{@code frame}, {@code payload}, {@code message} ({@code peer}): The caller sends data that is not valid in the
+ *       protocol between members.
+ *   <li>{@code not-reading} ({@code peer}): The caller does not read the data that the member sends to it.
+ * </ul>
  */
 public final class SecurityMeters {
 

@@ -236,12 +236,14 @@ paths:
 
             - An event that has only an `id` tells the revision up to which the client is up to date. A watch begins with such an event.
             - `put` and `delete` have a `Change`, and its revision as their `id`.
-            - `lagged` ends a watch that is too far behind.
+            - `lagged` ends a watch that is too far behind. Start a new watch at its `resume`. If that is `compacted`, read the present state.
             - `no-leader` ends a watch on a member that is cut off. Continue at another member.
 
             The status is 200 even without a leader, because browsers stop reconnecting after any other status. If the store changes
             but no watched key does, an event with only an `id` comes every 10 seconds. Under heavy load it comes up to once per
             second, so that its revision is still in the history. A client that does not read for one minute is disconnected.
+            Unread events count against the member's memory for clients. While that memory is short, a client that needs 10 seconds
+            for one event is disconnected, and must resume.
           content:
             text/event-stream:
               schema: {type: string}
@@ -899,7 +901,9 @@ paths:
         - name: check
           in: path
           required: true
-          description: The checks are `log`, `open`, `leader`, `state` and `disk`.
+          description: >-
+            The checks are `log`, `open`, `leader`, `state` and `disk`. `state` fails while the member has halted or its state machine is
+            stuck. `disk` fails while the disk is full or does not answer, or the full disks of other members keep the group from committing.
           schema: {type: string}
       responses:
         '200': {$ref: '#/components/responses/Checks'}

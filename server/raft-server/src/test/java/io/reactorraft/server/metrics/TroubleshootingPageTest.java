@@ -30,6 +30,8 @@ class TroubleshootingPageTest {
     private static final Path SCRIPTS = Path.of("src/main/resources/io/reactorraft/server/page");
     private static final Pattern ENTRY = Pattern.compile("(?s)### ([^\n]+)\n\n\\*\\*(.+?)\\.\\*\\*(.+?)\n\n.*");
     private static final Pattern ALERT = Pattern.compile("\\balert(?:name)?: (\\w+)");
+    private static final String REPOSITORY = "{{ $externalLabels.raft_repository_url }}";
+    private static final Pattern REPOSITORY_OF_CASES = Pattern.compile("raft_repository_url: (\\S+)");
 
     /** The rules, and the cases for promtool, which must repeat all annotations of an alert. */
     private static final List<Path> FOLDERS_OF_ALERTS = List.of(
@@ -52,16 +54,16 @@ class TroubleshootingPageTest {
                     .isTrue();
             String action = parts.group(3)
                     .replaceAll("\\[([^]]*)]\\([^)]*\\)", "$1")
+                    .replaceAll("\n- ", " ")
                     .replaceAll("`|\\*\\*", "")
                     .replaceAll("\\s+", " ")
                     .strip();
             return new Entry(parts.group(1), parts.group(2), action, text);
         }
 
-        String anchor() {
-            return heading.toLowerCase(Locale.ROOT)
-                    .replaceAll("[^a-z0-9 _-]", "")
-                    .replace(' ', '-');
+        String path() {
+            String anchor = heading.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9 _-]", "");
+            return PAGE + "#" + anchor.replace(' ', '-');
         }
     }
 
@@ -90,7 +92,7 @@ class TroubleshootingPageTest {
                         .containsOnlyKeys("summary", "action", "runbook_url")
                         .containsEntry("action", entry(alert.name()).action())
                         .containsEntry(
-                                "runbook_url", PAGE + "#" + entry(alert.name()).anchor()));
+                                "runbook_url", REPOSITORY + entry(alert.name()).path()));
     }
 
     /** The page also finds some problems by itself, and uses the entries of their alerts. */
@@ -124,11 +126,20 @@ class TroubleshootingPageTest {
             if (line.strip().startsWith("summary:")) {
                 String indent = line.substring(0, line.indexOf("summary:"));
                 rendered.append(indent + "action: " + quoted(entry(alert).action()) + "\n");
-                rendered.append(
-                        indent + "runbook_url: " + PAGE + "#" + entry(alert).anchor() + "\n");
+                String link = repository(yaml) + entry(alert).path();
+                rendered.append(indent + "runbook_url: " + quoted(link) + "\n");
             }
         }
         return rendered.toString();
+    }
+
+    /** Rules have the template. Cases expect the label's value, which is empty unless their file sets it. */
+    private static String repository(String yaml) {
+        if (!yaml.contains("rule_files:")) {
+            return REPOSITORY;
+        }
+        Matcher label = REPOSITORY_OF_CASES.matcher(yaml);
+        return label.find() ? label.group(1) : "";
     }
 
     private static Stream<String> alarms() {

@@ -60,14 +60,16 @@ public final class BackupCommand extends ClientCommand {
     @Option(
             names = "--keep",
             paramLabel = "COUNT",
-            description = "Names the backup by its time, in the folder of --to, and keeps so many backups there.")
+            description = "Names the backup by its time, in the existing folder of --to, and keeps so many backups"
+                    + " there. Files with other names or with a time in the future are never deleted.")
     private @Nullable Long keep;
 
     @Option(
             names = "--min-free",
             paramLabel = "SIZE",
             converter = FlagValues.Size.class,
-            description = "Fails rather than leave less than this free on the disk. Default: no limit.")
+            description = "Fails with exit code 1 rather than leave less than this free on the disk. Default: no"
+                    + " limit.")
     private @Nullable Long minFreeBytes;
 
     @Option(

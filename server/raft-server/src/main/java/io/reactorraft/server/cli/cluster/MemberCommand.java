@@ -140,7 +140,11 @@ public final class MemberCommand extends Subcommand implements Runnable {
     @Command(
             name = "apply",
             sortOptions = false,
-            description = "Has the cluster be exactly these members, by as many steps as it takes.")
+            description = "Has the cluster be exactly these members, by as many steps as it takes.",
+            footer = {
+                "",
+                "After exit code 6 for a timeout, the change goes on. Run the command again to continue waiting."
+            })
     int apply(
             @Mixin ClientOptions client,
             @Parameters(arity = "1..*", paramLabel = "ID=HOST:PORT", description = "The voters.") List<String> voters)

@@ -10,7 +10,9 @@ final class BinaryFlag {
     @Option(
             names = "--binary",
             fallbackValue = FlagValues.YES,
-            description = "Accepts a 'value' whose base64 decodes to something other than text.")
+            description = "Accepts a 'value' whose base64 decodes to something other than text. Many words are valid"
+                    + " base64 by accident, so write plain text in 'text'. The exports of range and of etcd need"
+                    + " no flag.")
     boolean isSet;
 
     /** Throws an {@link IllegalArgumentException} unless the value is text, or the flag is set. The message does not show the value. */

@@ -49,7 +49,8 @@ public final class DeleteCommand extends ClientCommand {
     @Option(
             names = "--dry-run",
             fallbackValue = FlagValues.YES,
-            description = "With --prefix: shows the keys, and deletes nothing.")
+            description = "With --prefix: shows the keys, and deletes nothing. With -o json, prints wouldDelete and"
+                    + " keys.")
     private boolean dryRun;
 
     @Option(names = "--if-match", paramLabel = "REVISION", description = "Only if this was the key's last change.")

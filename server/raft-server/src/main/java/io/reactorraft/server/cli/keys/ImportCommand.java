@@ -24,11 +24,22 @@ import picocli.CommandLine.Parameters;
         description = "Puts the keys that 'range -o json', etcd or Consul has exported.",
         footer = {
             "",
-            "Reads what 'raft-server range -o json', 'etcdctl get PREFIX --prefix -w json' or 'consul kv export' prints."
-                    + " With --flat, reads an object such as {\"db/port\": \"5432\"}.",
+            "Reads what 'raft-server range -o json', 'etcdctl get PREFIX --prefix -w json' or 'consul kv"
+                    + " export' prints, in UTF-8 or UTF-16. Snapshots, backups and compressed files cannot be"
+                    + " imported. With --flat, reads an object such as {\"db/port\": \"5432\"}.",
             "",
-            "Checks the whole input first. Uses one transaction if the keys fit, and otherwise works in steps. A key keeps its"
-                    + " deadline. Expired keys and keys of sessions or leases are left out."
+            "Checks the whole input first. Uses one transaction if the keys fit, and otherwise works in"
+                    + " steps. A key keeps its deadline, as measured with the local clock. Expired keys and keys of"
+                    + " sessions or leases are left out. So is a folder marker, which ends with a slash and has no"
+                    + " value. Any other null or empty value is imported as an empty value.",
+            "",
+            "A leading slash is removed, and a file that has both forms of a key is rejected. So is a file"
+                    + " with a key or value that the store does not allow. In a handwritten Consul file, an entry with"
+                    + " a leading slash or a null value needs \"flags\": 0. An export that etcd's --limit has"
+                    + " truncated is imported with a warning. So is an empty file.",
+            "",
+            "With -o json, the result counts such keys in expired, ofSessions, leased, folders, invalid,"
+                    + " renamed, droppedFlags and droppedNamespaces."
         })
 public final class ImportCommand extends ClientCommand {
 
@@ -38,7 +49,8 @@ public final class ImportCommand extends ClientCommand {
     @Option(
             names = "--dry-run",
             fallbackValue = FlagValues.YES,
-            description = "Shows which keys would be created or overwritten, and changes nothing.")
+            description = "Shows which keys would be created or overwritten, and changes nothing. With -o json,"
+                    + " prints wouldImport, create, overwrite and same.")
     private boolean dryRun;
 
     @Mixin

@@ -39,7 +39,8 @@ final class ImportOptions {
     @Option(
             names = "--allow-empty-values",
             fallbackValue = FlagValues.YES,
-            description = "Accepts an export of etcd in which no key has a value.")
+            description = "Accepts an export of etcd in which no key has a value. Such an export may have been made"
+                    + " with --keys-only by mistake.")
     boolean allowEmptyValues;
 
     @Mixin

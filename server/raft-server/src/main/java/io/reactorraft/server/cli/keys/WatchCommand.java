@@ -25,7 +25,8 @@ import picocli.CommandLine.Parameters;
         name = "watch",
         sortOptions = false,
         preprocessor = PrefixFlag.class,
-        description = "Shows changes under a prefix as they come. Ctrl-C ends it.")
+        description = "Shows changes under a prefix as they come. Ctrl-C ends it.",
+        footer = {"", "A key that the store deleted by itself is marked with (expired) or (session-ended)."})
 public final class WatchCommand extends ClientCommand {
 
     private static final int REVISION_WIDTH = 8;

@@ -18,10 +18,23 @@ import picocli.CommandLine.Parameters;
         description = "Waits for a lock, runs a command under it, and exits as the command did.",
         footer = {
             "",
-            "The command finds the fencing token of its lock in RAFT_FENCING_TOKEN. The lock is kept until all processes"
-                    + " of the command have ended. They are ended if the lock is lost.",
-            "Exit: 5 the lock was not acquired; 6 it was lost; 125 the cluster refused; 126, 127 the command cannot be"
-                    + " run.",
+            "The command finds the fencing token of its lock in RAFT_FENCING_TOKEN. The lock is kept until"
+                    + " all processes of the command have ended. They are ended if the lock is lost.",
+            "",
+            "Exit: 2 a flag or the name is invalid; 5 the lock was not acquired in time; 125 the cluster"
+                    + " refused, as for an invalid token; 126 the command is not executable; 127 it does not exist. In"
+                    + " these cases, the command was not run. 6 the lock was lost. Any other code is the command's"
+                    + " own, or 128 plus the signal that ended the command or the wait.",
+            "",
+            "In the foreground of a terminal, SIGINT is not forwarded, so stop lock with SIGTERM. A signal"
+                    + " that is sent both to lock and to the command arrives twice, as with nested locks.",
+            "",
+            "Orphaned processes are polled for once per second if lock runs as PID 1, inherited children"
+                    + " through exec, or cannot load a native library from the temporary directory. An orphan without"
+                    + " RAFT_LOCK_JOBS can then be missed. Outside Linux, lock always polls, and recognizes an orphan"
+                    + " only if it saw the process while its parent was alive. If /proc belongs to another PID"
+                    + " namespace, only the command's first process is tracked.",
+            "",
             "Example: raft-server lock nightly-backup --hold-at-least=5m -- ./backup.sh"
         })
 public final class LockCommand extends JobCommand {
@@ -48,9 +61,9 @@ public final class LockCommand extends JobCommand {
             names = "--hold-at-least",
             paramLabel = "TIME",
             converter = FlagValues.TimeOrZero.class,
-            description =
-                    "Keeps the lock so long, even if the command ends sooner. So a job that cron starts on several"
-                            + " hosts runs once.")
+            description = "Keeps the lock so long, even if the command ends sooner. So a job that cron starts on"
+                    + " several hosts runs once. With too short a time, a late host runs the job again. With too"
+                    + " long a time, the next run is skipped.")
     private @Nullable Duration least;
 
     @Override

@@ -15,9 +15,14 @@ import picocli.CommandLine.Parameters;
         description = "Keeps a key while a command runs, and exits as the command did.",
         footer = {
             "",
-            "The key ends with a session, so it also goes if this machine fails. If the session is lost, the command goes on, and"
-                    + " the key is put again. The key also comes back after another registration of it has ended.",
-            "Exit: 5 the cluster did not answer; 125 the cluster refused; 126, 127 the command cannot be run.",
+            "The key ends with a session, so it also goes about 15 s after this machine fails. If the"
+                    + " session is lost, the command goes on, and the key is put again. The key also comes back after"
+                    + " another registration of it has ended. Signals and child processes are handled as by"
+                    + " 'raft-server lock'.",
+            "",
+            "Exit: 5 the cluster did not answer within --timeout, so the command was not run; 125 the"
+                    + " cluster refused; 126, 127 the command cannot be run.",
+            "",
             "Example: raft-server register services/orders/i1 10.0.0.7:8080 -- ./orders.sh"
         })
 public final class RegisterCommand extends JobCommand {

@@ -72,8 +72,8 @@ public final class ServeOptions {
     @Option(
             names = "--http-advertise",
             paramLabel = "HOST:PORT",
-            description = "The address at which HTTP clients reach this member. All members share it. Default: the"
-                    + " listen address.")
+            description = "The address at which HTTP clients reach this member. The member tells it to all other"
+                    + " members. Default: the listen address.")
     @Nullable
     HostPort httpAdvertise;
 

@@ -12,6 +12,8 @@ import org.springframework.core.env.Environment;
  *
  * @param directory Directory in which POST /actuator/raft/backup writes its files. Exports and imports of tables use it, too.
  * @param restore Backup file with which the group begins. It is restored only once, so the property can stay set.
+ *     But remove it before you turn the database back, delete the group's records, change the cluster id or replace a
+ *     fixed member's disk.
  */
 @ConfigurationProperties("reactor-raft.backup")
 public record BackupProperties(

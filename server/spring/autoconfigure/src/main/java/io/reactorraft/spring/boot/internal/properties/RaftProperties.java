@@ -24,7 +24,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  *     the DNS name or the application name. With a database, this or the application name is required.
  * @param groupId Name that distinguishes this group from other groups in the cluster.
  * @param join Addresses of members through which this node joins an existing group, each as host:port. Used only if the
- *     data directory is empty and this node is not an initial member.
+ *     data directory is empty. A node in reactor-raft.members also asks them before it bootstraps a group.
  * @param learner Whether this node joins as a non-voting member.
  * @param tags Metadata about this node that every member can read, for example its URL.
  * @param startTimeout Maximum time that application startup waits for the node to open its log, bind its port and, if
