@@ -49,7 +49,8 @@
  * ({@code Disks}). The transport delivers each message with the data id of its connection's handshake. The core refuses
  * a vote or an acknowledgement from any other directory, campaigns only if its own directory is the recorded one, and
  * ignores a heartbeat that is meant for another directory. A member whose directory is not recorded yet may have any
- * directory that no member has had.
+ * directory that no member has had. So the core's safety does not depend on the checks of the handshake. Only copies
+ * and clones, which have the recorded id, need those checks.
  *
  * <h2>Two histories</h2>
  *
@@ -66,7 +67,8 @@
  * </ul>
  *
  * <p>Two histories may have different entries with the same index and term. So a message that refers to an entry also
- * carries the random mark of that entry's term ({@code TermStarts}).
+ * carries the random mark of that entry's term ({@code TermStarts}). Only the marks of the latest 100 terms are
+ * remembered. An older term is assumed to match, so two histories that differ only in its mark go undetected.
  *
  * <h2>Two voters</h2>
  *
@@ -103,6 +105,10 @@
  *     Otherwise, if the database loses the winning write, the other voter could win at any later time, without the
  *     entries that the leader committed alone.
  * </ul>
+ *
+ * <p>A voter requests a tie-break if the other voter's port refuses connections. A leader also requests one if a
+ * heartbeat gets no response for half an election timeout, or if the follower accepts no entry for two election
+ * timeouts. A follower requests one after it has not heard from the leader for one election timeout.
  *
  * <p>With lease reads, the winner still waits until the read lease that it promised to the previous leader has expired.
  */

@@ -23,6 +23,10 @@
  * terminates without changing anything, because its state may differ from the group's. Members that were left out with
  * {@code foundWithout} are removed from the group, and must be added again before they can join with empty directories.
  *
+ * <p><b>Forcing a new cluster.</b> If a majority is permanently lost, an operator can make one surviving member
+ * continue alone. The survivor appends an entry that makes it the only member and increments a counter, the group's
+ * <i>generation</i>. Handshakes carry the generation, and members of an earlier generation are rejected.
+ *
  * <p><b>A forced new cluster is recorded as a log entry,</b> and not in a separate file. A file would have to be kept
  * consistent with the log and the snapshots, and would not reach members that join later.
  *

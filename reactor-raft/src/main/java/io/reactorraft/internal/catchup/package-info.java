@@ -64,6 +64,10 @@
  *     free.
  * </ul>
  *
+ * <p>The store's read transaction stays open for the whole transfer of a streamed snapshot. During that time, SQLite's
+ * WAL grows with every write, and RocksDB keeps overwritten values. If this growth has reduced the free space to the
+ * floor, the next attempt first writes the snapshot to a file, provided that the file fits above the floor.
+ *
  * <p>The flow-control window of a transfer grows with the transfer rate, up to 8 MiB, so that a link with high latency
  * is fully used. The windows of all transfers that a host receives total at most 32 MiB.
  *

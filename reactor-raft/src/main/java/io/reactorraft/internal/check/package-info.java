@@ -3,12 +3,14 @@
  * and an {@code apply} that is not deterministic.
  *
  * <p>After new commands, the leader appends a <i>check</i>, which says for each entry whether a state machine accepted it. Every member
- * compares the check with its own record, also when it applies its log again. Begin with {@code OutcomeChecks}. The leader's
- * {@code CheckWriter} is in the package {@code proposal}.
+ * compares the check with its own record, also when it applies its log again, and halts if they differ. Begin with
+ * {@code OutcomeChecks}. The leader's {@code CheckWriter} is in the package {@code proposal}.
  *
- * <p>The leader appends a check one second after new commands. It also appends one before it transfers leadership, and
- * before it stops if it is the only voter of a group with fixed members. A check is encoded as an empty {@code SETTING}
- * entry without a timestamp, so it has no effect on members that do not support checks.
+ * <p>A check is due one second after new commands. On a host, a check that is due travels with the next write, so that
+ * both share an fsync and a packet. Without such a write, the check follows about 3 s after its commands. The leader
+ * also appends a check before it transfers leadership, and before it stops if it is the only voter of a group with
+ * fixed members. A check is encoded as an empty {@code SETTING} entry without a timestamp, so it has no effect on
+ * members that do not support checks.
  *
  * <p><b>The log is right, and not the majority,</b> because the leader has answered most callers. So a leader vouches only for commands
  * that came after its own start. Its decisions in a replay may not be those that the clients were told.

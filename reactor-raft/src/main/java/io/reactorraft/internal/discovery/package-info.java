@@ -65,6 +65,17 @@
  *     by the next membership that runs as the same user in the same parent directory.
  * </ul>
  *
+ * <p>If the founder has state from an earlier group, the new group starts with what the founder had applied, and with
+ * the versions of the state machines that the earlier group used. The settings and the log's time are kept, and all
+ * sessions end.
+ *
+ * <p>If the founder has no state, the group starts with the initial state of the state machines, which was saved before
+ * the first start. It uses the latest versions that the founder requests and all instances support, and the defaults
+ * for the settings and the log's time.
+ *
+ * <p>The first term of a new group is the current time in milliseconds. It is also higher than every term that the
+ * queried instances have seen.
+ *
  * <h2>Readiness</h2>
  *
  * <p>An instance becomes ready if it has seen no sign of a group for the whole readiness timeout. A rejected handshake
@@ -79,6 +90,17 @@
  *
  * <p>A list that lacks a waived address does not end a waiver that is younger than the settle time, because that list
  * may be older than the address.
+ *
+ * <h2>Limits, and what happens beyond them</h2>
+ *
+ * <ul>
+ * <li>Addresses in a list: 1,024. The lookup fails.
+ * <li>Duration of a lookup: 4 s. The lookup fails.
+ * <li>Duration of a query to another instance: 2 s. The address counts as unresponsive.
+ * <li>Concurrent queries to other instances: 56. Further queries wait.
+ * <li>Files with saved state that the status lists: the latest 16. Earlier files stay on the disk, and log messages
+ *     give their names.
+ * </ul>
  */
 @NullMarked
 package io.reactorraft.internal.discovery;

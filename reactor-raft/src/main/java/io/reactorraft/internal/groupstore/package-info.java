@@ -164,10 +164,28 @@
  * <p>On PostgreSQL, MySQL and MariaDB, the two conditions of a row are part of its {@code INSERT}. Other stores insert
  * the row first, and confirm it only if the conditions still hold.
  *
+ * <p>A snapshot is due once the log outweighs the last snapshot, and at least 2 MiB ({@code snapshotLogBytes}, counted
+ * up to 4 MiB). So snapshots cost the database no more than the log does, and a takeover replays no more than it loads,
+ * or 3 s of writes.
+ *
+ * <p>A snapshot is also due 10 s after an election, and after a new version of the rules has taken effect. Otherwise
+ * the table would keep commands that only an earlier release can replay.
+ *
  * <p>When the log is weighed against the last snapshot, a row counts as its data plus 512 bytes. Snapshots are at least
  * 3 s apart, because each changes the record, and beside a long transaction every insert passes over all versions of
  * that record. The pieces of a snapshot are written between the rows of the log. Reading, writing or deleting a piece
  * is attempted three times. Then the whole operation fails, and is retried later.
+ *
+ * <h2>Limits, and what happens beyond them</h2>
+ *
+ * <ul>
+ * <li>Duration of a database call, excluding its time in the queue: 3 s. The call counts as failed.
+ * <li>Queued database calls: 64. A further call fails immediately.
+ * <li>Time that a shutdown waits to obtain the state of a halted member: 10 s. The instance logs an error, and saves
+ *     nothing.
+ * <li>Time that a shutdown waits for the state to be saved: 10 s beyond {@code stopGrace}. The instance logs an error,
+ *     and stops.
+ * </ul>
  */
 @NullMarked
 package io.reactorraft.internal.groupstore;

@@ -9,6 +9,8 @@
  * <p>When the leader's process is gone, {@code FastFailover} lets the followers campaign in their {@code CampaignOrder}.
  * When all voters have just started, {@code FirstElection} lets the first in that order campaign at once.
  *
+ * <p>The code calls an unhealthy member <i>unfit</i>.
+ *
  * <p><b>Threads.</b> The loop decides. Subscribers are signalled on the signal thread.
  *
  * <h2>Successors</h2>

@@ -29,10 +29,13 @@
  *
  * <p><b>Delayed messages.</b> {@code DelayedMessages} holds a new commit index back for at most 5 ms, so that the next
  * entries can carry it. The index is sent immediately if {@code BuiltInMachine.awaitedIndex} reports that somebody is
- * waiting for the entry.
+ * waiting for the entry, for example for the grant of a lock.
  *
- * <p><b>The idle mode</b> ({@code TickWork}) is not entered by a node that uses leases, nor by a follower that has not
- * heard from the leader for half of its election timeout.
+ * <p><b>The idle mode</b> ({@code TickWork}). On an idle node, waking a thread costs more CPU time than the work that
+ * the thread then does. So an idle leader sends only every third heartbeat, and an idle follower does not process a
+ * heartbeat without news until its next tick. A node leaves this mode immediately on a proposal, a read, a transfer of
+ * leadership, or an unreachable peer. The mode is not entered by a node that uses leases, nor by a follower that has
+ * not heard from the leader for half of its election timeout.
  */
 @NullMarked
 package io.reactorraft.internal.node;

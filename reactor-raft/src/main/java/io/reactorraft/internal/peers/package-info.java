@@ -26,6 +26,9 @@
  * never counts an entry that only the clone has. Two followers do not hear each other. A follower may mistake a clone
  * for a restart, and notices the mistake after a few seconds.
  *
+ * <p>{@code DiskRollbackDetector} monitors at most 1,024 members. Further members are not monitored for clones or older
+ * copies.
+ *
  * <h2>Peers that refuse</h2>
  *
  * <p>A member does not refuse a peer whose log is ahead of its own: a later entry may have added that peer. A refused

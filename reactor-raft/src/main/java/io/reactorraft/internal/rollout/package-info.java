@@ -16,6 +16,9 @@
  * handshake, since every start brings one. A member that is down keeps its last description, and so stays protected. The proposer
  * compares its command with the descriptions that differ from its own, because only its codec can take the command apart. See
  * {@code CodecSurvey} and {@code MemberCodecs}.
+ *
+ * <p><b>Messages are bounded</b> ({@code Quotes}). A message names at most 16 unreadable parts of a command. It quotes
+ * at most 300 characters from a codec, and the rest is cut off.
  */
 @NullMarked
 package io.reactorraft.internal.rollout;

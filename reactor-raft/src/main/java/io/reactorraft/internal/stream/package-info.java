@@ -28,6 +28,9 @@
  * <p><b>A skip makes some positions doubtful.</b> An absent member may have applied the skipped entry, and the entries
  * up to the {@code UNDO}. No member can tell where a position comes from. So every member answers {@code UNDONE} for a
  * position between these two entries.
+ *
+ * <p><b>Limits.</b> The pause between two updates of the watchers stops growing at 1 s, and so does the delay between
+ * two reads of {@code follow}. One read of the log takes at most 1,024 entries, and the rest follows in the next read.
  */
 @NullMarked
 package io.reactorraft.internal.stream;

@@ -24,9 +24,10 @@
  * that messages do not wait behind them ({@code DueTasks}). The crew starts further threads while its threads hang, up
  * to one for each duty. A spare thread ends after 5 s without work.
  *
- * <p><b>Rounds.</b> {@code LoopThread} runs the loops that are ready as one round, and wakes other threads at its end
- * ({@link io.reactorraft.spi.internal.Rounds}). A thread of the crew keeps its wake-ups in {@code HeldWakeUps}, where a timer
- * reaches them if a state machine blocks.
+ * <p><b>Rounds.</b> {@code LoopThread} runs one iteration of each loop that has work, as one round. Only at its end
+ * does it wake the threads of the log, the sockets and the state machines ({@link io.reactorraft.spi.internal.Rounds}).
+ * So one fsync and one packet serve many groups. A thread of the crew keeps its wake-ups in {@code HeldWakeUps}, where
+ * a timer reaches them if a state machine blocks.
  *
  * <p><b>Discovery.</b> With discovery, the threads {@code raft-loop}, {@code raft-apply}, {@code raft-signal} and
  * {@code raft-work} have the group's id in their names, since they serve all memberships.

@@ -34,6 +34,18 @@
  *   <li>Choose the measured disk with {@code --dir}.
  * </ul>
  *
+ * <p>These details of the method affect the figures:
+ *
+ * <ul>
+ * <li>After a fault in {@code groups --faults}, the surviving hosts write to all groups, and retry each failed write
+ *     after 100 ms. The measured times include that delay.
+ * <li>{@code compare groups} runs one system after the other, because the heartbeats of one system would slow down the
+ *     other. {@code compare disk} does so because RocksDB continues to compact long after the writes.
+ * <li>Beside {@code spring-jdbc}, Reactor Raft has fixed members. So its figures do not include the renewal of a lease
+ *     in a database.
+ * <li>{@code tables} fails unless the rows contain every acknowledged write.
+ * </ul>
+ *
  * <p>The mapped log has three costs beside a plain file. Each fsync write-protects the page of the next header, so
  * writing that header costs a page fault. The kernel clears each new page of the page cache. Each segment is filled
  * with zeros before its use, which matters on a disk with a throughput limit.
@@ -41,7 +53,7 @@
  * <p>These command lines answer further questions:
  *
  * <pre>
- *   proposeAll over a round trip of 80 ms
+ *   proposeAll over a round trip of 80 ms, which applied about 27,000 commands a second
  *       compare bulk --contenders reactor-raft --delay 40 --warm 15 --turns 3 --seconds 4
  *   transactions and keys with a time to live, beside etcd, where all puts share one lease
  *       compare clients --loads transaction-64,ttl-64 --warm 60 --turns 9

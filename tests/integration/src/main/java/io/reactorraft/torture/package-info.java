@@ -17,6 +17,17 @@
  *   disks and the kernel         LoopImage, FailingDisk, Directories, Libc
  * </pre>
  *
+ * <ul>
+ * <li>{@code run}: Members are killed, paused, disconnected, added and removed. Their disks slow down, fill up, fail or
+ *     lose power. What must hold: each key is linearizable, watches miss nothing, and no two holders of a lock overlap.
+ * <li>{@code kill}: The process is killed at each step of the log and the snapshot store. What must hold: nothing
+ *     acknowledged is lost, and the next start succeeds.
+ * <li>{@code corrupt}: One file is damaged, deleted or replaced by an older version. What must hold: the next start
+ *     recovers all data, or names the file and the offset.
+ * <li>{@code power-loss}: A disk loses what was not fsynced, with pages written in any order. What must hold: nothing
+ *     acknowledged is lost.
+ * </ul>
+ *
  * <p>Besides what {@code RunCampaign} lists, {@code run} checks that no write is applied twice. A removed member exits
  * with code 4, and a member whose disk fails must exit with code 1. Every member must accept writes two minutes after
  * the last fault, and the membership must match the last requested change after five minutes. The fault

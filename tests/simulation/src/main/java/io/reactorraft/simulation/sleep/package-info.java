@@ -15,22 +15,25 @@
  *
  * <p>Everything runs on one thread.
  *
- * <p>Three or five hosts run three groups. A group must never sleep if it has lease reads, a member that is not on a
- * host, or a member with a different heartbeat interval. These bounds are in election timeouts:
+ * <p>Three or five hosts run three groups. A group must never sleep if it has lease reads. It must stay awake while
+ * its leader is connected to a member that is not on a host, or has a different heartbeat interval. These bounds are in
+ * election timeouts:
  *
  * <ul>
  *   <li>A connected majority has a leader within 5.
  *   <li>A leader steps down within 2.4 if it receives no messages from a majority, and within 3.3 if its own messages
  *       reach no majority.
- *   <li>Within 4, no node sleeps while a member is missing or unhealthy.
+ *   <li>Within 4, no node sleeps while a member is missing or unhealthy, except for a minority to which the leader has
+ *       no connection.
  *   <li>Within 2, a sleeping node reports a full disk, and releases its old entries in a shared log.
  *   <li>A pending request times out, and a blocked state machine or subscriber raises an alarm, within 1 to 3.5 after
  *       the respective timeout.
  * </ul>
  *
  * <p>After each fault, every acknowledged write must be visible in each state, watch and stream. While the groups
- * sleep, no node may wake or tick needlessly, and no status may be reported as outdated. The first write after the
- * sleep must cause no election.
+ * sleep, no node may wake or tick needlessly, and no status may be reported as outdated. A lone write and read must
+ * neither wake a group nor cause an election. While a minority is down, the other members must sleep, and must bring it
+ * up to date when it returns.
  */
 @NullMarked
 package io.reactorraft.simulation.sleep;
