@@ -15,8 +15,8 @@ groups:
           severity: page
         annotations:
           summary: "The job {{ $labels.job_id }} of {{ $labels.job }} is overdue by {{ $value | humanizeDuration }}"
-          action: "Look the job up in /actuator/raftjobs. If that returns 503, start the members that are down, or fix the database. If an earlier run is still in progress and hangs, free its lock. Otherwise find out why the job did not run."
-          runbook_url: server/docs/operating/troubleshooting.md#a-job-is-overdue-raftjobisoverdue
+          action: "Look the job up in /actuator/raftjobs. If that returns 503, start the members that are down, or fix the database. If no run is in progress, check the job's owner and next firing, and the owner's log. If a run hangs, freeing its lock aborts all runs on that instance, and the hanging thread may overlap with the next run. To free the lock, post {\"name\": \"JOB (run)\"} with the job's id as JOB to /actuator/raftjobs/free. That needs the header Content-Type: application/json, and management.endpoint.raftjobs.access=unrestricted. Without that access, delete the pod in which the run hangs. With DNS discovery, do so only if another member has the state."
+          runbook_url: "{{ $externalLabels.raft_repository_url }}server/docs/operating/troubleshooting.md#a-job-is-overdue-raftjobisoverdue"
       # The second term is for a new instance, which may report a firing before its first scrape.
       - alert: RaftJobLostAFiring
         expr: >-
@@ -29,7 +29,7 @@ groups:
         annotations:
           summary: "A firing of the job {{ $labels.job_id }} of {{ $labels.job }} has the outcome {{ $labels.outcome }}"
           action: "Check the job's last run in /actuator/raftjobs. If the work still needs to be done, post the job's name to /actuator/raftjobs/run."
-          runbook_url: server/docs/operating/troubleshooting.md#a-firing-is-lost-raftjoblostafiring
+          runbook_url: "{{ $externalLabels.raft_repository_url }}server/docs/operating/troubleshooting.md#a-firing-is-lost-raftjoblostafiring"
   - name: reactor-raft-database
     rules:
       # One instance with the lease is enough. A takeover after a crash takes less than the minute.
@@ -40,8 +40,8 @@ groups:
           severity: page
         annotations:
           summary: "The group of {{ $labels.job }} has no lease"
-          action: "Check that the database is reachable and accepts writes, and that no transaction holds a lock on the table reactor_raft. The group then resumes automatically. Restarting the instances does not help."
-          runbook_url: server/docs/operating/troubleshooting.md#no-lease-rafthasnolease
+          action: "Read the database's error in an instance's log, or under alarms in /actuator/raft. Check that the database is reachable and accepts writes, and that no transaction holds a lock on the table reactor_raft. The group then resumes automatically. Restarting the instances does not help. A failover to an asynchronous standby can lose acknowledged writes."
+          runbook_url: "{{ $externalLabels.raft_repository_url }}server/docs/operating/troubleshooting.md#no-lease-rafthasnolease"
       # Only instances with the lease count: one that is cut off does not hear of later saves.
       - alert: RaftStateIsNotSaved
         expr: max by (job, namespace, group) (raft_store_unsaved_age_seconds and raft_store_lease_held == 1) > 300
@@ -51,4 +51,4 @@ groups:
         annotations:
           summary: "The state of {{ $labels.job }} has had unsaved changes for {{ $value | humanizeDuration }}"
           action: "Fix the error that the raft health or the leader's log shows, such as a full disk. Keep an instance running until the alarm has ended."
-          runbook_url: server/docs/operating/troubleshooting.md#state-not-saved-raftstateisnotsaved
+          runbook_url: "{{ $externalLabels.raft_repository_url }}server/docs/operating/troubleshooting.md#state-not-saved-raftstateisnotsaved"

@@ -13,8 +13,8 @@ groups:
           severity: ticket
         annotations:
           summary: "{{ $labels.job }} has {{ $labels.kind }} whose method keeps failing"
-          action: "Read its error under troubles in /actuator/rafttables, and fix the method or the system that it calls. If the work is not needed, post its id to drop-timer or drop-event."
-          runbook_url: server/docs/operating/troubleshooting.md#rafttableworkisfailing
+          action: "Read the method's error under troubles in /actuator/rafttables, and fix the method or the system that it calls. If the work is not needed, post its id to /actuator/rafttables/drop-timer or /actuator/rafttables/drop-event."
+          runbook_url: "{{ $externalLabels.raft_repository_url }}server/docs/operating/troubleshooting.md#rafttableworkisfailing"
       - alert: RaftTableWorkIsOverdue
         expr: min by (job, namespace, kind) (raft_tables_backlog_delay_seconds) > 300
         labels:
@@ -22,7 +22,7 @@ groups:
         annotations:
           summary: "The {{ $labels.kind }} of {{ $labels.job }} are overdue by {{ $value | humanizeDuration }}"
           action: "Look at troubles in /actuator/rafttables. If the first event has an error, remove the cause or drop that event, because all later events wait for it."
-          runbook_url: server/docs/operating/troubleshooting.md#rafttableworkisoverdue
+          runbook_url: "{{ $externalLabels.raft_repository_url }}server/docs/operating/troubleshooting.md#rafttableworkisoverdue"
       - alert: RaftTablesAreNearlyFull
         expr: max by (job, namespace) (raft_tables_size_bytes / raft_tables_quota_bytes) > 0.8
         for: 5m
@@ -31,4 +31,4 @@ groups:
         annotations:
           summary: "The tables of {{ $labels.job }} take {{ $value | humanizePercentage }} of their quota"
           action: "See in /actuator/rafttables whether rows, events or idempotency keys have grown. Remove rows, shorten reactor-raft.tables.idempotency-window, or raise reactor-raft.tables.quota on all instances, to less than half of the heap."
-          runbook_url: server/docs/operating/troubleshooting.md#rafttablesarenearlyfull
+          runbook_url: "{{ $externalLabels.raft_repository_url }}server/docs/operating/troubleshooting.md#rafttablesarenearlyfull"

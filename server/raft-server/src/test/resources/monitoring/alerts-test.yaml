@@ -177,8 +177,8 @@ tests:
               group: default
             exp_annotations:
               summary: "one has no leader: nothing can be written"
-              action: "Start the members that are down, until a majority of the voters is running. If all are running, check the connections between them, their disks and their logs. Only if a majority has lost its data for good, recover from a lost majority."
-              runbook_url: server/docs/operating/troubleshooting.md#no-leader-rafthasnoleader
+              action: "Start the members that are down, until a majority of the voters is running. If all are running, check the connections between them, their disks and their logs. With servers or fixed members, force a new cluster only if a majority has lost its data for good, because that can lose writes. With a database, check the database first. The group stops during its outage, and then resumes automatically. With DNS discovery, do not restart all instances, because that loses the state. The group waits for pods whose machines are down. Force-deleting those pods ends the wait, but can lose acknowledged writes."
+              runbook_url: "https://git.example.org/blob/main/server/docs/operating/troubleshooting.md#no-leader-rafthasnoleader"
 
   # All pods are one job. A cluster without a leader, one that is gone, and a member that is down are found beside healthy ones that have
   # members and groups of the same names.

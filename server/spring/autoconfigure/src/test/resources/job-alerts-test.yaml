@@ -17,8 +17,8 @@ tests:
           - exp_labels: {severity: page, job: orders, job_id: invoices.send}
             exp_annotations:
               summary: The job invoices.send of orders is overdue by 6m 0s
-              action: "Look the job up in /actuator/raftjobs. If that returns 503, start the members that are down, or fix the database. If an earlier run is still in progress and hangs, free its lock. Otherwise find out why the job did not run."
-              runbook_url: server/docs/operating/troubleshooting.md#a-job-is-overdue-raftjobisoverdue
+              action: "Look the job up in /actuator/raftjobs. If that returns 503, start the members that are down, or fix the database. If no run is in progress, check the job's owner and next firing, and the owner's log. If a run hangs, freeing its lock aborts all runs on that instance, and the hanging thread may overlap with the next run. To free the lock, post {\"name\": \"JOB (run)\"} with the job's id as JOB to /actuator/raftjobs/free. That needs the header Content-Type: application/json, and management.endpoint.raftjobs.access=unrestricted. Without that access, delete the pod in which the run hangs. With DNS discovery, do so only if another member has the state."
+              runbook_url: "server/docs/operating/troubleshooting.md#a-job-is-overdue-raftjobisoverdue"
   - interval: 1m
     input_series:
       - {series: 'raft_job_firings_total{job="orders", instance="a", job_id="mail", outcome="failed"}', values: 0x20 1x40}
@@ -34,12 +34,12 @@ tests:
             exp_annotations:
               summary: A firing of the job mail of orders has the outcome failed
               action: "Check the job's last run in /actuator/raftjobs. If the work still needs to be done, post the job's name to /actuator/raftjobs/run."
-              runbook_url: server/docs/operating/troubleshooting.md#a-firing-is-lost-raftjoblostafiring
+              runbook_url: "server/docs/operating/troubleshooting.md#a-firing-is-lost-raftjoblostafiring"
           - exp_labels: {severity: ticket, job: orders, job_id: export, outcome: broken_off}
             exp_annotations:
               summary: A firing of the job export of orders has the outcome broken_off
               action: "Check the job's last run in /actuator/raftjobs. If the work still needs to be done, post the job's name to /actuator/raftjobs/run."
-              runbook_url: server/docs/operating/troubleshooting.md#a-firing-is-lost-raftjoblostafiring
+              runbook_url: "server/docs/operating/troubleshooting.md#a-firing-is-lost-raftjoblostafiring"
       - {eval_time: 40m, alertname: RaftJobLostAFiring, exp_alerts: []}
   - interval: 1m
     input_series:
@@ -58,8 +58,8 @@ tests:
           - exp_labels: {severity: page, job: orders, group: default}
             exp_annotations:
               summary: The group of orders has no lease
-              action: "Check that the database is reachable and accepts writes, and that no transaction holds a lock on the table reactor_raft. The group then resumes automatically. Restarting the instances does not help."
-              runbook_url: server/docs/operating/troubleshooting.md#no-lease-rafthasnolease
+              action: "Read the database's error in an instance's log, or under alarms in /actuator/raft. Check that the database is reachable and accepts writes, and that no transaction holds a lock on the table reactor_raft. The group then resumes automatically. Restarting the instances does not help. A failover to an asynchronous standby can lose acknowledged writes."
+              runbook_url: "server/docs/operating/troubleshooting.md#no-lease-rafthasnolease"
       - {eval_time: 6m, alertname: RaftStateIsNotSaved, exp_alerts: []}
       - eval_time: 7m
         alertname: RaftStateIsNotSaved
@@ -68,7 +68,7 @@ tests:
             exp_annotations:
               summary: The state of shop has had unsaved changes for 7m 0s
               action: "Fix the error that the raft health or the leader's log shows, such as a full disk. Keep an instance running until the alarm has ended."
-              runbook_url: server/docs/operating/troubleshooting.md#state-not-saved-raftstateisnotsaved
+              runbook_url: "server/docs/operating/troubleshooting.md#state-not-saved-raftstateisnotsaved"
   - interval: 1m
     input_series:
       - {series: 'raft_tables_backlog_failing{job="hall", instance="a", kind="events"}', values: 1x10}
@@ -90,8 +90,8 @@ tests:
           - exp_labels: {severity: ticket, job: hall, kind: events}
             exp_annotations:
               summary: hall has events whose method keeps failing
-              action: "Read its error under troubles in /actuator/rafttables, and fix the method or the system that it calls. If the work is not needed, post its id to drop-timer or drop-event."
-              runbook_url: server/docs/operating/troubleshooting.md#rafttableworkisfailing
+              action: "Read the method's error under troubles in /actuator/rafttables, and fix the method or the system that it calls. If the work is not needed, post its id to /actuator/rafttables/drop-timer or /actuator/rafttables/drop-event."
+              runbook_url: "server/docs/operating/troubleshooting.md#rafttableworkisfailing"
       - {eval_time: 5m, alertname: RaftTableWorkIsOverdue, exp_alerts: []}
       - eval_time: 6m
         alertname: RaftTableWorkIsOverdue
@@ -100,7 +100,7 @@ tests:
             exp_annotations:
               summary: The events of hall are overdue by 6m 0s
               action: "Look at troubles in /actuator/rafttables. If the first event has an error, remove the cause or drop that event, because all later events wait for it."
-              runbook_url: server/docs/operating/troubleshooting.md#rafttableworkisoverdue
+              runbook_url: "server/docs/operating/troubleshooting.md#rafttableworkisoverdue"
       - eval_time: 6m
         alertname: RaftTablesAreNearlyFull
         exp_alerts:
@@ -108,4 +108,4 @@ tests:
             exp_annotations:
               summary: The tables of hall take 90% of their quota
               action: "See in /actuator/rafttables whether rows, events or idempotency keys have grown. Remove rows, shorten reactor-raft.tables.idempotency-window, or raise reactor-raft.tables.quota on all instances, to less than half of the heap."
-              runbook_url: server/docs/operating/troubleshooting.md#rafttablesarenearlyfull
+              runbook_url: "server/docs/operating/troubleshooting.md#rafttablesarenearlyfull"
