@@ -46,6 +46,7 @@ public final class BenchmarksMain {
         line.addSubcommand(new SnapshotCommand(out));
         line.addSubcommand(new WatchersCommand(out));
         line.addSubcommand(new CoordinationCommand(out));
+        line.addSubcommand(new InterfacesCommand(out, progress));
         line.addSubcommand(new DatabaseCommand(out));
         line.addSubcommand(new TablesCommand(out));
         line.addSubcommand(new NodeCommand());

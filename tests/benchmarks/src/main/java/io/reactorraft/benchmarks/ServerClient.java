@@ -2,9 +2,13 @@ package io.reactorraft.benchmarks;
 
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelOption;
+import io.netty.handler.codec.http.HttpMethod;
 import io.reactorraft.benchmarks.load.BenchmarkException;
 import io.reactorraft.benchmarks.load.EventLines;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
+import java.util.function.UnaryOperator;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.netty.http.client.HttpClient;
@@ -37,6 +41,11 @@ final class ServerClient implements AutoCloseable {
 
     /** @param connections for requests to one server at once */
     ServerClient(int threads, int connections) {
+        this(threads, connections, UnaryOperator.identity());
+    }
+
+    /** The last argument may add TLS and a token to every request. */
+    ServerClient(int threads, int connections, UnaryOperator<HttpClient> security) {
         this.loops = LoopResources.create("benchmark-client", threads, true);
         this.requestConnections = ConnectionProvider.builder("requests")
                 .maxConnections(connections)
@@ -46,8 +55,8 @@ final class ServerClient implements AutoCloseable {
         this.streamConnections = ConnectionProvider.builder("streams")
                 .maxConnections(MAX_STREAMS)
                 .build();
-        this.requests = client(requestConnections).responseTimeout(ANSWER);
-        this.streams = client(streamConnections);
+        this.requests = security.apply(client(requestConnections)).responseTimeout(ANSWER);
+        this.streams = security.apply(client(streamConnections));
     }
 
     private HttpClient client(ConnectionProvider connections) {
@@ -75,6 +84,27 @@ final class ServerClient implements AutoCloseable {
         return requests.delete()
                 .uri(url)
                 .responseSingle((response, body) -> answer(response.status().code(), body.asString()));
+    }
+
+    /** As {@link #get}, with a body of JSON, which may be empty. */
+    Mono<String> send(HttpMethod method, String url, String json) {
+        return requests.headers(headers -> headers.set("Content-Type", "application/json"))
+                .request(method)
+                .uri(url)
+                .send(Mono.fromSupplier(() -> Unpooled.wrappedBuffer(json.getBytes(StandardCharsets.UTF_8))))
+                .responseSingle((response, body) -> answer(response.status().code(), body.asString()));
+    }
+
+    /** The lines of a stream of ASCII, on a connection of its own. */
+    Flux<String> lines(String url) {
+        return streams.get()
+                .uri(url)
+                .response((response, body) -> response.status().code() == 200
+                        ? body.asString()
+                        : answer(response.status().code(), body.aggregate().asString()))
+                .concatMapIterable(piece -> List.of(piece.split("(?<=\n)", -1)))
+                .bufferUntil(part -> part.endsWith("\n"))
+                .map(parts -> String.join("", parts));
     }
 
     private static Mono<String> answer(int status, Mono<String> body) {

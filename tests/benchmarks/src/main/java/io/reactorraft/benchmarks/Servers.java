@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -36,6 +37,7 @@ final class Servers implements AutoCloseable {
     private final Plan plan;
     private final ServerClient client;
     private final Map<String, Member> members = new LinkedHashMap<>();
+    private volatile String scheme = "http";
     private boolean founded;
     private boolean closed;
 
@@ -84,6 +86,12 @@ final class Servers implements AutoCloseable {
 
     /** Starts the first members of a cluster, n1 and so on; returns once one of them leads. */
     void found(int count) throws InterruptedException {
+        found(count, "http", id -> List.of());
+    }
+
+    /** As {@link #found(int)}, with further options for each member, which decide the scheme of its URL. */
+    void found(int count, String urlScheme, Function<String, List<String>> optionsOf) throws InterruptedException {
+        scheme = urlScheme;
         List<Integer> ports = FreePorts.find(2 * count);
         List<String> initial = new ArrayList<>();
         for (int i = 0; i < count; i++) {
@@ -91,7 +99,9 @@ final class Servers implements AutoCloseable {
         }
         for (int i = 0; i < count; i++) {
             String id = "n" + (i + 1);
-            launch(id, ports.get(2 * i), ports.get(2 * i + 1), "--initial-cluster", String.join(",", initial));
+            List<String> options = new ArrayList<>(optionsOf.apply(id));
+            options.addAll(List.of("--initial-cluster", String.join(",", initial)));
+            launch(id, ports.get(2 * i), ports.get(2 * i + 1), options);
         }
         awaitLeader();
         founded = true;
@@ -100,10 +110,10 @@ final class Servers implements AutoCloseable {
     /** Starts one more, with an empty directory, that asks {@code seed} to be let in; returns at once. */
     void join(String id, String seed) {
         List<Integer> ports = FreePorts.find(2);
-        launch(id, ports.get(0), ports.get(1), "--join", peerAddress(seed));
+        launch(id, ports.get(0), ports.get(1), List.of("--join", peerAddress(seed)));
     }
 
-    private synchronized void launch(String id, int peerPort, int httpPort, String option, String value) {
+    private synchronized void launch(String id, int peerPort, int httpPort, List<String> options) {
         refuseWhereClosed();
         try {
             Files.createDirectories(plan.directory());
@@ -115,7 +125,7 @@ final class Servers implements AutoCloseable {
         command.addAll(List.of("-jar", plan.jar().toString(), "serve", "--id", id, "--cluster-id", "benchmark"));
         command.addAll(List.of("--data-dir", plan.directory().resolve(id).toString()));
         command.addAll(List.of("--peer-listen", "127.0.0.1:" + peerPort, "--http-listen", "127.0.0.1:" + httpPort));
-        command.addAll(List.of(option, value));
+        command.addAll(options);
         Path log = plan.directory().resolve(id + ".log");
         Process process = Member.start(founded ? plan.late().of(command) : command, log);
         members.put(id, new Member(command, log, peerPort, httpPort, process));
@@ -160,7 +170,7 @@ final class Servers implements AutoCloseable {
 
     /** Where its HTTP port is. */
     String url(String id) {
-        return "http://127.0.0.1:" + member(id).httpPort;
+        return scheme + "://127.0.0.1:" + member(id).httpPort;
     }
 
     int httpPort(String id) {

@@ -10,6 +10,9 @@
  *   watchers                 WatchersCommand, StreamCrowd, StalledReader
  *     its servers            ServerOptions, Servers, Niceness, ServerClient, ServerWrites
  *   coordination             CoordinationCommand, CoordinationGroup
+ *   interfaces               InterfacesCommand, Features, InterfaceTable
+ *     through servers        ServerInterfaces with JavaInterface, HttpInterface and CommandInterface
+ *     without servers        EmbeddedInterface, StarterInterface
  *   log                      LogCommand, LogComparison, LogReadBack, TidyLog, ChannelLog
  *   jmh                      JmhCommand, AppendMessageBenchmark, LogAppendBenchmark, CoreBenchmark with CoreTrio and
  *                            MeasuredLog

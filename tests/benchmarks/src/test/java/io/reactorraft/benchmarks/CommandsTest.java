@@ -1,6 +1,7 @@
 package io.reactorraft.benchmarks;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
@@ -29,7 +30,8 @@ class CommandsTest {
             "join",
             "shards",
             "watchers",
-            "coordination");
+            "coordination",
+            "interfaces");
 
     private final ByteArrayOutputStream results = new ByteArrayOutputStream();
     private final ByteArrayOutputStream progress = new ByteArrayOutputStream();
@@ -92,6 +94,10 @@ class CommandsTest {
             watchers --server-jar none.jar     | --server-jar none.jar is not there: build it, or name another one
             coordination --locks 200000        | --locks must be 0 to 199000
             coordination --seconds 0           | --seconds must be up to 180
+            interfaces --warm -1               | --warm must be 0 to 60 seconds, got -1.0
+            interfaces --seconds 61            | --seconds must be 0 to 60, got 61.0
+            interfaces --example-jar none.jar  | --example-jar none.jar is not there
+            interfaces --server-jar none.jar   | --server-jar none.jar is not there
             cluster --in-flight many           | Invalid value for option '--in-flight'
             cluster --sync none                | Unknown options: '--sync', 'none'
             """)
@@ -125,6 +131,14 @@ class CommandsTest {
             assertThat(shown)
                     .containsPattern("op=" + operation + " turns=\\d+ aloneUs=[\\d.]+ besideUs=[\\d.]+ ratio=\\d");
         }
+    }
+
+    @Test
+    void anInterfaceThatReturnsAnotherValueGetsNoResult() {
+        Features features = new Features(0, (cell, nanos) -> assertThat(cell).startsWith("put"));
+
+        assertThatThrownBy(() -> features.putAndGet(Features.SMALL_BYTES, (key, value) -> {}, key -> "stale"))
+                .hasMessage("a read did not return what was put");
     }
 
     @Test
