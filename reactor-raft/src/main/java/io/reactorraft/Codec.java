@@ -59,7 +59,7 @@ public interface Codec<T> {
     static Codec<String> utf8() {
         return of(
                 text -> ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8)),
-                buffer -> StandardCharsets.UTF_8.decode(buffer).toString());
+                buffer -> new String(copy(buffer), StandardCharsets.UTF_8));
     }
 
     /** Returns a codec that encodes a long as eight bytes in big-endian order. */

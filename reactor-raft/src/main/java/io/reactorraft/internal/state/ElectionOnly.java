@@ -60,6 +60,11 @@ public final class ElectionOnly implements StateMachine<Void, Void>, FirstStateM
     }
 
     @Override
+    public boolean needsOneThread() {
+        return false;
+    }
+
+    @Override
     public boolean acceptsLoss() {
         return true;
     }

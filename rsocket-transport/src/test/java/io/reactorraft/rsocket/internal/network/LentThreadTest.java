@@ -19,14 +19,21 @@ class LentThreadTest {
 
     private final AtomicLong nanos = new AtomicLong();
     private final AtomicInteger waitedForReading = new AtomicInteger();
-    private final DefaultEventLoop netty = new DefaultEventLoop() {
+    private final Loop netty = new Loop();
+    private final LentThread lent = new LentThread(netty, nanos::get);
+
+    /** A loop whose iteration ends only when the test says so. */
+    private final class Loop extends DefaultEventLoop {
         @Override
         public ScheduledFuture<?> schedule(Runnable task, long delay, TimeUnit unit) {
             waitedForReading.incrementAndGet();
             return super.schedule(task, delay, unit);
         }
-    };
-    private final LentThread lent = new LentThread(netty, nanos::get);
+
+        void endIteration() {
+            submit(this::afterRunningAllTasks).syncUninterruptibly();
+        }
+    }
 
     @AfterEach
     void end() {
@@ -38,16 +45,23 @@ class LentThreadTest {
     }
 
     @Test
-    void tasksWaitForTheSocketsOnceAMillisecond() {
+    void aTaskWaitsForTheSocketsOnlyAfterAMillisecondOfTasks() {
+        nanos.addAndGet(LentThread.MAX_WITHOUT_READING_NANOS);
+        runOne();
         runOne();
         assertThat(waitedForReading).hasValue(0);
         nanos.addAndGet(LentThread.MAX_WITHOUT_READING_NANOS);
         runOne();
-        runOne();
         assertThat(waitedForReading).hasValue(1);
+    }
+
+    @Test
+    void aTaskDoesNotWaitIfTheThreadHasGoneBackToItsSockets() {
+        runOne();
+        netty.endIteration();
         nanos.addAndGet(LentThread.MAX_WITHOUT_READING_NANOS);
         runOne();
-        assertThat(waitedForReading).hasValue(2);
+        assertThat(waitedForReading).hasValue(0);
     }
 
     @Test
@@ -62,6 +76,7 @@ class LentThreadTest {
             }
         };
         LentThread thread = new LentThread(ending, nanos::get);
+        Mono.create(sink -> thread.execute(sink::success)).block(SOON);
         nanos.addAndGet(LentThread.MAX_WITHOUT_READING_NANOS);
 
         assertThatThrownBy(() -> thread.execute(() -> {})).isInstanceOf(RejectedExecutionException.class);

@@ -1,5 +1,10 @@
 package io.reactorraft.server.rsocket;
 
+import com.fasterxml.jackson.core.Base64Variant;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.util.JsonGeneratorDelegate;
+import java.nio.ByteBuffer;
+import java.util.Base64;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -18,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 enum DataFormat {
     /** What a client gets that does not ask for anything else. */
     JSON(JsonMapper.builder(
-            JsonFactory.builder().streamReadConstraints(Json.REQUEST_LIMITS).build())),
+            JsonFactory.builder().streamReadConstraints(Json.REQUEST_LIMITS).addDecorator((factory, plain) -> new QuickBase64(plain)).build())),
 
     /** What Spring Boot's {@code RSocketRequester} sends unless it is told otherwise. Values are byte strings. */
     CBOR(CBORMapper.builder(
@@ -60,6 +65,19 @@ enum DataFormat {
                 || type.equals("application/octet-stream")
                 || type.startsWith("*");
         return json || unnamed ? JSON : null;
+    }
+
+    /** Writes values with the JDK's encoder, which is several times as fast as Jackson's. */
+    private static final class QuickBase64 extends JsonGeneratorDelegate {
+        QuickBase64(JsonGenerator plain) {
+            super(plain, false);
+        }
+
+        @Override
+        public void writeBinary(Base64Variant variant, byte[] value, int offset, int length) throws IOException {
+            ByteBuffer base64 = Base64.getEncoder().encode(ByteBuffer.wrap(value, offset, length));
+            writeRawUTF8String(base64.array(), 0, base64.limit());
+        }
     }
 
     /** What a client is told that names another format. */

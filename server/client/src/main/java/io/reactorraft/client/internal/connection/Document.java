@@ -90,6 +90,10 @@ public final class Document {
                     object.writeTo(json);
                 }
                 json.writeEndArray();
+            } else if (field.getValue() instanceof byte[] bytes) { // The JDK encodes several times as fast as Jackson.
+                byte[] base64 = Base64.getEncoder().encode(bytes);
+                json.writeFieldName(field.getKey());
+                json.writeRawUTF8String(base64, 0, base64.length);
             } else {
                 json.writePOJOField(field.getKey(), field.getValue());
             }
