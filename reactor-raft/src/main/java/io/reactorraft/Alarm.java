@@ -83,8 +83,8 @@ public record Alarm(Kind kind, String message) {
         /**
          * With discovery: applications with different names share the group without an explicit cluster id.
          *
-         * <p>Instances that discover each other through a database and have no application name raise this alarm when
-         * their main classes differ. Stop them, and give each application a name.
+         * <p>Instances of release 0.7 that discover each other through a database and have no application name raise this
+         * alarm when their main classes differ. Stop them, and give each application a name.
          */
         MIXED_APPLICATIONS,
         /** With fixed members: no leader has been known for a long time. The node may have been removed unnoticed. */

@@ -53,7 +53,7 @@ class FormatTest {
         Logs.close(store);
     }
 
-    /** Nothing but server/docs/internals/formats.md: a reader of a few lines finds every entry. */
+    /** Nothing but the package's Javadoc: a reader of a few lines finds every entry. */
     @Test
     void theDescriptionIsEnoughToReadThem() throws IOException {
         List<Entry> entries = new ArrayList<>();

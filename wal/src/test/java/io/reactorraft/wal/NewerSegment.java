@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Objects;
 
-/** Segments made by hand, from the description in server/docs/internals/formats.md alone. */
+/** Segments made by hand, from the description in the package's Javadoc alone. */
 final class NewerSegment {
     private NewerSegment() {}
 

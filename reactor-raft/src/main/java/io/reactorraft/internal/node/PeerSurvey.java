@@ -25,6 +25,9 @@ final class PeerSurvey implements RunLoop.Turn {
 
     private static final int IDLE_PAUSES = 3;
 
+    /** A sleeping node that is written again and again surveys after so many election timeouts. */
+    private static final int WRITTEN_PAUSES = 10;
+
     private final NodeContext node;
     private final NodeComponents<?, ?> parts;
     private final NodeStatus status;
@@ -33,6 +36,7 @@ final class PeerSurvey implements RunLoop.Turn {
     private long surveyedNanos;
     private long surveyedIndex;
     private long stirredNanos;
+    private long newsNanos;
     private String askedUnder = "";
     private boolean led;
 
@@ -74,18 +78,25 @@ final class PeerSurvey implements RunLoop.Turn {
     }
 
     /** Something has happened to this sleeping node. What its peers say of that comes with the transport's next probe. */
-    void stirred() {
+    void stirred(boolean isByWrite) {
         stirredNanos = node.nanoTime();
+        newsNanos = isByWrite ? newsNanos : stirredNanos;
     }
 
-    /** The time until a sleeping node surveys again. */
+    
+
+    /** The time until a sleeping node surveys again. After writes alone, it first waits for a pause in them. */
     long nanosUntilDue() {
         long idleNanos = IDLE_PAUSES * pauseNanos;
-        boolean isSettled = surveyedNanos - stirredNanos >= pauseNanos;
-        long due = isSettled
-                ? surveyedNanos + Math.max(PAUSE_IN_SLEEP.toNanos(), idleNanos)
-                : Math.max(surveyedNanos, stirredNanos) + idleNanos; // The tick after the next write may save this one.
-        return Math.max(0, due - node.nanoTime());
+        long pause;
+        if (surveyedNanos - stirredNanos >= pauseNanos) {
+            pause = Math.max(PAUSE_IN_SLEEP.toNanos(), idleNanos);
+        } else if (surveyedNanos - newsNanos < pauseNanos) {
+            pause = idleNanos;
+        } else {
+            pause = Math.clamp(stirredNanos - surveyedNanos + idleNanos, idleNanos, WRITTEN_PAUSES * pauseNanos);
+        }
+        return Math.max(0, surveyedNanos + pause - node.nanoTime());
     }
 
     private void measure(Alarm.Kind kind, Metric gauge) {

@@ -59,7 +59,7 @@ final class TickWork implements RunLoop.Turn {
         this.checks = new CheckWriter(
                 parts.node(), parts.applier(), parts.proposals().support().entryLimit(), parts.leadership()::latest);
         this.sleep = sleep;
-        this.sleepingTicks = new SleepingTicks(parts, ticker, log, checks, survey);
+        this.sleepingTicks = new SleepingTicks(parts, ticker, log, checks, survey, sleep);
         parts.handover().beforeEachTransfer(checks::write); // the next leader cannot know what this one has answered
     }
 
@@ -135,7 +135,10 @@ final class TickWork implements RunLoop.Turn {
         boolean wasAsleep = sleep.isAsleep();
         sleep.afterEvents(core, hasTicked);
         if (sleep.isAsleep()) {
-            sleepingTicks.afterTurn(hasTicked && wasAsleep, isTickAwaited() || (hasTicked && sleep.isDisturbed()));
+            if (sleep.hasJustSettled() && parts.leadership().latest().leading()) {
+                checks.tick(core); // so that the check has its deadline
+            }
+            sleepingTicks.afterTurn(hasTicked && wasAsleep, isTickAwaited());
         } else if (wasAsleep) {
             sleepingTicks.awaitNext();
         } else if (ticker.awaitsSeveral() && (core.restTicks() == 1 || isTickAwaited())) {

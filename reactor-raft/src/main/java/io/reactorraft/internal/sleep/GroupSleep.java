@@ -105,6 +105,11 @@ public final class GroupSleep {
         return !isCalm;
     }
 
+    /** Whether this turn belongs to a write or a read that has ended in time. */
+    public boolean hasJustSettled() {
+        return isCalm && node.nanoTime() - disturbedNanos < owner.pace().graceNanos();
+    }
+
     private void alerted() {
         isAlerted = true;
         node.alert();
@@ -252,6 +257,7 @@ public final class GroupSleep {
         if (host.add(next)) {
             isPartnerGone = false;
             isCalm = true;
+            disturbedNanos = node.nanoTime() - owner.pace().graceNanos();
             absent = leftOut;
             sleeper = next;
             if (core.role() != RaftRole.LEADER) {

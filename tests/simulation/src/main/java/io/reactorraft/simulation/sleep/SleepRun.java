@@ -30,6 +30,7 @@ public final class SleepRun {
     private enum Reached {
         LONG_SLEEP,
         FIRST_WRITE,
+        SPARSE_WRITES,
         OUTAGE,
         LIFETIMES,
         CLONE
@@ -68,6 +69,9 @@ public final class SleepRun {
         for (int i = 0; i < EPISODES && rest(); i++) {
             if (world.percent(50)) {
                 firstWrites();
+            }
+            if (world.percent(8) && scene.settle()) {
+                sparseWrites();
             }
             if (world.percent(15) && scene.settle()) {
                 outage();
@@ -145,6 +149,22 @@ public final class SleepRun {
                 world.violation(group.kind + " wakes or elects after a lone write and read");
             }
         }
+    }
+
+    /** Writes that come now and then need fewer ticks than there are writes, and keep no tick away for good. */
+    private void sparseWrites() {
+        Group group = scene.groups.get(1);
+        Shard leader = Objects.requireNonNull(group.leader());
+        long pause = world.oneOf(List.of(300L, 2_000L));
+        scene.count(Reached.SPARSE_WRITES);
+        group.shards().forEach(shard -> shard.ticks = 0);
+        for (long passed = 0; passed < 24_000; passed += pause) {
+            leader.write();
+            scene.pass(pause);
+        }
+        group.shards().stream()
+                .filter(shard -> shard.ticks < 2 || shard.ticks > 8 || !shard.isAsleep())
+                .forEach(shard -> shard.violation("wakes, or takes " + shard.ticks + " ticks, under sparse writes"));
     }
 
     /** The others sleep while a host is away, take a write in that sleep, and hand it on as soon as the host is back. */
