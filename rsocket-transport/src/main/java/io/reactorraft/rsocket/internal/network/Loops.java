@@ -1,6 +1,5 @@
 package io.reactorraft.rsocket.internal.network;
 
-import io.netty.channel.SingleThreadEventLoop;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
@@ -53,7 +52,7 @@ public final class Loops {
         // Create the loops now. Reactor Netty creates them lazily, even after a close, which would leak threads.
         EventLoopGroup ioLoops = io.onClient(preferNative);
         snapshots.onClient(preferNative);
-        onlyIoThread = ioThreads == 1 ? new LentThread((SingleThreadEventLoop) ioLoops.next(), System::nanoTime) : null;
+        onlyIoThread = ioThreads == 1 ? new LentThread(ioLoops.next(), System::nanoTime) : null;
         scheduler = Schedulers.fromExecutorService(control, "raft-control");
         HostsFile hosts = new HostsFile(
                 HostsFileEntriesProvider.parser()::parseSilently,

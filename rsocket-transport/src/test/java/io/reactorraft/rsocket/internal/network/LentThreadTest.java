@@ -19,21 +19,14 @@ class LentThreadTest {
 
     private final AtomicLong nanos = new AtomicLong();
     private final AtomicInteger waitedForReading = new AtomicInteger();
-    private final Loop netty = new Loop();
-    private final LentThread lent = new LentThread(netty, nanos::get);
-
-    /** A loop whose iteration ends only when the test says so. */
-    private final class Loop extends DefaultEventLoop {
+    private final DefaultEventLoop netty = new DefaultEventLoop() {
         @Override
         public ScheduledFuture<?> schedule(Runnable task, long delay, TimeUnit unit) {
             waitedForReading.incrementAndGet();
             return super.schedule(task, delay, unit);
         }
-
-        void endIteration() {
-            submit(this::afterRunningAllTasks).syncUninterruptibly();
-        }
-    }
+    };
+    private final LentThread lent = new LentThread(netty, nanos::get);
 
     @AfterEach
     void end() {
@@ -45,23 +38,16 @@ class LentThreadTest {
     }
 
     @Test
-    void aTaskWaitsForTheSocketsOnlyAfterAMillisecondOfTasks() {
-        nanos.addAndGet(LentThread.MAX_WITHOUT_READING_NANOS);
-        runOne();
+    void tasksWaitForTheSocketsOnceAMillisecond() {
         runOne();
         assertThat(waitedForReading).hasValue(0);
         nanos.addAndGet(LentThread.MAX_WITHOUT_READING_NANOS);
+        runOne();
         runOne();
         assertThat(waitedForReading).hasValue(1);
-    }
-
-    @Test
-    void aTaskDoesNotWaitIfTheThreadHasGoneBackToItsSockets() {
-        runOne();
-        netty.endIteration();
         nanos.addAndGet(LentThread.MAX_WITHOUT_READING_NANOS);
         runOne();
-        assertThat(waitedForReading).hasValue(0);
+        assertThat(waitedForReading).hasValue(2);
     }
 
     @Test
@@ -76,7 +62,6 @@ class LentThreadTest {
             }
         };
         LentThread thread = new LentThread(ending, nanos::get);
-        Mono.create(sink -> thread.execute(sink::success)).block(SOON);
         nanos.addAndGet(LentThread.MAX_WITHOUT_READING_NANOS);
 
         assertThatThrownBy(() -> thread.execute(() -> {})).isInstanceOf(RejectedExecutionException.class);
