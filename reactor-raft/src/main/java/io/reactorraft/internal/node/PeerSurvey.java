@@ -83,8 +83,6 @@ final class PeerSurvey implements RunLoop.Turn {
         newsNanos = isByWrite ? newsNanos : stirredNanos;
     }
 
-    
-
     /** The time until a sleeping node surveys again. After writes alone, it first waits for a pause in them. */
     long nanosUntilDue() {
         long idleNanos = IDLE_PAUSES * pauseNanos;

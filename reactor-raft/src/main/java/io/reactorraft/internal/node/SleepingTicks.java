@@ -1,10 +1,9 @@
 package io.reactorraft.internal.node;
 
-import io.reactorraft.internal.sleep.GroupSleep;
 import io.reactorraft.internal.log.LogQueue;
 import io.reactorraft.internal.loop.Ticker;
 import io.reactorraft.internal.proposal.CheckWriter;
-
+import io.reactorraft.internal.sleep.GroupSleep;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
@@ -34,7 +33,8 @@ final class SleepingTicks {
             Ticker ticker,
             LogQueue log,
             CheckWriter checks,
-            PeerSurvey survey, GroupSleep sleep) {
+            PeerSurvey survey,
+            GroupSleep sleep) {
         this.sleep = sleep;
         this.ticker = ticker;
         this.survey = survey;

@@ -1,12 +1,10 @@
 package io.reactorraft.server.rsocket;
 
 import com.fasterxml.jackson.core.Base64Variant;
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.util.JsonGeneratorDelegate;
-import java.nio.ByteBuffer;
-import java.util.Base64;
 import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.util.JsonGeneratorDelegate;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.cfg.MapperBuilder;
@@ -16,14 +14,18 @@ import com.fasterxml.jackson.dataformat.cbor.CBORFactory;
 import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
 import io.reactorraft.server.api.Json;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Base64;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /** The encoding of the data of requests and answers: the same documents, as text or as binary. */
 enum DataFormat {
     /** What a client gets that does not ask for anything else. */
-    JSON(JsonMapper.builder(
-            JsonFactory.builder().streamReadConstraints(Json.REQUEST_LIMITS).addDecorator((factory, plain) -> new QuickBase64(plain)).build())),
+    JSON(JsonMapper.builder(JsonFactory.builder()
+            .streamReadConstraints(Json.REQUEST_LIMITS)
+            .addDecorator((factory, plain) -> new QuickBase64(plain))
+            .build())),
 
     /** What Spring Boot's {@code RSocketRequester} sends unless it is told otherwise. Values are byte strings. */
     CBOR(CBORMapper.builder(

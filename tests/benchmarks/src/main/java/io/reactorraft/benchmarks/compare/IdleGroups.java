@@ -83,7 +83,7 @@ final class IdleGroups {
         ResultLine before = rest("kill");
         long begin = System.nanoTime();
         system.processes().get(member).signalKill();
-        ResultLine outage = writeWithout(member, begin).with(idleWithout(member, window));
+        ResultLine outage = writeWithout(member, begin).with(idleDuringOutage(window));
         long back = System.nanoTime();
         system.restart(member);
         running.askOne(member, "ready");
@@ -108,13 +108,11 @@ final class IdleGroups {
                 .with("retries", retries);
     }
 
-    private ResultLine idleWithout(int member, Duration window) throws InterruptedException {
+    private ResultLine idleDuringOutage(Duration window) throws InterruptedException {
         Pause.REAL.pass(window);
         double[] percents = running.percentsOfCore(window);
         return ResultLine.empty()
-                .with(
-                        "downPercentOfCore",
-                        Place.forAll(each -> each == member ? "-" : ResultTable.decimals(percents[each], 1)));
+                .with("downPercentOfCore", Place.forAll(each -> ResultTable.decimals(percents[each], 1)));
     }
 
     /** The check of the writes comes last, because its reads cost CPU time. */

@@ -138,16 +138,21 @@ final class RunningGroups {
                 accounts.residentBytes(system.processes().get(member).pid()) >> 20));
     }
 
-    /** The CPU that each process takes during the window. */
+    /** The CPU that each process takes during the window. NaN for a process that was killed. */
     double[] percentsOfCore(Duration window) throws InterruptedException {
-        List<Long> pids = system.processes().stream().map(NodeProcess::pid).toList();
         long begin = System.nanoTime();
-        double[] before = pids.stream().mapToDouble(accounts::cpuSeconds).toArray();
+        double[] before = cpuSeconds();
         Pause.REAL.pass(window);
-        double[] after = pids.stream().mapToDouble(accounts::cpuSeconds).toArray();
+        double[] after = cpuSeconds();
         double seconds = (System.nanoTime() - begin) / 1e9;
-        return IntStream.range(0, pids.size())
+        return IntStream.range(0, before.length)
                 .mapToDouble(member -> 100 * (after[member] - before[member]) / seconds)
+                .toArray();
+    }
+
+    private double[] cpuSeconds() {
+        return system.processes().stream()
+                .mapToDouble(process -> process.alive() ? accounts.cpuSeconds(process.pid()) : Double.NaN)
                 .toArray();
     }
 

@@ -68,8 +68,8 @@ public final class BackupCommand extends ClientCommand {
             names = "--min-free",
             paramLabel = "SIZE",
             converter = FlagValues.Size.class,
-            description = "Fails with exit code 1 rather than leave less than this free on the disk. Default: no"
-                    + " limit.")
+            description =
+                    "Fails with exit code 1 rather than leave less than this free on the disk. Default: no" + " limit.")
     private @Nullable Long minFreeBytes;
 
     @Option(
