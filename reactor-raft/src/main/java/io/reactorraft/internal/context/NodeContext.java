@@ -94,7 +94,6 @@ public record NodeContext(
                 .orElse(null);
     }
 
-    /** Records a measurement that concerns no single peer. */
     /** The members to which the transport has no connection for this group. */
     public List<String> unreachablePeers() {
         return peerStatuses().stream()
@@ -103,6 +102,7 @@ public record NodeContext(
                 .toList();
     }
 
+    /** Records a measurement that concerns no single peer. */
     public void record(Metric metric, long value) {
         services.metrics().record(metric, groupId(), null, value);
     }
