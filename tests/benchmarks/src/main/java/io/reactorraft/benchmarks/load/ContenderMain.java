@@ -111,14 +111,12 @@ public final class ContenderMain {
     private ResultLine load(String kind, int callers, Duration window) throws Exception {
         Duration settle = window.dividedBy(SETTLE_DIVISOR);
         Runnable onMeasure = () -> answers.println("@measuring");
-        if (groups != null && kind.equals("sparse")) {
-            return PacedLoad.run(callers, safely(groups.writesInTurn()), settle, window, onMeasure)
-                    .encode();
-        }
         if (groups != null) {
-            return driver(groups.writesInTurn())
-                    .run(callers, settle, window, onMeasure)
-                    .encode();
+            Callable<CompletionStage<?>> writes = groups.writesInTurn();
+            return kind.equals("sparse")
+                    ? PacedLoad.run(callers, safely(writes), settle, window, onMeasure)
+                            .encode()
+                    : driver(writes).run(callers, settle, window, onMeasure).encode();
         }
         if (store != null) {
             return driver(store::writeAnyKey)
