@@ -112,11 +112,7 @@ public final class ContenderMain {
         Duration settle = window.dividedBy(SETTLE_DIVISOR);
         Runnable onMeasure = () -> answers.println("@measuring");
         if (groups != null) {
-            Callable<CompletionStage<?>> writes = groups.writesInTurn();
-            return kind.equals("sparse")
-                    ? PacedLoad.run(callers, safely(writes), settle, window, onMeasure)
-                            .encode()
-                    : driver(writes).run(callers, settle, window, onMeasure).encode();
+            return loadGroups(groups.writesInTurn(), kind.equals("sparse"), callers, window, onMeasure);
         }
         if (store != null) {
             return driver(store::writeAnyKey)
@@ -168,6 +164,17 @@ public final class ContenderMain {
         }
         onMeasure.run();
         return ResultLine.empty();
+    }
+
+    /** The level is the number of writes in flight, or of writes a second if they are sparse. */
+    private static ResultLine loadGroups(
+            Callable<CompletionStage<?>> writes, boolean isSparse, int level, Duration window, Runnable onMeasure)
+            throws InterruptedException {
+        Duration settle = window.dividedBy(SETTLE_DIVISOR);
+        LoadResult result = isSparse
+                ? PacedLoad.run(level, safely(writes), settle, window, onMeasure)
+                : driver(writes).run(level, settle, window, onMeasure);
+        return result.encode();
     }
 
     private LoadResult write(int inFlight, Duration settle, Duration window, Runnable onMeasure)

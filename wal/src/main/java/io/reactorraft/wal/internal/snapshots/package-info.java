@@ -43,8 +43,8 @@
  * must have the same size and checksum. {@code key_id} is empty in version 1.
  *
  * <p><b>The buffers of a snapshot are stored in this order.</b> The first {@code session_bytes} bytes contain the
- * sessions, and the record of which commands took effect ({@code CommandEffects}, see the package
- * {@code io.reactorraft.internal.stream}). That record is optional, and does not affect the format version. If the
+ * sessions, and the record of which commands took effect ({@code CommandEffects}, see
+ * the engine's package {@code stream}). That record is optional, and does not affect the format version. If the
  * group has additional state machines (parts), each of their buffers follows as a {@code PartPiece}, and a piece
  * without data ends them. The buffers of the application's main state machine come last.
  */
