@@ -42,6 +42,11 @@ final class SleepingTicks {
                 nowUnless(parts.proposals()::isIdle),
                 nowUnless(parts.reads()::isIdle),
                 log::nanosUntilDue,
+                nowUnless(() -> parts.applier()
+                        .application()
+                        .checks()
+                        .alarms(parts.applier().view())
+                        .isEmpty()),
                 checks::nanosUntilDue,
                 parts.snapshots()::nanosUntilDue,
                 survey::nanosUntilDue);
@@ -60,7 +65,7 @@ final class SleepingTicks {
      */
     void afterTurn(boolean hasTicked, boolean isTickAwaited) {
         boolean hasJustSettled = sleep.hasJustSettled();
-        boolean isOfWrite = hasJustSettled || sleep.isDisturbed();
+        boolean isOfWrite = (hasJustSettled || sleep.isDisturbed()) && !sleep.wasAlerted();
         if (!hasTicked) {
             survey.stirred(isOfWrite);
         }

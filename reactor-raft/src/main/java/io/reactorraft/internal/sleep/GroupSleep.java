@@ -39,6 +39,7 @@ public final class GroupSleep {
     private volatile @Nullable Message latestHeartbeat;
     private volatile boolean isPartnerGone;
     private volatile boolean isAlerted;
+    private boolean wasAlerted; // in this turn
     private long lookedNanos;
     private @Nullable Rest rest;
     private volatile List<String> absent = List.of();
@@ -110,6 +111,11 @@ public final class GroupSleep {
         return isCalm && node.nanoTime() - disturbedNanos < owner.pace().graceNanos();
     }
 
+    /** Whether the host has called for this turn, which may also belong to a write. */
+    public boolean wasAlerted() {
+        return wasAlerted;
+    }
+
     private void alerted() {
         isAlerted = true;
         node.alert();
@@ -168,10 +174,13 @@ public final class GroupSleep {
             return;
         }
         long nanos = node.nanoTime();
-        if (!isAlerted && !isPartnerGone && nanos - lookedNanos < owner.pace().tickNanos()) {
+        wasAlerted = isAlerted;
+        if (!wasAlerted && !isPartnerGone && nanos - lookedNanos < owner.pace().tickNanos()) {
             return; // A write takes several turns, and the host has news only once a tick.
         }
-        isAlerted = false;
+        if (wasAlerted) {
+            isAlerted = false;
+        }
         lookedNanos = nanos;
         List<String> silent = host.silentPartners(now);
         for (String partner : now.partners) {

@@ -68,7 +68,8 @@ class SleepTest {
         "Z21, wakes or elects",
         "Z22, append was lost|no outcome|lacks its leader",
         "Z23, that is back|lacks its leader",
-        "Z24, follower for unfit"
+        "Z24, follower for unfit",
+        "Z25, raise the alarm"
     })
     void aSeededBugIsNoticedByTheCheckOfItsRule(String bug, String violation) {
         int exitCode = run(

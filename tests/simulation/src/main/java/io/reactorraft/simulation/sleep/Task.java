@@ -191,8 +191,14 @@ enum Task {
     private static void block(Shard shard, BlockableThread thread, Alarm.Kind alarm, Runnable work) {
         thread.block();
         work.run();
-        shard.host.scene.require(
-                shard, "does not raise the alarm " + alarm, 6_000 + shard.group.millis(2.5), () -> shard.shows(alarm));
+        Shard leader = Objects.requireNonNull(shard.group.leader());
+        boolean hasWrites = thread == shard.signals && leader != shard && shard.host.scene.world.percent(50);
+        shard.host.scene.require(shard, "does not raise the alarm " + alarm, 6_000 + shard.group.millis(2.5), () -> {
+            if (hasWrites) { // They must not keep away the ticks that notice the block.
+                leader.write();
+            }
+            return shard.shows(alarm);
+        });
         shard.host.scene.require(
                 shard, "does not wake for its alarm", shard.group.millis(0.5), () -> !shard.isAsleep());
         thread.release();
