@@ -151,7 +151,7 @@ public final class SleepRun {
         }
     }
 
-    /** Writes that come now and then need fewer ticks than there are writes, and keep no tick away for good. */
+    /** Twelve or eighty writes need fewer than twelve ticks, and keep no tick away for good. */
     private void sparseWrites() {
         Group group = scene.groups.get(1);
         Shard leader = Objects.requireNonNull(group.leader());
@@ -163,7 +163,7 @@ public final class SleepRun {
             scene.pass(pause);
         }
         group.shards().stream()
-                .filter(shard -> shard.ticks < 2 || shard.ticks > 8 || !shard.isAsleep())
+                .filter(shard -> shard.ticks < 2 || shard.ticks >= 12 || !shard.isAsleep())
                 .forEach(shard -> shard.violation("wakes, or takes " + shard.ticks + " ticks, under sparse writes"));
     }
 

@@ -52,7 +52,7 @@ class TableMetersTest {
         report(1);
         String alerts = Files.readString(Path.of("../monitoring/table-alerts.yaml"));
 
-        assertThat(found("(?<!externalLabels\\.)(raft_\\w+)", alerts))
+        assertThat(found("(raft_(?!repository_url)\\w+)", alerts))
                 .isNotEmpty()
                 .isSubsetOf(registry.getMeters().stream()
                         .map(meter -> meter.getId().getName().replace('.', '_')
