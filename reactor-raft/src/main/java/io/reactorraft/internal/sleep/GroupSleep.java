@@ -42,7 +42,7 @@ public final class GroupSleep {
     private boolean wasAlerted; // in this turn
     private long lookedNanos;
     private @Nullable Rest rest;
-    private volatile List<String> absent = List.of();
+    private List<String> absent = List.of();
     private boolean isCalm;
     private long disturbedNanos;
 
@@ -51,7 +51,7 @@ public final class GroupSleep {
         /** Whether nothing outside of the core needs the heartbeats of this group, which the absent members do not get anyway. */
         boolean maySleep(RawNode core, List<String> absent);
 
-        /** The members to which this node has no connection. Any thread. */
+        /** The members to which this node has no connection. */
         List<String> unreachable();
 
         /** Whether there is work that has not woken the loop. Any thread. */
@@ -81,7 +81,7 @@ public final class GroupSleep {
     public GroupSleep(HostHeartbeat host, RaftConfig config, Node node) {
         this.host = host;
         this.node = node;
-        this.owner = new Sleeper.Owner(Pace.of(config), node::send, this::needsTick, this::alerted);
+        this.owner = new Sleeper.Owner(Pace.of(config), node::send, node::needsTick, this::alerted);
     }
 
     /** Any thread. */
@@ -96,7 +96,7 @@ public final class GroupSleep {
         return now != null && now.isAsleep && !isPartnerGone && now.partners.contains(memberId);
     }
 
-    /** The members that this leader's sleep leaves out. Any thread. */
+    /** The members that this leader's sleep leaves out. */
     public List<String> absent() {
         return absent;
     }
@@ -121,10 +121,7 @@ public final class GroupSleep {
         node.alert();
     }
 
-    private boolean needsTick() {
-        return node.needsTick() || isAnyoneBack();
-    }
-
+    /** The handshake with such a member causes a turn, and so does any message from it. */
     private boolean isAnyoneBack() {
         List<String> leftOut = absent;
         return !leftOut.isEmpty() && !node.unreachable().containsAll(leftOut);

@@ -187,6 +187,15 @@ class RaftHostTest {
     }
 
     @Test
+    void aGroupWithoutAStateMachineHasNoThreadOfItsOwn() {
+        RaftNode<Void, Void> node = keep(builder(1, 1)).group("elects").build();
+
+        node.start().then(node.ready()).block(SOON);
+
+        assertThat(Thread.getAllStackTraces().keySet()).extracting(Thread::getName).noneMatch(name -> name.endsWith("-elects"));
+    }
+
+    @Test
     void aGroupThatIsStuckUsesUpItsOwnPartOfTheBudgetAlone() {
         RaftHost host = keep(builder(1, 1).maxPendingBytes(4 << 20));
         RaftNode<byte[], Long> stuck =
