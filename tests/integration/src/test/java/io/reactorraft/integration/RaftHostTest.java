@@ -192,7 +192,9 @@ class RaftHostTest {
 
         node.start().then(node.ready()).block(SOON);
 
-        assertThat(Thread.getAllStackTraces().keySet()).extracting(Thread::getName).noneMatch(name -> name.endsWith("-elects"));
+        assertThat(Thread.getAllStackTraces().keySet())
+                .extracting(Thread::getName)
+                .noneMatch(name -> name.endsWith("-elects"));
     }
 
     @Test

@@ -39,10 +39,26 @@ class CodecSurveyTest {
     private AppliedView view() {
         Program program = new Program(1, List.of(), Map.of(), part -> 1, CODECS, Set.of());
         RecordedCodecs recorded = RecordedCodecs.newBuilder()
-                .addReleases(RecordedCodecs.Release.newBuilder().putAllDescriptions(CODECS).addMembers("n1").addMembers("n2"))
+                .addReleases(RecordedCodecs.Release.newBuilder()
+                        .putAllDescriptions(CODECS)
+                        .addMembers("n1")
+                        .addMembers("n2"))
                 .build();
         return new AppliedView(
-                program, 1, 0, roster, SharedSettings.AT_FIRST, recorded, 1, new TreeMap<>(), 0, true, false, 0, 0, new Effects(0));
+                program,
+                1,
+                0,
+                roster,
+                SharedSettings.AT_FIRST,
+                recorded,
+                1,
+                new TreeMap<>(),
+                0,
+                true,
+                false,
+                0,
+                0,
+                new Effects(0));
     }
 
     /** It may come back with another release. */
