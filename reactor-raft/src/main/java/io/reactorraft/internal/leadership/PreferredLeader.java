@@ -43,6 +43,10 @@ final class PreferredLeader {
     private final Successors successors;
     private final LeaderWork work;
     private final long patienceNanos;
+
+    /** The groups of a host wait up to half as long again. Hundreds of elections at once would stall a JVM that has just started. */
+    private final long staggerNanos;
+
     private final Map<String, Pause> pauses = new HashMap<>(); // of members, which bounds it
     private @Nullable PriorityHandover attempt;
     private long transferIndex; // where the log ended at the latest transfer
@@ -63,6 +67,8 @@ final class PreferredLeader {
         this.work = work;
         this.patienceNanos =
                 Math.max(PATIENT_TIMEOUTS * node.config().electionTimeout().toNanos(), MIN_DELAY.toNanos());
+        long lot = CampaignOrder.lot(node.groupId(), node.settings().id());
+        this.staggerNanos = node.share() == null ? 0 : Math.floorMod(lot, patienceNanos / 2);
     }
 
     /** Once a tick. Does nothing while no member has a higher priority than this node. */
@@ -191,7 +197,7 @@ final class PreferredLeader {
     private boolean isDue(RawNode core, String id, PeerProgress progress) {
         Pause pause = pauses.get(id);
         return successors.priority(id) > node.settings().leaderPriority()
-                && successors.fitForNanos(core, id) >= patienceNanos
+                && successors.fitForNanos(core, id) >= patienceNanos + staggerNanos
                 && (pause == null || node.nanoTime() - pause.untilNanos() >= 0)
                 && mayKeepLeadership(id)
                 && node.lease().isStoreReachedBy(id)

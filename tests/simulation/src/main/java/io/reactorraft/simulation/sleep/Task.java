@@ -128,7 +128,7 @@ enum Task {
     private static void prefer(Shard shard, Group group, Scene scene) {
         group.preferred = shard.host;
         Fault.stop(shard).run();
-        scene.require(shard, "does not get the leadership for its priority", group.millis(16), () -> {
+        scene.require(shard, "does not get the leadership for its priority", group.millis(21), () -> {
             Shard leader = group.leader();
             return leader != null && leader.host == shard.host;
         });
