@@ -28,16 +28,15 @@
   </scm>
 
   <modules>
-    <module>reactor-raft/libraries</module>
-    <module>reactor-raft/protobuf</module>
     <module>reactor-raft</module>
     <module>rsocket-transport</module>
     <module>wal</module>
     <module>reactor-raft/embedded</module>
     <module>reactor-raft/bom</module>
-    <module>server/micrometer</module>
-    <module>server/sql</module>
-    <module>server/coordination</module>
+    <module>reactor-raft/micrometer</module>
+    <module>reactor-raft/sql</module>
+    <module>reactor-raft/coordination</module>
+    <module>reactor-raft/json</module>
     <module>server/client</module>
     <module>server/raft-server</module>
     <module>server/spring</module>
@@ -64,7 +63,7 @@
 
   <properties>
     <!-- The version of all modules. -->
-    <revision>0.8.0-SNAPSHOT</revision>
+    <revision>0.9.0-SNAPSHOT</revision>
     <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
@@ -75,26 +74,25 @@
     <owner.developer.name/>
     <owner.signing.key/>
 
-    <!-- What raft-server ships with. The libraries ask for older versions: see reactor-raft/libraries/pom.xml. -->
+    <!-- What the libraries ask for, and what raft-server ships with. -->
     <reactor-bom.version>2026.0.1</reactor-bom.version>
     <netty.version>4.2.22.Final</netty.version>
     <rsocket.version>1.1.5</rsocket.version>
-    <protobuf-4.version>4.37.1</protobuf-4.version>
-    <protobuf.version>${protobuf-4.version}</protobuf.version>
-    <!-- Code that 3.25 generates runs on protobuf-java 3.25 and 4. -->
-    <protoc.version>3.25.0</protoc.version>
+    <protobuf.version>4.37.1</protobuf.version>
+    <!-- Generated code refuses an older runtime, so this is the version that Spring Boot manages. -->
+    <protoc.version>4.36.2</protoc.version>
     <chronicle-queue.version>2026.4</chronicle-queue.version>
     <!-- As Chronicle has it. -->
     <jnr-ffi.version>2.2.15</jnr-ffi.version>
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.6.10</logback.version>
     <picocli.version>4.7.7</picocli.version>
-    <jackson.version>2.23.1</jackson.version>
+    <jackson.version>3.3.1</jackson.version>
+    <pcollections.version>6.0.0</pcollections.version>
     <snakeyaml.version>2.7</snakeyaml.version>
     <micrometer.version>1.18.1</micrometer.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
-    <!-- Spring Boot 4.0 manages this version. -->
-    <jspecify.version>1.0.0</jspecify.version>
+    <jspecify.version>1.0.1</jspecify.version>
 
     <!-- What we test with. -->
     <junit.version>6.1.3</junit.version>
@@ -103,13 +101,12 @@
     <java-diff-utils.version>4.18</java-diff-utils.version>
     <jmh.version>1.37</jmh.version>
     <blockhound.version>1.0.19.RELEASE</blockhound.version>
-    <!-- The line for Jackson 2. -->
-    <json-schema-validator.version>2.0.8</json-schema-validator.version>
+    <json-schema-validator.version>3.0.9</json-schema-validator.version>
     <swagger-parser.version>2.1.49</swagger-parser.version>
     <sqlite-jdbc.version>3.55.0.0</sqlite-jdbc.version>
 
     <!-- Databases. Users bring their own drivers and pools. The JDBC drivers of MariaDB (LGPL) and MySQL (GPL with the FOSS exception)
-         are for tests alone. Flyway and Liquibase are those of the oldest Spring Boot. Liquibase is Apache-2.0 only before version 5. -->
+         are for tests alone. Liquibase is Apache-2.0 only before version 5. -->
     <r2dbc-spi.version>1.0.0.RELEASE</r2dbc-spi.version>
     <r2dbc-pool.version>1.0.3.RELEASE</r2dbc-pool.version>
     <r2dbc-h2.version>1.1.0.RELEASE</r2dbc-h2.version>
@@ -121,7 +118,7 @@
     <postgresql.version>42.7.15</postgresql.version>
     <mariadb.version>4.0.0</mariadb.version>
     <mysql.version>26.10.0</mysql.version>
-    <flyway.version>11.7.2</flyway.version>
+    <flyway.version>13.15.0</flyway.version>
     <liquibase.version>4.31.1</liquibase.version>
 
     <!-- What we build with. -->
@@ -192,10 +189,10 @@
       <dependency>
         <groupId>org.pcollections</groupId>
         <artifactId>pcollections</artifactId>
-        <version>5.0.0</version>
+        <version>${pcollections.version}</version>
       </dependency>
       <dependency>
-        <groupId>com.fasterxml.jackson</groupId>
+        <groupId>tools.jackson</groupId>
         <artifactId>jackson-bom</artifactId>
         <version>${jackson.version}</version>
         <type>pom</type>
@@ -208,7 +205,7 @@
       </dependency>
       <dependency>
         <groupId>io.reactorraft</groupId>
-        <artifactId>reactor-raft-protobuf</artifactId>
+        <artifactId>reactor-raft-json</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -1001,18 +998,6 @@
         </property>
       </activation>
       <properties>
-        <test.excludedGroups>campaign</test.excludedGroups>
-      </properties>
-    </profile>
-    <profile>
-      <!-- Runs the quick and the slow tests of the starter on the newest Spring Boot, and no others. -->
-      <id>newest-boot</id>
-      <modules>
-        <module>tests/newest-boot</module>
-      </modules>
-      <properties>
-        <maven.test.skip>true</maven.test.skip>
-        <maven.compiler.useIncrementalCompilation>false</maven.compiler.useIncrementalCompilation>
         <test.excludedGroups>campaign</test.excludedGroups>
       </properties>
     </profile>

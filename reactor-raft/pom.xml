@@ -3,9 +3,9 @@
   <modelVersion>4.0.0</modelVersion>
   <parent>
     <groupId>io.reactorraft</groupId>
-    <artifactId>reactor-raft-libraries-parent</artifactId>
+    <artifactId>reactor-raft-parent</artifactId>
     <version>${revision}</version>
-    <relativePath>libraries/pom.xml</relativePath>
+    <relativePath>../pom.xml</relativePath>
   </parent>
   <artifactId>reactor-raft</artifactId>
   <name>Reactor Raft</name>
@@ -25,8 +25,8 @@
       <artifactId>reactor-core</artifactId>
     </dependency>
     <dependency>
-      <groupId>io.reactorraft</groupId>
-      <artifactId>reactor-raft-protobuf</artifactId>
+      <groupId>com.google.protobuf</groupId>
+      <artifactId>protobuf-java</artifactId>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>
@@ -127,7 +127,6 @@
                   <includes>
                     <include>io.projectreactor:reactor-core</include>
                     <include>org.reactivestreams:reactive-streams</include>
-                    <include>io.reactorraft:reactor-raft-protobuf</include>
                     <include>com.google.protobuf:protobuf-java</include>
                     <include>org.slf4j:slf4j-api</include>
                     <include>org.jspecify:jspecify</include>

@@ -3,9 +3,9 @@
   <modelVersion>4.0.0</modelVersion>
   <parent>
     <groupId>io.reactorraft</groupId>
-    <artifactId>reactor-raft-libraries-parent</artifactId>
+    <artifactId>reactor-raft-parent</artifactId>
     <version>${revision}</version>
-    <relativePath>../reactor-raft/libraries/pom.xml</relativePath>
+    <relativePath>../pom.xml</relativePath>
   </parent>
   <artifactId>reactor-raft-wal</artifactId>
   <name>Reactor Raft: write-ahead log</name>
@@ -14,8 +14,6 @@
   <properties>
     <maven.deploy.skip>false</maven.deploy.skip>
     <module.name>io.reactorraft.wal</module.name>
-    <!-- Its tests count garbage, and Protobuf 3.25 makes 32 bytes of it for each entry. tests/consumers runs the log on 3.25. -->
-    <protobuf.version>${protobuf-4.version}</protobuf.version>
     <surefire.jvm.flags>${chronicle.jvm.flags}</surefire.jvm.flags>
     <!-- Its tests mostly wait for the disk: two classes run at once, each in a JVM of its own. -->
     <forkCount>2</forkCount>

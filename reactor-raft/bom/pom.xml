@@ -30,7 +30,7 @@
       </dependency>
       <dependency>
         <groupId>io.reactorraft</groupId>
-        <artifactId>reactor-raft-protobuf</artifactId>
+        <artifactId>reactor-raft-json</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

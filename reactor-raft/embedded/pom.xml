@@ -3,9 +3,9 @@
   <modelVersion>4.0.0</modelVersion>
   <parent>
     <groupId>io.reactorraft</groupId>
-    <artifactId>reactor-raft-libraries-parent</artifactId>
+    <artifactId>reactor-raft-parent</artifactId>
     <version>${revision}</version>
-    <relativePath>../libraries/pom.xml</relativePath>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>reactor-raft-embedded</artifactId>
   <name>Reactor Raft: embedded</name>
@@ -20,8 +20,8 @@
   <dependencies>
     <!-- Maven takes the nearest version, and ours should not lose to an old one deep in another library. -->
     <dependency>
-      <groupId>io.reactorraft</groupId>
-      <artifactId>reactor-raft-protobuf</artifactId>
+      <groupId>com.google.protobuf</groupId>
+      <artifactId>protobuf-java</artifactId>
     </dependency>
     <dependency>
       <groupId>io.reactorraft</groupId>

@@ -13,11 +13,13 @@
   <description>The versions that the modules on Spring Boot are built with</description>
 
   <properties>
-    <!-- The modules with code are built with the oldest. The starters and the examples are tested with the newest. -->
-    <spring-boot.oldest>3.5.5</spring-boot.oldest>
     <spring-boot.version>4.2.1</spring-boot.version>
-    <!-- The root POM names it itself, and would win over Spring Boot. So it is set to what Spring Boot has. -->
+    <!-- The root POM names these itself, and would win over Spring Boot. So they are set to what Spring Boot has. -->
     <logback.version>1.6.8</logback.version>
+    <protobuf.version>${protoc.version}</protobuf.version>
+    <flyway.version>12.11.0</flyway.version>
+    <h2.version>2.5.252</h2.version>
+    <r2dbc-pool.version>1.0.2.RELEASE</r2dbc-pool.version>
     <!-- Mockito adds to the boot class path. Java would warn of that in each JVM. -->
     <mockito.jvm.flags>-XX:-PrintWarnings</mockito.jvm.flags>
     <surefire.jvm.flags>${mockito.jvm.flags}</surefire.jvm.flags>

@@ -3,9 +3,9 @@
   <modelVersion>4.0.0</modelVersion>
   <parent>
     <groupId>io.reactorraft</groupId>
-    <artifactId>reactor-raft-libraries-parent</artifactId>
+    <artifactId>reactor-raft-parent</artifactId>
     <version>${revision}</version>
-    <relativePath>../../reactor-raft/libraries/pom.xml</relativePath>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>raft-engine-tests</artifactId>
   <name>Reactor Raft: tests of the engine</name>

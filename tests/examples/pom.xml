@@ -21,8 +21,6 @@
 
     <!-- The root POM names these itself, and would win over Spring Boot. So they are set to what Spring Boot has.
          tests/consumers/run fails if these modules pack other libraries than the examples' own POMs do. -->
-    <jspecify.version>1.0.1</jspecify.version>
-    <protobuf.version>4.36.2</protobuf.version>
     <sqlite-jdbc.version>3.53.4.0</sqlite-jdbc.version>
   </properties>
 

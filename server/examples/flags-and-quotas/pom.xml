@@ -15,7 +15,7 @@
 
   <properties>
     <java.version>25</java.version>
-    <reactor-raft.version>0.8.0-SNAPSHOT</reactor-raft.version>
+    <reactor-raft.version>0.9.0-SNAPSHOT</reactor-raft.version>
   </properties>
 
   <dependencies>

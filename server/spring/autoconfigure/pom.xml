@@ -14,27 +14,11 @@
   <properties>
     <maven.deploy.skip>false</maven.deploy.skip>
     <module.name>io.reactorraft.spring.boot.autoconfigure</module.name>
-    <spring-boot.version>${spring-boot.oldest}</spring-boot.version>
-    <logback.version>1.5.18</logback.version>
-    <protobuf.version>${protoc.version}</protobuf.version>
-    <spring-boot-4.version>4.0.0</spring-boot-4.version>
-    <jackson-3.version>3.0.2</jackson-3.version>
     <!-- Spring remembers class loaders softly; LifecycleTest looks for those that are held for good. -->
     <surefire.jvm.flags>${mockito.jvm.flags} -XX:SoftRefLRUPolicyMSPerMB=0</surefire.jvm.flags>
     <!-- Its tests mostly wait: three classes run at once, each in a JVM of its own. -->
     <forkCount>3</forkCount>
   </properties>
-
-  <dependencyManagement>
-    <dependencies>
-      <!-- Jackson 3 needs these annotations, and Jackson 2 works with them. -->
-      <dependency>
-        <groupId>com.fasterxml.jackson.core</groupId>
-        <artifactId>jackson-annotations</artifactId>
-        <version>2.20</version>
-      </dependency>
-    </dependencies>
-  </dependencyManagement>
 
   <dependencies>
     <dependency>
@@ -45,6 +29,17 @@
     <dependency>
       <groupId>io.reactorraft</groupId>
       <artifactId>reactor-raft-coordination</artifactId>
+    </dependency>
+    <!-- Without Jackson, which the application brings in the version that Spring Boot manages. -->
+    <dependency>
+      <groupId>io.reactorraft</groupId>
+      <artifactId>reactor-raft-json</artifactId>
+      <exclusions>
+        <exclusion>
+          <groupId>tools.jackson.core</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>
@@ -149,38 +144,17 @@
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-health</artifactId>
-      <version>${spring-boot-4.version}</version>
       <optional>true</optional>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
     </dependency>
     <dependency>
       <groupId>tools.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
-      <version>${jackson-3.version}</version>
       <optional>true</optional>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
     </dependency>
     <dependency>
       <groupId>tools.jackson.core</groupId>
       <artifactId>jackson-core</artifactId>
-      <version>${jackson-3.version}</version>
       <optional>true</optional>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
     </dependency>
 
     <dependency>

@@ -17,17 +17,6 @@
     <empty.javadoc.phase>package</empty.javadoc.phase>
   </properties>
 
-  <dependencyManagement>
-    <dependencies>
-      <!-- What the published POM asks for. The jar is empty, so the tests still run on the newest Spring Boot. -->
-      <dependency>
-        <groupId>org.springframework.boot</groupId>
-        <artifactId>spring-boot-starter</artifactId>
-        <version>${spring-boot.oldest}</version>
-      </dependency>
-    </dependencies>
-  </dependencyManagement>
-
   <dependencies>
     <dependency>
       <groupId>io.reactorraft</groupId>

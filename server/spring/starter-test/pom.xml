@@ -14,8 +14,6 @@
   <properties>
     <maven.deploy.skip>false</maven.deploy.skip>
     <module.name>io.reactorraft.spring.boot.starter.test</module.name>
-    <spring-boot.version>${spring-boot.oldest}</spring-boot.version>
-    <logback.version>1.5.18</logback.version>
   </properties>
 
   <dependencies>

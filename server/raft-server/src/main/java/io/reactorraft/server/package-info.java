@@ -9,7 +9,7 @@
  * </pre>
  *
  * <p>The ports open before the log is read back, so that probes are answered. {@code RequestGate} lets requests in
- * afterwards. The state machine, {@code KeyValueStore}, is in the module {@code server/coordination}. The server uses a
+ * afterwards. The state machine, {@code KeyValueStore}, is in the module {@code reactor-raft/coordination}. The server uses a
  * few public types of that store, and {@code ClientSessions} for locks and leaderships. None of these types is part of
  * the API for applications.
  *

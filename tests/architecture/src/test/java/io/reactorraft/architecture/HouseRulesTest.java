@@ -89,7 +89,7 @@ class HouseRulesTest {
     @Test
     void aModuleWithoutClassesIsNoticed(@TempDir Path unbuilt) {
         assertThatExceptionOfType(AssertionError.class)
-                .isThrownBy(() -> Modules.load(List.of(Pages.ROOT.resolve("server/micrometer"), unbuilt)))
+                .isThrownBy(() -> Modules.load(List.of(Pages.ROOT.resolve("reactor-raft/micrometer"), unbuilt)))
                 .withMessageContaining(unbuilt.toString());
     }
 

@@ -70,7 +70,7 @@ class RuntimeSourcesTest {
                 "spring.boot.",
                 "server/spring/autoconfigure",
                 "coordination.",
-                "server/coordination",
+                "reactor-raft/coordination",
                 "client.",
                 "server/client");
         Pattern internal = Pattern.compile("io\\.reactorraft\\.((?:\\w+\\.)*?)internal\\.");

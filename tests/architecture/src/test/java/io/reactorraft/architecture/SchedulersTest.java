@@ -30,8 +30,8 @@ class SchedulersTest {
                         "wal",
                         "rsocket-transport",
                         "server/client",
-                        "server/sql",
-                        "server/coordination"))
+                        "reactor-raft/sql",
+                        "reactor-raft/coordination"))
                 .containsExactly("Workers.java");
     }
 

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 /** How an application takes part. This module has the libraries of all forms, and a process gets those of one. */
 enum Form {
     MEMBER("server/client"),
-    CLIENT("reactor-raft/embedded|wal|server/micrometer"),
+    CLIENT("reactor-raft/embedded|wal|reactor-raft/micrometer"),
     JDBC_MEMBER("server/client", Libraries.SQL, Libraries.JDBC),
     R2DBC_MEMBER("server/client", Libraries.SQL, Libraries.R2DBC, Libraries.REACTOR),
     WEB_MEMBER("server/client", Libraries.WEB, Libraries.REACTOR),

@@ -37,7 +37,7 @@ import picocli.CommandLine.Spec;
  *       breaks the rules for the database's failover: {@code deployment --failover}.
  *   <li>Q breaks the tables: {@code tables}.
  *   <li>J breaks the end of a leadership: {@code JobSimulationTest}. V breaks its handover:
- *       {@code HandoverSimulationTest}. Both need the compiled tests of {@code server/coordination}, which
+ *       {@code HandoverSimulationTest}. Both need the compiled tests of {@code reactor-raft/coordination}, which
  *       {@code --job-tests} can name.
  * </ul>
  *
@@ -85,7 +85,7 @@ final class BugsCommand implements Callable<Integer> {
             names = "--job-tests",
             paramLabel = "DIR",
             description = "the compiled tests that hold the simulation of jobs; unless given, ${DEFAULT-VALUE}")
-    private Path jobTests = Path.of("server/coordination/target/test-classes");
+    private Path jobTests = Path.of("reactor-raft/coordination/target/test-classes");
 
     @Option(
             names = "--scripts",

@@ -23,7 +23,7 @@ import reactor.core.publisher.Flux;
 
 /** Compiles the Java blocks of {@code embedding/locks.md} as they stand there, each into a subclass of {@link PageScope}. */
 final class Page {
-    private static final Path PAGE = Path.of("../docs/embedding/locks.md");
+    private static final Path PAGE = Path.of("../../server/docs/embedding/locks.md");
     private static final String IMPORTS = """
             import io.reactorraft.*;
             import io.reactorraft.coordination.*;

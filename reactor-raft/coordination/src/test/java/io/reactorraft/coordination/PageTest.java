@@ -51,7 +51,7 @@ class PageTest {
         page.add("Blocking", page.block("blocking()"), "return sellReactively(order);");
         page.add("Leading", "", page.block("whileLeader") + "return feeding;");
         page.add("Limits", "", page.block("SharedMap") + "return List.of(revision, raised, removed, watching);");
-        page.addProgram("Program", Files.readString(Path.of("../examples/paused-process/Shop.java")));
+        page.addProgram("Program", Files.readString(Path.of("../../server/examples/paused-process/Shop.java")));
         forms = page.compile();
     }
 
