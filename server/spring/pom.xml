@@ -14,6 +14,7 @@
 
   <properties>
     <spring-boot.version>4.2.1</spring-boot.version>
+    <shedlock.version>7.13.0</shedlock.version>
     <!-- The root POM names these itself, and would win over Spring Boot. So they are set to what Spring Boot has. -->
     <logback.version>1.6.8</logback.version>
     <protobuf.version>${protoc.version}</protobuf.version>

@@ -64,7 +64,7 @@
     <dependency>
       <groupId>net.javacrumbs.shedlock</groupId>
       <artifactId>shedlock-core</artifactId>
-      <version>7.12.0</version>
+      <version>${shedlock.version}</version>
       <scope>test</scope>
       <exclusions>
         <exclusion>

@@ -32,9 +32,7 @@ import reactor.core.publisher.Mono;
 /** Adds the meters of {@code @LeaderOnly} methods, jobs and locks, and {@code /actuator/raftjobs} where the application exposes it. */
 @AutoConfiguration(
         after = RaftJobsAutoConfiguration.class,
-        afterName = {
-            "org.springframework.boot.actuate.autoconfigure.metrics.CompositeMeterRegistryAutoConfiguration",
-            "org.springframework.boot.micrometer.metrics.autoconfigure.CompositeMeterRegistryAutoConfiguration"
+        afterName = {"org.springframework.boot.micrometer.metrics.autoconfigure.CompositeMeterRegistryAutoConfiguration"
         })
 @ConditionalOnBean(Instance.class)
 public class RaftJobsActuatorAutoConfiguration {

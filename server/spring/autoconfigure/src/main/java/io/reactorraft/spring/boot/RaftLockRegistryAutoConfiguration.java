@@ -3,7 +3,6 @@ package io.reactorraft.spring.boot;
 import io.reactorraft.coordination.Coordination;
 import io.reactorraft.spring.boot.internal.host.FallbackBean;
 import io.reactorraft.spring.boot.internal.host.OrderedEvents;
-import io.reactorraft.spring.boot.internal.host.RemovedLockProperty;
 import io.reactorraft.spring.boot.internal.integration.GroupLockRegistry;
 import io.reactorraft.spring.boot.internal.integration.IntegrationProperties;
 import io.reactorraft.spring.boot.internal.integration.RoleLeadership;
@@ -43,11 +42,6 @@ public class RaftLockRegistryAutoConfiguration {
     @Bean
     static FallbackBean raftLockRegistryFallback() {
         return GroupLockRegistry.asFallback("raftLockRegistry");
-    }
-
-    @Bean
-    static RemovedLockProperty raftRemovedKeepLockRegistry() {
-        return new RemovedLockProperty("reactor-raft.integration.keep-lock-registry", "LockRegistry");
     }
 
     @Bean

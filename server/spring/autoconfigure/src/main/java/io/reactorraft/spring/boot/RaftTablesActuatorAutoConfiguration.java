@@ -24,9 +24,7 @@ import org.springframework.context.annotation.Lazy;
 /** Adds the meters of the tables, and {@code /actuator/rafttables} where the application exposes it. */
 @AutoConfiguration(
         after = RaftCoordinationAutoConfiguration.class,
-        afterName = {
-            "org.springframework.boot.actuate.autoconfigure.metrics.CompositeMeterRegistryAutoConfiguration",
-            "org.springframework.boot.micrometer.metrics.autoconfigure.CompositeMeterRegistryAutoConfiguration"
+        afterName = {"org.springframework.boot.micrometer.metrics.autoconfigure.CompositeMeterRegistryAutoConfiguration"
         })
 public class RaftTablesActuatorAutoConfiguration {
 

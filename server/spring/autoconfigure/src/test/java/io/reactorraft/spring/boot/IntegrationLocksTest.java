@@ -51,7 +51,7 @@ class IntegrationLocksTest {
     @Test
     void theRegistryGivesTheLocksOfTheGroup() {
         runner.run(context -> {
-            LockRegistry registry = context.getBean(LockRegistry.class);
+            LockRegistry<?> registry = context.getBean(LockRegistry.class);
             for (String key : List.of("orders", "orders ".repeat(1000))) {
                 Lock lock = registry.obtain(key);
                 assertThat(lock.tryLock()).isTrue();

@@ -12,12 +12,14 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.aot.generate.DefaultGenerationContext;
 import org.springframework.aot.generate.GeneratedFiles;
 import org.springframework.aot.generate.InMemoryGeneratedFiles;
+import org.springframework.aot.generate.NameGenerator;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.util.TestPropertyValues;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.aot.ApplicationContextAotGenerator;
+import org.springframework.javapoet.ClassName;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
 
@@ -45,7 +47,8 @@ class JobsAheadOfTimeTest {
             TestPropertyValues.of("reactor-raft.standalone=true").applyTo(context);
             context.register(Application.class);
             InMemoryGeneratedFiles files = new InMemoryGeneratedFiles();
-            DefaultGenerationContext generation = Boot.generationInto(files);
+            DefaultGenerationContext generation = new DefaultGenerationContext(
+                    new NameGenerator(ClassName.get(getClass().getPackageName(), "Application")), files);
             new ApplicationContextAotGenerator().processAheadOfTime(context, generation);
             generation.writeGeneratedContent();
             assertThat(files.getGeneratedFiles(GeneratedFiles.Kind.SOURCE).keySet())

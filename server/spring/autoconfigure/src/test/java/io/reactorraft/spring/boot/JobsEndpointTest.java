@@ -22,6 +22,9 @@ import org.springframework.boot.actuate.autoconfigure.web.server.ManagementConte
 import org.springframework.boot.autoconfigure.AutoConfigurationImportSelector;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.reactor.netty.autoconfigure.NettyReactiveWebServerAutoConfiguration;
+import org.springframework.boot.webflux.autoconfigure.HttpHandlerAutoConfiguration;
+import org.springframework.boot.webflux.autoconfigure.WebFluxAutoConfiguration;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -58,8 +61,10 @@ class JobsEndpointTest {
         @Override
         protected List<String> getCandidateConfigurations(AnnotationMetadata application, AnnotationAttributes none) {
             return Stream.of(
-                            Boot.either("ReactiveWebServerFactory", "NettyReactiveWebServer"), "HttpHandler", "WebFlux")
-                    .map(Boot::nameOf)
+                            NettyReactiveWebServerAutoConfiguration.class,
+                            HttpHandlerAutoConfiguration.class,
+                            WebFluxAutoConfiguration.class)
+                    .map(Class::getName)
                     .toList();
         }
 

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.springframework.aot.generate.DefaultGenerationContext;
 import org.springframework.aot.generate.GeneratedFiles;
 import org.springframework.aot.generate.InMemoryGeneratedFiles;
+import org.springframework.aot.generate.NameGenerator;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
@@ -34,6 +35,7 @@ import org.springframework.context.annotation.AnnotationConfigApplicationContext
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.aot.ApplicationContextAotGenerator;
+import org.springframework.javapoet.ClassName;
 
 /** When files and ports are open, and what is left once they should not be. */
 class LifecycleTest {
@@ -191,7 +193,8 @@ class LifecycleTest {
             TestPropertyValues.of(properties()).applyTo(context);
             context.register(Member.class);
             InMemoryGeneratedFiles files = new InMemoryGeneratedFiles();
-            DefaultGenerationContext generation = Boot.generationInto(files);
+            DefaultGenerationContext generation = new DefaultGenerationContext(
+                    new NameGenerator(ClassName.get(getClass().getPackageName(), "Application")), files);
             new ApplicationContextAotGenerator().processAheadOfTime(context, generation);
             generation.writeGeneratedContent();
             assertThat(files.getGeneratedFiles(GeneratedFiles.Kind.SOURCE)).isNotEmpty();

@@ -14,7 +14,6 @@ import net.javacrumbs.shedlock.core.LockProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.AutoConfigureOrder;
@@ -72,30 +71,6 @@ class OtherBeansTest {
         });
 
         assertThat(log).contains("[ownRegistry] serve as LockRegistry", "[ownProvider] serve as LockProvider");
-    }
-
-    @ParameterizedTest
-    @CsvSource({
-        "reactor-raft.integration.keep-lock-registry=true, LockRegistry",
-        "reactor-raft.shedlock.keep-lock-provider=true, LockProvider",
-        "reactor-raft.shedlock.keepLockProvider=on, LockProvider"
-    })
-    void aRemovedPropertyThatKeptTheLocksOfTheStarterFailsTheStart(String property, String type) {
-        application(LastLocks.class)
-                .withPropertyValues(property)
-                .run(context -> assertThat(context)
-                        .getFailure()
-                        .isInstanceOfSatisfying(
-                                InvalidRaftPropertyException.class,
-                                refusal -> assertThat(refusal.action()).contains("Exclude", type)));
-    }
-
-    @Test
-    void aRemovedPropertyThatIsFalseChangesNothing() {
-        application(LastLocks.class)
-                .withPropertyValues("reactor-raft.shedlock.keep-lock-provider=false")
-                .run(context ->
-                        assertThat(context).getBeanNames(LockProvider.class).containsExactly("ownProvider"));
     }
 
     @AutoConfigureOrder(Integer.MAX_VALUE)

@@ -22,6 +22,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration;
+import org.springframework.boot.r2dbc.autoconfigure.R2dbcAutoConfiguration;
+import org.springframework.boot.security.autoconfigure.ReactiveUserDetailsServiceAutoConfiguration;
+import org.springframework.boot.security.autoconfigure.actuate.web.reactive.ReactiveManagementWebSecurityAutoConfiguration;
+import org.springframework.boot.security.autoconfigure.web.reactive.ReactiveWebSecurityAutoConfiguration;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -33,26 +38,14 @@ import org.springframework.security.web.server.util.matcher.ServerWebExchangeMat
 
 /** Who may use {@code /actuator/raft}, as the page about Spring Boot says it. */
 class ProtectedEndpointTest {
-    /** On Spring Boot 3, the module has one library of Spring Boot 4 beside it. */
-    private static final String HEALTH_OF_BOOT_4 = Stream.of(
-                    "actuate.endpoint.AvailabilityProbes",
-                    "actuate.endpoint.HealthEndpoint",
-                    "application.AvailabilityHealthContributor",
-                    "application.DiskSpaceHealthContributor",
-                    "application.SslHealthContributor",
-                    "contributor.HealthContributor",
-                    "registry.HealthContributorRegistry")
-            .map(name -> "org.springframework.boot.health.autoconfigure." + name + "AutoConfiguration")
-            .collect(Collectors.joining(","));
-
-    private static final String EXCLUDE = "spring.autoconfigure.exclude=" + Boot.either(HEALTH_OF_BOOT_4 + ",", "")
-            + Boot.nameOf("DataSource") + "," + Boot.nameOf("R2dbc");
+    private static final String EXCLUDE = "spring.autoconfigure.exclude=" + DataSourceAutoConfiguration.class.getName()
+            + "," + R2dbcAutoConfiguration.class.getName();
 
     private static final String SECURITY = Stream.of(
-                    Boot.either("ReactiveSecurity", "ReactiveWebSecurity"),
-                    "ReactiveUserDetailsService",
-                    "ReactiveManagementWebSecurity")
-            .map(Boot::nameOf)
+                    ReactiveWebSecurityAutoConfiguration.class,
+                    ReactiveUserDetailsServiceAutoConfiguration.class,
+                    ReactiveManagementWebSecurityAutoConfiguration.class)
+            .map(Class::getName)
             .collect(Collectors.joining(","));
 
     @TempDir

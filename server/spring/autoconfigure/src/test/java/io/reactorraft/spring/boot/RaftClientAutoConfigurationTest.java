@@ -52,7 +52,7 @@ class RaftClientAutoConfigurationTest {
 
     private static Class<?>[] allOfOurs() {
         return ImportCandidates.load(AutoConfiguration.class, null).getCandidates().stream()
-                .filter(name -> name.startsWith("io.reactorraft.") && !name.contains(Boot.either("Boot4", "Boot3")))
+                .filter(name -> name.startsWith("io.reactorraft."))
                 .map(name -> ClassUtils.resolveClassName(name, null))
                 .toArray(Class<?>[]::new);
     }
@@ -76,9 +76,10 @@ class RaftClientAutoConfigurationTest {
 
                     Soon.until(
                             "health names the server",
-                            () -> String.valueOf(Boot.health(context).details().get("reason"))
+                            () -> String.valueOf(
+                                            RaftHealth.of(context).details().get("reason"))
                                     .contains(server));
-                    assertThat(Boot.health(context).status()).isEqualTo("OUT_OF_SERVICE");
+                    assertThat(RaftHealth.of(context).status()).isEqualTo("OUT_OF_SERVICE");
 
                     SimpleMeterRegistry meters = new SimpleMeterRegistry();
                     context.getBean("raftClientMeters", MeterBinder.class).bindTo(meters);

@@ -93,7 +93,7 @@ class TablesEndpointTest {
     static class Health extends JobsEndpointTest.WebServer {
         @Override
         protected List<String> getCandidateConfigurations(AnnotationMetadata application, AnnotationAttributes none) {
-            return List.of(Boot.nameOf(Boot.either("Boot3Health", "Boot4Health")));
+            return List.of(RaftHealthAutoConfiguration.class.getName());
         }
     }
 
@@ -323,7 +323,7 @@ class TablesEndpointTest {
                 .block(Soon.LIMIT);
         Soon.until("two alarms", () -> alarms().size() == 2);
 
-        assertThat(Boot.health(context).status()).isEqualTo("UP");
+        assertThat(RaftHealth.of(context).status()).isEqualTo("UP");
         assertThat(alarms().toString()).contains("Reminder", "Reminded").doesNotContain("secret", "remind/1");
         MeterRegistry meters = context.getBean(MeterRegistry.class);
         Soon.until(
@@ -366,6 +366,6 @@ class TablesEndpointTest {
     }
 
     private static List<?> alarms() {
-        return (List<?>) Boot.health(context).details().getOrDefault("alarms", List.of());
+        return (List<?>) RaftHealth.of(context).details().getOrDefault("alarms", List.of());
     }
 }

@@ -6,6 +6,8 @@ import io.reactorraft.RaftNode;
 import io.reactorraft.spring.LeaderOnly;
 import io.reactorraft.testkit.TestRaft;
 import org.junit.jupiter.api.Test;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.autoconfigure.task.TaskSchedulingAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.context.annotation.Scope;
@@ -68,7 +70,11 @@ class UnrecordableJobsTest {
     private static ApplicationContextRunner withOwnNode() {
         TestRaft raft = new TestRaft();
         return new ApplicationContextRunner()
-                .withConfiguration(Boot.configurations("Raft", "RaftCoordination", "RaftJobs", "TaskScheduling"))
+                .withConfiguration(AutoConfigurations.of(
+                        RaftAutoConfiguration.class,
+                        RaftCoordinationAutoConfiguration.class,
+                        RaftJobsAutoConfiguration.class,
+                        TaskSchedulingAutoConfiguration.class))
                 .withUserConfiguration(JobApplication.Scheduling.class)
                 .withBean(TestRaft.class, () -> raft)
                 .withBean("node", RaftNode.class, raft::node, node -> node.setDependsOn("testRaft"));

@@ -14,7 +14,6 @@ import io.reactorraft.coordination.table.Tables;
 import io.reactorraft.harness.FullCampaign;
 import io.reactorraft.spring.LeadershipGranted;
 import io.reactorraft.spring.RaftLeadership;
-import io.reactorraft.spring.boot.Boot;
 import io.reactorraft.spring.boot.RaftLockProvider;
 import io.reactorraft.spring.boot.Soon;
 import io.reactorraft.spring.boot.internal.form.HealthReport;
@@ -35,6 +34,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.InitializingBean;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration;
+import org.springframework.boot.r2dbc.autoconfigure.R2dbcAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
@@ -199,12 +201,12 @@ class GroupInDatabaseTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"DataSource", "R2dbc"})
-    void anApplicationWithoutADatabaseUrlDoesNotStart(String configuration) {
+    @ValueSource(classes = {DataSourceAutoConfiguration.class, R2dbcAutoConfiguration.class})
+    void anApplicationWithoutADatabaseUrlDoesNotStart(Class<?> configuration) {
         TestDatabase.assertRefused(
                 TestDatabase.UNNAMED
                         .withPropertyValues("spring.application.name=orders")
-                        .withConfiguration(Boot.configurations(configuration)),
+                        .withConfiguration(AutoConfigurations.of(configuration)),
                 "every instance would lead",
                 "spring.datasource.url or spring.r2dbc.url");
     }

@@ -7,14 +7,10 @@ import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.when;
 
 import io.reactorraft.coordination.Coordination;
-import io.reactorraft.spring.boot.Boot;
 import io.reactorraft.spring.boot.InvalidRaftPropertyException;
 import io.reactorraft.spring.boot.Soon;
 import io.reactorraft.sql.JdbcGroupStore;
 import io.reactorraft.sql.SqlGroupStore;
-import java.lang.invoke.MethodHandle;
-import java.lang.invoke.MethodHandleProxies;
-import java.lang.invoke.MethodHandles;
 import java.util.concurrent.locks.Lock;
 import org.flywaydb.core.Flyway;
 import org.junit.jupiter.api.Test;
@@ -23,8 +19,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.mockito.AdditionalAnswers;
 import org.springframework.beans.factory.InitializingBean;
 import org.springframework.boot.LazyInitializationBeanFactoryPostProcessor;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.flyway.autoconfigure.FlywayAutoConfiguration;
+import org.springframework.boot.flyway.autoconfigure.FlywayMigrationStrategy;
+import org.springframework.boot.jdbc.autoconfigure.DataSourceInitializationAutoConfiguration;
+import org.springframework.boot.r2dbc.autoconfigure.R2dbcInitializationAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
-import org.springframework.context.support.GenericApplicationContext;
 import reactor.core.publisher.Mono;
 import reactor.test.StepVerifier;
 
@@ -42,8 +42,10 @@ class TableSetupTest {
         ApplicationContextRunner application = database.over(api).withPropertyValues(MODE + "never");
         assertRefused(application, "reactor_raft", "create table");
         application
-                .withConfiguration(Boot.configurations(Boot.either(
-                        "SqlInitialization", api.equals("jdbc") ? "DataSourceInitialization" : "R2dbcInitialization")))
+                .withConfiguration(AutoConfigurations.of(
+                        api.equals("jdbc")
+                                ? DataSourceInitializationAutoConfiguration.class
+                                : R2dbcInitializationAutoConfiguration.class))
                 .withPropertyValues("spring.sql.init.schema-locations=classpath:io/reactorraft/sql/schema-h2.sql")
                 .withInitializer(context ->
                         context.addBeanFactoryPostProcessor(new LazyInitializationBeanFactoryPostProcessor()))
@@ -121,8 +123,9 @@ class TableSetupTest {
         }
     }
 
-    record MigratesUnderALock(Coordination raft) {
-        void migrate(Flyway flyway) {
+    record MigratesUnderALock(Coordination raft) implements FlywayMigrationStrategy {
+        @Override
+        public void migrate(Flyway flyway) {
             Lock lock = raft.lock("migration").blocking();
             lock.lock();
             try {
@@ -133,22 +136,9 @@ class TableSetupTest {
         }
     }
 
-    private <S> ApplicationContextRunner withMigrationUnderALock(Class<S> strategy)
-            throws ReflectiveOperationException {
-        MethodHandle migrate =
-                MethodHandles.lookup().unreflect(MigratesUnderALock.class.getDeclaredMethod("migrate", Flyway.class));
-        return withFlyway()
-                .withBean(MigratesUnderALock.class)
-                .withInitializer(context -> ((GenericApplicationContext) context)
-                        .registerBean(
-                                strategy,
-                                () -> MethodHandleProxies.asInterfaceInstance(
-                                        strategy, migrate.bindTo(context.getBean(MigratesUnderALock.class)))));
-    }
-
     private ApplicationContextRunner withFlyway() {
         return database.over("jdbc")
-                .withConfiguration(Boot.configurations("Flyway"))
+                .withConfiguration(AutoConfigurations.of(FlywayAutoConfiguration.class))
                 .withPropertyValues("spring.datasource.hikari.maximum-pool-size=3");
     }
 
@@ -156,8 +146,6 @@ class TableSetupTest {
     @Test
     void flywayComesFirstEvenIfABeanWaitsForTheGroupAndLaterMigrationsMayTakeALock() throws Exception {
         withFlyway().withBean(TakesALock.class).run(context -> awaitGroup(context));
-        Class<?> strategy = Boot.type(
-                "autoconfigure.flyway.FlywayMigrationStrategy", "flyway.autoconfigure.FlywayMigrationStrategy");
-        withMigrationUnderALock(strategy).run(context -> awaitGroup(context));
+        withFlyway().withBean(MigratesUnderALock.class).run(context -> awaitGroup(context));
     }
 }

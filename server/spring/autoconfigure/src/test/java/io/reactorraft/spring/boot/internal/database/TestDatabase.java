@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.RaftNode;
 import io.reactorraft.SelfManagedGroup;
-import io.reactorraft.spring.boot.Boot;
 import io.reactorraft.spring.boot.InvalidRaftPropertyException;
 import io.reactorraft.spring.boot.RaftAutoConfiguration;
 import io.reactorraft.spring.boot.RaftCoordinationAutoConfiguration;
@@ -13,6 +12,8 @@ import java.util.List;
 import java.util.UUID;
 import javax.sql.DataSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration;
+import org.springframework.boot.r2dbc.autoconfigure.R2dbcAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -41,11 +42,11 @@ final class TestDatabase {
     ApplicationContextRunner over(String api) {
         return api.equals("jdbc")
                 ? APPLICATION
-                        .withConfiguration(Boot.configurations("DataSource"))
+                        .withConfiguration(AutoConfigurations.of(DataSourceAutoConfiguration.class))
                         .withPropertyValues(
                                 "spring.datasource.url=" + jdbcUrl, "spring.datasource.hikari.maximum-pool-size=1")
                 : APPLICATION
-                        .withConfiguration(Boot.configurations("R2dbc"))
+                        .withConfiguration(AutoConfigurations.of(R2dbcAutoConfiguration.class))
                         .withPropertyValues(
                                 "spring.r2dbc.url=" + r2dbcUrl,
                                 "spring.r2dbc.pool.max-size=1",

@@ -6,10 +6,9 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.reactorraft.RaftHost;
 import io.reactorraft.RaftNode;
-import io.reactorraft.spring.boot.Boot;
-import io.reactorraft.spring.boot.Boot3HealthAutoConfiguration;
-import io.reactorraft.spring.boot.Boot4HealthAutoConfiguration;
 import io.reactorraft.spring.boot.RaftAutoConfiguration;
+import io.reactorraft.spring.boot.RaftHealth;
+import io.reactorraft.spring.boot.RaftHealthAutoConfiguration;
 import io.reactorraft.spring.boot.RaftHostAutoConfiguration;
 import io.reactorraft.spring.boot.RaftMetricsAutoConfiguration;
 import io.reactorraft.spring.boot.Soon;
@@ -63,7 +62,7 @@ class DocumentedHostTest {
     void theShardsStartHandOverAndTellOfALostMajority() throws Exception {
         try (URLClassLoader shown = compile()) {
             ConfigurableApplicationContext first = start("n1", shown);
-            assertThat(Boot.health(first).details()).containsEntry("groups", Map.of("OUT_OF_SERVICE", 8L));
+            assertThat(RaftHealth.of(first).details()).containsEntry("groups", Map.of("OUT_OF_SERVICE", 8L));
             ConfigurableApplicationContext second = start("n2", shown);
             ConfigurableApplicationContext third = start("n3", shown);
             for (ConfigurableApplicationContext each : applications) {
@@ -87,7 +86,7 @@ class DocumentedHostTest {
             third.close();
             Soon.until(
                     "the reason",
-                    () -> String.valueOf(Boot.health(second).details().get("reason"))
+                    () -> String.valueOf(RaftHealth.of(second).details().get("reason"))
                             .endsWith("cannot be reached: n1 at " + address(0) + ", n3 at " + address(2)));
         }
     }
@@ -137,8 +136,7 @@ class DocumentedHostTest {
         RaftAutoConfiguration.class,
         RaftHostAutoConfiguration.class,
         RaftMetricsAutoConfiguration.class,
-        Boot3HealthAutoConfiguration.class,
-        Boot4HealthAutoConfiguration.class
+        RaftHealthAutoConfiguration.class
     })
     static class Starter {}
 

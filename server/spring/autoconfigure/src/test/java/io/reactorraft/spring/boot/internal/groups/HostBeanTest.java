@@ -14,7 +14,7 @@ import io.reactorraft.RaftHost;
 import io.reactorraft.RaftNode;
 import io.reactorraft.spi.Metric;
 import io.reactorraft.spring.LeaderOnly;
-import io.reactorraft.spring.boot.Boot;
+import io.reactorraft.spring.boot.RaftHealth;
 import io.reactorraft.spring.boot.Soon;
 import io.reactorraft.spring.boot.Total;
 import io.reactorraft.spring.boot.internal.monitoring.HostEndpoint;
@@ -125,7 +125,7 @@ class HostBeanTest {
                 .withPropertyValues("reactor-raft.id=h1")
                 .run(context -> {
                     assertThat(context).doesNotHaveBean(RaftNode.class);
-                    assertThat(Boot.health(context).status()).isEqualTo("UP");
+                    assertThat(RaftHealth.of(context).status()).isEqualTo("UP");
                 });
     }
 
@@ -138,13 +138,15 @@ class HostBeanTest {
             fail(first);
             fail(second);
             healthy.ready().then(healthy.propose(1L)).block(Soon.LIMIT);
-            Boot.Health health = Hosts.await(context, "DOWN");
+            RaftHealth health = Hosts.await(context, "DOWN");
             assertThat(health.details()).containsEntry("groups", Map.of("DOWN", 2L, "UP", 1L));
             assertThat(health.details().get("reason")).asString().contains("group 'first' is DOWN", "on purpose");
             assertThat(context.getBean(HostEndpoint.class).status()).asString().contains("failure=");
 
             host.group("first", new Total()).build().start().block(Soon.LIMIT);
-            assertThat(Boot.health(context).details().get("reason")).asString().contains("group 'second' is DOWN");
+            assertThat(RaftHealth.of(context).details().get("reason"))
+                    .asString()
+                    .contains("group 'second' is DOWN");
             host.delete("second").block(Soon.LIMIT);
             Hosts.await(context, "UP");
         });
@@ -163,14 +165,14 @@ class HostBeanTest {
     void aGroupThatIsBuiltLaterCountsUntilItIsStopped() {
         Hosts.application(host).run(context -> {
             RaftNode<Void, Void> late = host.group("late").build();
-            assertThat(Boot.health(context).details())
+            assertThat(RaftHealth.of(context).details())
                     .containsEntry(
                             "reason", "group 'late' is OUT_OF_SERVICE: the node was not started, or is still starting");
             late.start().block(Soon.LIMIT);
             assertThat(Hosts.await(context, "UP").details()).containsEntry("groups", Map.of("UP", 1L));
 
             late.stop().block(Soon.LIMIT);
-            assertThat(Boot.health(context)).isEqualTo(new Boot.Health("UP", Map.of("groups", Map.of())));
+            assertThat(RaftHealth.of(context)).isEqualTo(new RaftHealth("UP", Map.of("groups", Map.of())));
         });
     }
 
@@ -188,7 +190,7 @@ class HostBeanTest {
             for (int i = 0; i < 1_000; i++) {
                 host.group("unstarted-" + i).build();
             }
-            Boot.Health health = Boot.health(context);
+            RaftHealth health = RaftHealth.of(context);
             assertThat(health.status()).isEqualTo("DOWN");
             assertThat(health.details().get("groupsInTrouble"))
                     .asInstanceOf(LIST)

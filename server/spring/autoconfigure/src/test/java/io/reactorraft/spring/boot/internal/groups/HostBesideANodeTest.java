@@ -7,7 +7,9 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.reactorraft.RaftHost;
 import io.reactorraft.RaftNode;
 import io.reactorraft.spring.RaftLeadership;
-import io.reactorraft.spring.boot.Boot;
+import io.reactorraft.spring.boot.RaftAutoConfiguration;
+import io.reactorraft.spring.boot.RaftHealth;
+import io.reactorraft.spring.boot.RaftHostAutoConfiguration;
 import io.reactorraft.spring.boot.Soon;
 import io.reactorraft.spring.boot.Total;
 import io.reactorraft.spring.boot.internal.aot.FrozenChoices;
@@ -26,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.beans.factory.config.BeanDefinitionCustomizer;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
 /** An application with a host keeps the node that it has had in release 0.6, and all that depends on this node. */
@@ -65,7 +68,7 @@ class HostBesideANodeTest {
                     assertThat(context.getBean(Runner.class)).isInstanceOf(NodeRunner.class);
 
                     host.group("unstarted").build();
-                    assertThat(Boot.health(context).status()).isEqualTo("OUT_OF_SERVICE");
+                    assertThat(RaftHealth.of(context).status()).isEqualTo("OUT_OF_SERVICE");
                 });
         assertThat(shard.closed().block(Soon.LIMIT)).isNotNull();
     }
@@ -120,7 +123,8 @@ class HostBesideANodeTest {
         Hosts.application(host).run(parent -> {
             new ApplicationContextRunner()
                     .withParent(parent)
-                    .withConfiguration(Boot.configurations("Raft", "RaftHost"))
+                    .withConfiguration(
+                            AutoConfigurations.of(RaftAutoConfiguration.class, RaftHostAutoConfiguration.class))
                     .withPropertyValues("reactor-raft.standalone=true")
                     .run(child -> assertThat(child).hasNotFailed());
             shard.ready().block(Soon.LIMIT);

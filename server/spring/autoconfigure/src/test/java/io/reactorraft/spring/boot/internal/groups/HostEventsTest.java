@@ -4,7 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.RaftHost;
 import io.reactorraft.RaftNode;
-import io.reactorraft.spring.boot.Boot;
+import io.reactorraft.spring.boot.RaftAutoConfiguration;
+import io.reactorraft.spring.boot.RaftHostAutoConfiguration;
 import io.reactorraft.spring.boot.Soon;
 import io.reactorraft.spring.boot.Total;
 import io.reactorraft.spring.web.RaftEvents;
@@ -12,6 +13,7 @@ import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ReactiveWebApplicationContextRunner;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.mock.http.server.reactive.MockServerHttpRequest;
@@ -59,7 +61,7 @@ class HostEventsTest {
         MockServerWebExchange exchange = MockServerWebExchange.from(MockServerHttpRequest.get("/events"));
 
         new ReactiveWebApplicationContextRunner()
-                .withConfiguration(Boot.configurations("Raft", "RaftHost"))
+                .withConfiguration(AutoConfigurations.of(RaftAutoConfiguration.class, RaftHostAutoConfiguration.class))
                 .withBean("shards", RaftHost.class, () -> host)
                 .withBean(WebServer.class, WebServer::new)
                 .run(context -> {

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.reactorraft.spring.boot.Boot;
 import io.reactorraft.spring.boot.internal.diagnostics.OldLibraryFailureAnalyzer;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -48,9 +47,6 @@ class LibraryTest {
     @EnumSource
     void theBuildHasTheOldestVersionOnTheOldestSpringBootAndALaterOneOnTheNewest(Library library) {
         assertThat(library.location()).contains(".jar!");
-        assertThat(library.location().contains("-" + library.oldest()))
-                .as("%s has the oldest version", library.location())
-                .isEqualTo(Boot.either(true, library == Library.RSOCKET)); // RSocket has had no release since
         assertThatCode(library::require).doesNotThrowAnyException();
     }
 }

@@ -7,9 +7,10 @@ import io.micrometer.core.instrument.observation.DefaultMeterObservationHandler;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.micrometer.observation.ObservationRegistry;
 import io.reactorraft.RaftNode;
-import io.reactorraft.spring.boot.Boot;
 import io.reactorraft.spring.boot.RaftAutoConfiguration;
 import io.reactorraft.spring.boot.RaftEndpointAutoConfiguration;
+import io.reactorraft.spring.boot.RaftHealth;
+import io.reactorraft.spring.boot.RaftHealthAutoConfiguration;
 import io.reactorraft.spring.boot.RaftMetricsAutoConfiguration;
 import io.reactorraft.spring.boot.Soon;
 import io.reactorraft.spring.boot.Total;
@@ -41,7 +42,7 @@ class ActuatorTest {
                         RaftAutoConfiguration.class,
                         RaftEndpointAutoConfiguration.class,
                         RaftMetricsAutoConfiguration.class))
-                .withConfiguration(Boot.configurations(Boot.either("Boot3Health", "Boot4Health")))
+                .withConfiguration(AutoConfigurations.of(RaftHealthAutoConfiguration.class))
                 .withPropertyValues(
                         "reactor-raft.id=n1",
                         "reactor-raft.members=n1=127.0.0.1:" + FreePorts.one(),
@@ -53,7 +54,7 @@ class ActuatorTest {
         String members = "reactor-raft.members=n1=127.0.0.1:" + FreePorts.one() + ",n2=127.0.0.1:" + FreePorts.one();
         member.withPropertyValues(members).run(context -> {
             assertThat(context).hasNotFailed();
-            Boot.Health health = Boot.health(context);
+            RaftHealth health = RaftHealth.of(context);
             assertThat(health.status()).isEqualTo("OUT_OF_SERVICE");
             assertThat(health.details()).containsEntry("id", "n1").containsKey("reason");
             assertThat(health.details().get("reason")).asString().startsWith("no leader is known");
@@ -63,8 +64,8 @@ class ActuatorTest {
     @Test
     void aNodeWithALeaderIsUp() {
         member.run(context -> {
-            Soon.until("UP", () -> Boot.health(context).status().equals("UP"));
-            Boot.Health health = Boot.health(context);
+            Soon.until("UP", () -> RaftHealth.of(context).status().equals("UP"));
+            RaftHealth health = RaftHealth.of(context);
             assertThat(health.details()).containsEntry("role", "LEADER").containsEntry("leader", "n1");
         });
     }

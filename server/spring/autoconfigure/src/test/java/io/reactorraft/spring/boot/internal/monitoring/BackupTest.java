@@ -6,7 +6,6 @@ import io.reactorraft.Codec;
 import io.reactorraft.RaftNode;
 import io.reactorraft.coordination.Coordination;
 import io.reactorraft.coordination.SharedMap;
-import io.reactorraft.spring.boot.Boot;
 import io.reactorraft.spring.boot.RaftAutoConfiguration;
 import io.reactorraft.spring.boot.RaftCoordinationAutoConfiguration;
 import io.reactorraft.spring.boot.RaftEndpointAutoConfiguration;
@@ -26,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
 import org.springframework.util.FileSystemUtils;
@@ -57,7 +57,7 @@ class BackupTest {
 
     private ApplicationContextRunner inANewDatabase() {
         return application()
-                .withConfiguration(Boot.configurations("DataSource"))
+                .withConfiguration(AutoConfigurations.of(DataSourceAutoConfiguration.class))
                 .withPropertyValues(
                         "reactor-raft.discovery.database=true",
                         "reactor-raft.cluster-id=default",

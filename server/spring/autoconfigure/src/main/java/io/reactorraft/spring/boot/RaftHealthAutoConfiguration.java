@@ -6,26 +6,24 @@ import io.reactorraft.spring.boot.internal.form.Runner;
 import io.reactorraft.spring.boot.internal.monitoring.WaitingStatus;
 import java.util.List;
 import java.util.Map;
-import org.springframework.boot.actuate.autoconfigure.health.ConditionalOnEnabledHealthIndicator;
-import org.springframework.boot.actuate.health.Health;
-import org.springframework.boot.actuate.health.HealthEndpointGroup;
-import org.springframework.boot.actuate.health.HealthEndpointGroupsPostProcessor;
-import org.springframework.boot.actuate.health.HealthIndicator;
-import org.springframework.boot.actuate.health.Status;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.health.actuate.endpoint.HealthEndpointGroupsPostProcessor;
+import org.springframework.boot.health.autoconfigure.contributor.ConditionalOnEnabledHealthIndicator;
+import org.springframework.boot.health.contributor.Health;
+import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 
-/** Says in the health of a Spring Boot 3 application how the node, the client or the host is. */
+/** Says in the health of the application how the node, the client or the host is. */
 @AutoConfiguration(
         after = {RaftAutoConfiguration.class, RaftClientAutoConfiguration.class, RaftHostAutoConfiguration.class})
 @ConditionalOnClass({HealthIndicator.class, ConditionalOnEnabledHealthIndicator.class})
 @ConditionalOnBean(Runner.class)
 @ConditionalOnEnabledHealthIndicator("raft")
-public class Boot3HealthAutoConfiguration {
+public class RaftHealthAutoConfiguration {
 
     @Bean
     @ConditionalOnMissingBean(name = "raftHealthIndicator")
@@ -43,11 +41,6 @@ public class Boot3HealthAutoConfiguration {
     @Bean
     @ConditionalOnMissingBean(name = "raftWaitingStatus")
     HealthEndpointGroupsPostProcessor raftWaitingStatus() {
-        return groups -> new WaitingStatus<>(
-                        new Status(HealthReport.Status.WAITING.name()),
-                        Status.OUT_OF_SERVICE,
-                        HealthEndpointGroup.class,
-                        HealthEndpointGroup::isMember)
-                .addTo(groups, groups.getPrimary());
+        return groups -> WaitingStatus.addTo(groups);
     }
 }
