@@ -38,7 +38,7 @@
     </dependency>
     <dependency>
       <!-- The parser alone: databind or CBOR on the class path would change what Spring Boot configures. -->
-      <groupId>com.fasterxml.jackson.core</groupId>
+      <groupId>tools.jackson.core</groupId>
       <artifactId>jackson-core</artifactId>
     </dependency>
 

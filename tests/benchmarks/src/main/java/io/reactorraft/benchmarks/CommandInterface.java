@@ -25,7 +25,7 @@ record CommandInterface(Path jar, List<String> options) {
         features.lists(prefix -> run("", "range", prefix, "--output=json")
                 .lines()
                 .map(Servers::parse)
-                .collect(Collectors.toMap(entry -> entry.path("key").asText(), HttpInterface::valueOf)));
+                .collect(Collectors.toMap(entry -> entry.path("key").asString(), HttpInterface::valueOf)));
         features.locks(
                 () -> Long.parseLong(run("", "lock", "command", "--wait=10s", "--", "printenv", "RAFT_FENCING_TOKEN")
                         .strip()));

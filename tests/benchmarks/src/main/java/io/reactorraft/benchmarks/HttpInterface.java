@@ -3,14 +3,14 @@ package io.reactorraft.benchmarks;
 import static io.reactorraft.benchmarks.Features.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.netty.handler.codec.http.HttpMethod;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
 
 /** The features through HTTP. Requests share one connection, and the watch has another. */
 record HttpInterface(ServerClient client, String url) {
@@ -51,8 +51,8 @@ record HttpInterface(ServerClient client, String url) {
         do {
             page = Servers.parse(await(client.get(url + "/v1/kv?limit=1000&prefix=" + prefix + next)));
             JsonNode entries = page.path("entries");
-            entries.forEach(entry -> found.put(entry.path("key").asText(), valueOf(entry)));
-            String last = entries.path(entries.size() - 1).path("key").asText();
+            entries.forEach(entry -> found.put(entry.path("key").asString(), valueOf(entry)));
+            String last = entries.path(entries.size() - 1).path("key").asString();
             next = "&after=" + last + "&revision=" + page.path("revision").asLong();
         } while (page.path("more").asBoolean());
         return found;
@@ -75,6 +75,6 @@ record HttpInterface(ServerClient client, String url) {
     }
 
     static String valueOf(JsonNode entry) {
-        return new String(Base64.getDecoder().decode(entry.path("value").asText()), UTF_8);
+        return new String(Base64.getDecoder().decode(entry.path("value").asString()), UTF_8);
     }
 }

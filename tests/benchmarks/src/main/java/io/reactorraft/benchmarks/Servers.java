@@ -1,8 +1,5 @@
 package io.reactorraft.benchmarks;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.reactorraft.benchmarks.load.BenchmarkException;
 import io.reactorraft.benchmarks.load.Pause;
 import io.reactorraft.benchmarks.processes.LogTail;
@@ -21,6 +18,9 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * Processes of {@code raft-server} on the loopback address, from their start until none is left: {@link #close} kills them.
@@ -206,7 +206,7 @@ final class Servers implements AutoCloseable {
     static JsonNode parse(String json) {
         try {
             return JSON.readTree(json);
-        } catch (JsonProcessingException garbled) {
+        } catch (JacksonException garbled) {
             throw new BenchmarkException("no JSON: " + json, garbled);
         }
     }
@@ -223,7 +223,7 @@ final class Servers implements AutoCloseable {
         await("leader", UP, () -> {
             for (String id : ids()) {
                 JsonNode status = alive(id) ? status(id) : null;
-                if (status != null && status.path("role").asText().equals("leader")) {
+                if (status != null && status.path("role").asString().equals("leader")) {
                     leader[0] = id;
                     return true;
                 }
@@ -240,7 +240,7 @@ final class Servers implements AutoCloseable {
         if (status != null) {
             status.path("members").forEach(each -> {
                 if (each.path("voter").asBoolean()) {
-                    voters.add(each.path("id").asText());
+                    voters.add(each.path("id").asString());
                 }
             });
         }

@@ -45,6 +45,6 @@ record StarterInterface(ServerClient client, String tenant) {
                 (key, limit) -> await(client.send(HttpMethod.POST, tenant + "/quotas/" + key + "?limit=" + limit, "")),
                 key -> Servers.parse(await(client.get(tenant)))
                         .findPath("limit")
-                        .asText());
+                        .asString());
     }
 }

@@ -73,7 +73,7 @@ class CutWatchTest {
         for (Change<String> change : CHANGES) {
             KeyClient.Event event = http.nextEvent(PREFIX, last);
             assertThat(event.id()).isEqualTo(change.revision());
-            assertThat(event.data().path("key").asText()).isEqualTo(change.key());
+            assertThat(event.data().path("key").asString()).isEqualTo(change.key());
             last = event.id();
             if (!event.data().path("more").asBoolean()) {
                 ends.add(last);

@@ -79,7 +79,7 @@ class EveryRequestEndsTest {
             Duration took = Duration.ofNanos(System.nanoTime() - begin);
             String applied = answer.status() == 200
                     ? "yes"
-                    : answer.json().path("applied").asText();
+                    : answer.json().path("applied").asString();
             boolean allowed = (answer.status() == 200)
                     || (answer.status() == 503 && applied.equals("no"))
                     // "no" where the body came too late: who is stopped by a signal may be so between head and body

@@ -3,7 +3,6 @@ package io.reactorraft.integration;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,6 +14,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** A leader whose disk fills up gives up its office, follows, and makes up for it all once there is room. */
 @Tag("campaign")
@@ -58,7 +58,7 @@ class FullDiskTest {
 
             cluster.await("another leader", SOON, () -> {
                 JsonNode status = cluster.status(full);
-                return status != null && "follower".equals(status.path("role").asText());
+                return status != null && "follower".equals(status.path("role").asString());
             });
             String next = cluster.awaitLeader(SOON);
             assertThat(next).isNotEqualTo(full);
@@ -104,8 +104,8 @@ class FullDiskTest {
         if (answer.status() == 200) {
             acknowledged.add(key);
         } else if (answer.status() == 507) {
-            assertThat(answer.json().path("type").asText()).isEqualTo("urn:reactor-raft:problem:disk-full");
-            assertThat(answer.json().path("detail").asText()).contains("make room");
+            assertThat(answer.json().path("type").asString()).isEqualTo("urn:reactor-raft:problem:disk-full");
+            assertThat(answer.json().path("detail").asString()).contains("make room");
         }
     }
 

@@ -121,7 +121,7 @@ class JavaClientCampaignTest {
 
     private String leader() {
         members.await("a leader", () -> members.get("n1", "/v1/status").hasNonNull("leader"));
-        return members.get("n1", "/v1/status").path("leader").asText();
+        return members.get("n1", "/v1/status").path("leader").asString();
     }
 
     @Test

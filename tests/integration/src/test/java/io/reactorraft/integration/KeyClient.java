@@ -3,8 +3,6 @@ package io.reactorraft.integration;
 import static io.reactorraft.integration.ServerCluster.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.reactorraft.integration.ServerCluster.Answer;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -17,6 +15,8 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** Asks one member about keys over HTTP, and asks again after a passing failure. JSON is written with single quotes. */
 record KeyClient(MemberProcesses members, String member) {
@@ -73,7 +73,7 @@ record KeyClient(MemberProcesses members, String member) {
 
     /** The first hundred keys. */
     List<String> keys() {
-        return members.get(member, "/v1/kv").path("entries").findValuesAsText("key");
+        return members.get(member, "/v1/kv").path("entries").findValuesAsString("key");
     }
 
     long revision() {

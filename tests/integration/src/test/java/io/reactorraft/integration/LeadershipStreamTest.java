@@ -2,8 +2,6 @@ package io.reactorraft.integration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -20,6 +18,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 class LeadershipStreamTest {
 
@@ -44,7 +44,7 @@ class LeadershipStreamTest {
             String[] leading = new String[1];
             cluster.await("a leader on its own stream", SOON, () -> {
                 seen.forEach((id, events) -> {
-                    if (events.get(events.size() - 1).path("role").asText().equals("leader")) {
+                    if (events.get(events.size() - 1).path("role").asString().equals("leader")) {
                         leading[0] = id;
                     }
                 });
@@ -71,14 +71,14 @@ class LeadershipStreamTest {
     }
 
     private static boolean newLeaderShown(List<JsonNode> events, String old) {
-        String leader = events.get(events.size() - 1).path("leader").asText("");
+        String leader = events.get(events.size() - 1).path("leader").asString("");
         return !leader.isEmpty() && !leader.equals("null") && !leader.equals(old);
     }
 
     private static void atMostOneLeaderATerm(Map<String, List<JsonNode>> seen) {
         Map<Long, Set<String>> leaders = new HashMap<>();
         seen.forEach((id, events) -> events.stream()
-                .filter(event -> event.path("role").asText().equals("leader"))
+                .filter(event -> event.path("role").asString().equals("leader"))
                 .forEach(event -> leaders.computeIfAbsent(event.path("term").asLong(), term -> new TreeSet<>())
                         .add(id)));
         leaders.forEach(
@@ -93,8 +93,8 @@ class LeadershipStreamTest {
             answer = cluster.get(id, "/v1/leadership", "Accept", "application/json");
             assertThat(answer.status()).isEqualTo(200);
         } while (answer.json().path("leader").isNull() && System.nanoTime() < end);
-        assertThat(answer.json().path("leader").asText()).isIn(cluster.ids());
-        assertThat(answer.json().path("group").asText()).isEqualTo("default");
+        assertThat(answer.json().path("leader").asString()).isIn(cluster.ids());
+        assertThat(answer.json().path("group").asString()).isEqualTo("default");
     }
 
     /** Collects the events of {@code GET /v1/leadership} on a thread of its own. */
@@ -120,10 +120,6 @@ class LeadershipStreamTest {
     }
 
     private static JsonNode parse(String data) {
-        try {
-            return JSON.readTree(data);
-        } catch (IOException garbled) {
-            throw new AssertionError(data, garbled);
-        }
+        return JSON.readTree(data);
     }
 }

@@ -360,7 +360,7 @@ class LockCommandTest {
     }
 
     private static List<String> registeredSessions() throws IOException {
-        return cluster.get("n1", "/v1/kv?prefix=services/").json().findValuesAsText("session");
+        return cluster.get("n1", "/v1/kv?prefix=services/").json().findValuesAsString("session");
     }
 
     /** Runs the block of the page that has this text, with the addresses of the cluster. */
@@ -431,7 +431,7 @@ class LockCommandTest {
     }
 
     private static void endSessionOf(String lock) throws IOException {
-        endSession(cluster.get("n1", "/v1/locks/" + lock).json().path("session").asText());
+        endSession(cluster.get("n1", "/v1/locks/" + lock).json().path("session").asString());
     }
 
     private static void endSession(String session) throws IOException {

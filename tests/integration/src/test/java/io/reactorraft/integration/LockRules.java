@@ -2,9 +2,9 @@ package io.reactorraft.integration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
 import java.util.stream.IntStream;
+import tools.jackson.databind.JsonNode;
 
 /** How the versions of the coordination's rules differ for a client of HTTP. Each check needs a new session. */
 final class LockRules {

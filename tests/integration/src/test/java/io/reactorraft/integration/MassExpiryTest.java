@@ -3,7 +3,6 @@ package io.reactorraft.integration;
 import static io.reactorraft.integration.ServerCluster.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.reactorraft.Codec;
 import io.reactorraft.client.RaftClient;
 import io.reactorraft.harness.Campaigns;
@@ -22,6 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** Deadlines cost nothing until they are due, and many keys that fall due together hold nobody up. Times are printed, and not checked. */
 @Tag("campaign")
@@ -62,7 +62,7 @@ class MassExpiryTest {
             JsonNode put = http.apply(Write.put("idle?ttl=" + life.toSeconds() + "s", "v"));
             KeyClient.Event end = http.nextEvent("idle", put.path("revision").asLong());
             assertThat(Instant.now()).isAfterOrEqualTo(earliest);
-            assertThat(end.data().path("cause").asText()).isEqualTo("expired");
+            assertThat(end.data().path("cause").asString()).isEqualTo("expired");
             return http.apply(Write.put("plain", "v")).path("index").asLong()
                     == put.path("index").asLong() + 3;
         });

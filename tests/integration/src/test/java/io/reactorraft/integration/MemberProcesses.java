@@ -2,12 +2,9 @@ package io.reactorraft.integration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.reactorraft.launcher.Serve;
 import io.reactorraft.testkit.internal.fixtures.FreePorts;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -26,6 +23,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import javax.net.ssl.SSLContext;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** The members n1, n2, … of one cluster on loopback, each run by the server build that its start names, and the client that asks them. */
 final class MemberProcesses implements AutoCloseable {
@@ -198,7 +197,7 @@ final class MemberProcesses implements AutoCloseable {
     /** Hands leadership over to this member. */
     void awaitLeading(String id) {
         await(id + " leading", () -> {
-            if ("leader".equals(get(id, "/v1/status").path("role").asText())) {
+            if ("leader".equals(get(id, "/v1/status").path("role").asString())) {
                 return true;
             }
             transferTo(id);
@@ -228,11 +227,7 @@ final class MemberProcesses implements AutoCloseable {
     }
 
     static JsonNode read(Path file) {
-        try {
-            return JSON.readTree(file.toFile());
-        } catch (IOException failed) {
-            throw new UncheckedIOException(failed);
-        }
+        return JSON.readTree(file.toFile());
     }
 
     void await(String what, BooleanSupplier reached) {

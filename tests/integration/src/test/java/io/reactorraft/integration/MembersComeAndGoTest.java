@@ -2,7 +2,6 @@ package io.reactorraft.integration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -12,6 +11,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Real processes, and the commands of {@code server/docs/operating/cluster.md} and {@code recovery.md}: add, remove,
@@ -73,7 +73,7 @@ class MembersComeAndGoTest {
         if (status != null && !status.path("leader").isNull()) {
             for (JsonNode member : status.path("members")) {
                 if (member.path("voter").asBoolean()) {
-                    voters.add(member.path("id").asText());
+                    voters.add(member.path("id").asString());
                 }
             }
         }

@@ -2,7 +2,6 @@ package io.reactorraft.integration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.reactorraft.coordination.internal.store.proto.HashReport;
 import io.reactorraft.coordination.internal.store.proto.HashReports;
 import io.reactorraft.coordination.proto.StoredSession;
@@ -19,6 +18,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /**
  * A cluster of the latest release is upgraded member by member, and one member is rolled back meanwhile. Locks and waiters stay, and the

@@ -157,7 +157,7 @@ class MixedMembersTest {
         String present = RaftVersion.number() + " (" + RaftVersion.commit() + ")";
         String old = MemberProcesses.read(released.file("status.json"))
                 .path("version")
-                .asText();
+                .asString();
         members.await("the version of each member", new Seldom(() -> {
             String table = InThisJvm.run(List.of("status", "--endpoints=" + members.uri("n1", "")));
             return shows(table, "n1", present) && shows(table, "n2", present) && shows(table, "n3", old);

@@ -2,7 +2,6 @@ package io.reactorraft.integration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -10,6 +9,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** {@code /v1/status} tells how each member is, as far as the node that is asked can know. */
 @Tag("slow")
@@ -51,16 +51,16 @@ class PeersInStatusTest {
         }
         JsonNode peer = member(own, follower);
         JsonNode seenFromBelow = member(below, leader);
-        boolean leads = own.path("role").asText().equals("leader")
-                && peer.path("role").asText().equals("follower")
-                && peer.path("leader").asText().equals(leader)
-                && seenFromBelow.path("role").asText().equals("leader");
+        boolean leads = own.path("role").asString().equals("leader")
+                && peer.path("role").asString().equals("follower")
+                && peer.path("leader").asString().equals(leader)
+                && seenFromBelow.path("role").asString().equals("leader");
         if (!leads
-                || !peer.path("votedFor").isTextual()
+                || !peer.path("votedFor").isString()
                 || !peer.path("roundTripMicros").isNumber()) {
             return false;
         }
-        assertThat(Instant.parse(peer.path("since").asText())).isBefore(Instant.now());
+        assertThat(Instant.parse(peer.path("since").asString())).isBefore(Instant.now());
         assertThat(peer.path("silentMillis").isNumber()).isTrue();
         assertThat(peer.path("clockSkewMillis").isNumber()).isTrue();
         assertThat(own.path("electionInMillis").asLong()).isBetween(0L, 1_000L);
@@ -77,8 +77,8 @@ class PeersInStatusTest {
         if (peer.path("reachable").asBoolean() || peer.path("silentMillis").asLong() <= 1_000) {
             return false;
         }
-        assertThat(peer.path("lastFailure").asText()).isNotEmpty();
-        assertThat(Instant.parse(peer.path("lastFailureAt").asText())).isBeforeOrEqualTo(Instant.now());
+        assertThat(peer.path("lastFailure").asString()).isNotEmpty();
+        assertThat(Instant.parse(peer.path("lastFailureAt").asString())).isBeforeOrEqualTo(Instant.now());
         return true;
     }
 
@@ -88,7 +88,7 @@ class PeersInStatusTest {
 
     private static JsonNode member(JsonNode status, String id) {
         for (JsonNode member : status.path("members")) {
-            if (member.path("id").asText().equals(id)) {
+            if (member.path("id").asString().equals(id)) {
                 return member;
             }
         }

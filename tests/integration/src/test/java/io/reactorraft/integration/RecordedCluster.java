@@ -3,7 +3,6 @@ package io.reactorraft.integration;
 import static io.reactorraft.integration.ServerCluster.SOON;
 import static java.util.Objects.requireNonNull;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.reactorraft.client.RaftClient;
 import io.reactorraft.harness.ZippedFolder;
 import io.rsocket.Payload;
@@ -21,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import reactor.core.publisher.Mono;
 import reactor.util.retry.Retry;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Servers on a copy of the directories that a release has left behind. The directories name their members' addresses, so only one

@@ -1,10 +1,9 @@
 package io.reactorraft.integration;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
 import java.util.stream.IntStream;
+import tools.jackson.databind.JsonNode;
 
 /** Compares a recorded answer of a release with the answer of this build, which may have further fields. */
 final class RecordedDocuments {
@@ -24,8 +23,7 @@ final class RecordedDocuments {
             return same ? List.of() : List.of(released + " is now " + now);
         }
         List<String> lost = new ArrayList<>();
-        for (Iterator<String> names = released.fieldNames(); names.hasNext(); ) {
-            String name = names.next();
+        for (String name : released.propertyNames()) {
             lost(released.get(name), now.path(name), withValues).forEach(each -> lost.add(name + ": " + each));
         }
         return lost;

@@ -1,9 +1,9 @@
 package io.reactorraft.integration;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The keys of a release's recorded cluster, as they have to be today. Lifetimes have continued since the recording.
@@ -20,8 +20,8 @@ record RecordedKeys(List<JsonNode> alive, List<String> due, long revision) {
         List<String> due = new ArrayList<>();
         for (JsonNode entry : recorded.path("entries")) {
             if (entry.hasNonNull("expiresAt")
-                    && Instant.parse(entry.path("expiresAt").asText()).isBefore(Instant.now())) {
-                due.add(entry.path("key").asText());
+                    && Instant.parse(entry.path("expiresAt").asString()).isBefore(Instant.now())) {
+                due.add(entry.path("key").asString());
             } else {
                 alive.add(entry);
             }

@@ -5,8 +5,6 @@ import static io.reactorraft.integration.ServerCluster.SOON;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.reactorraft.client.RaftClient;
 import io.reactorraft.coordination.Coordination;
 import io.reactorraft.coordination.Firing;
@@ -32,6 +30,8 @@ import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
 import reactor.core.Disposable;
 import reactor.core.publisher.Mono;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * Three directories that a cluster of a released commit left behind open in the present server and hold all that they held. The server's
@@ -151,7 +151,7 @@ class ReleasedDataTest {
     }
 
     private static List<String> keysOf(String id, String range) {
-        return members.get(id, range).path("entries").findValuesAsText("key");
+        return members.get(id, range).path("entries").findValuesAsString("key");
     }
 
     /** Two members open a snapshot and the log after it. The third replays the whole log, with requests that later rules refuse. */
@@ -247,11 +247,11 @@ class ReleasedDataTest {
         for (String line : lines) {
             JsonNode write = JSON.readTree(line);
             for (String id : members.ids()) {
-                String answer = cluster.ask(id, write.path("route").asText(), write.path("request"));
+                String answer = cluster.ask(id, write.path("route").asString(), write.path("request"));
                 if (write.has("refusal")) {
                     assertThat(answer)
                             .as("%s on %s", line, id)
-                            .contains(write.path("refusal").asText());
+                            .contains(write.path("refusal").asString());
                 } else {
                     assertThat(lost(write.path("answer"), JSON.readTree(answer), true))
                             .as("%s on %s: %s", line, id, answer)

@@ -4,7 +4,6 @@ import static io.reactorraft.integration.ServerCluster.SOON;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.reactorraft.Codec;
 import io.reactorraft.RaftHost;
 import io.reactorraft.RaftNode;
@@ -30,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import reactor.test.StepVerifier;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Nodes of this build open what embedded nodes of a release have left behind. The programs in {@code tests/released} wrote the files. Each
@@ -90,7 +90,7 @@ class ReleasedNodesTest {
     void aGroupThatHasRejoinedKeepsItsDataIdAndItsState(Released released) throws IOException {
         ZippedFolder.extract(released.file("rejoined.zip"), directory);
         JsonNode then = MemberProcesses.read(released.file("rejoined.json"));
-        assertThat(then.findValuesAsText("dataId")).hasSize(2).doesNotHaveDuplicates();
+        assertThat(then.findValuesAsString("dataId")).hasSize(2).doesNotHaveDuplicates();
         RaftHost host = RaftHost.builder("n2")
                 .clusterId(CLUSTER)
                 .members("n2=127.0.0.1:19709")
@@ -105,7 +105,7 @@ class ReleasedNodesTest {
                 assertThat(startAndAddOne(node))
                         .isEqualTo(group.getValue().required("sum").asLong() + 1);
                 assertThat(node.membership().dataId("n2"))
-                        .isEqualTo(group.getValue().required("dataId").asText());
+                        .isEqualTo(group.getValue().required("dataId").asString());
             }
         } finally {
             host.stop().block(SOON);
@@ -164,10 +164,10 @@ class ReleasedNodesTest {
         Map<String, String> expected = new HashMap<>();
         then.required("notes")
                 .properties()
-                .forEach(note -> expected.put(note.getKey(), note.getValue().asText()));
+                .forEach(note -> expected.put(note.getKey(), note.getValue().asString()));
         for (Map.Entry<String, JsonNode> deadline : then.required("deadlines").properties()) {
             String key = deadline.getKey();
-            if (Instant.parse(deadline.getValue().asText()).isAfter(Instant.now())) {
+            if (Instant.parse(deadline.getValue().asString()).isAfter(Instant.now())) {
                 expected.put(key, "expires");
             } else {
                 TooSlow.await(

@@ -5,7 +5,6 @@ import static io.reactorraft.integration.ServerCluster.SOON;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.reactorraft.client.RaftClient;
 import io.reactorraft.coordination.proto.StoredSession;
 import java.io.IOException;
@@ -17,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Directories keep their version of the coordination's rules while a member is away, and move to the latest version once all members
@@ -74,7 +74,7 @@ class ReleasedRulesTest {
             MemberProcesses members = cluster.members();
             assertThat(cluster.recorded("status").at("/parts/0/version").asInt())
                     .isEqualTo(version);
-            assertThat(cluster.recorded("jobs").path("items").findValuesAsText("id"))
+            assertThat(cluster.recorded("jobs").path("items").findValuesAsString("id"))
                     .contains("upgraded-before", "upgraded-after");
 
             cluster.start(List.of("n1", "n2"));

@@ -4,7 +4,6 @@ import static io.reactorraft.integration.ServerCluster.SOON;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.reactorraft.Codec;
 import io.reactorraft.Discovery;
 import io.reactorraft.GroupBegan;
@@ -34,6 +33,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import reactor.core.publisher.Mono;
+import tools.jackson.databind.JsonNode;
 
 /** A group of this build begins from the table that a release has left behind. {@code tests/released/RecordTable.java} filled the table. */
 @Tag("campaign")
@@ -100,7 +100,7 @@ class ReleasedTableTest {
                                 .get(note.getKey())
                                 .map(Entry::value)
                                 .block(SOON))
-                        .isEqualTo(note.getValue().asText()));
+                        .isEqualTo(note.getValue().asString()));
     }
 
     /** The owners are gone, and a run that was open is broken off. Everything else stays. */
@@ -108,7 +108,7 @@ class ReleasedTableTest {
         Map<String, JobStatus> jobs = jobs(coordination);
         assertThat(jobs).hasSize(recorded.size()).containsKeys("succeeded", "paused", "failed", "retried");
         for (JsonNode then : recorded) {
-            JobStatus job = requireNonNull(jobs.get(then.path("id").asText()));
+            JobStatus job = requireNonNull(jobs.get(then.path("id").asString()));
             JsonNode now = RecordedJobs.document(job);
             List<String> kept = List.of("schedule", "nextFiring", "paused", "rememberedSince");
             if (then.hasNonNull("openRun")) {

@@ -2,7 +2,6 @@ package io.reactorraft.integration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.reactorraft.harness.FullCampaign;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -10,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** Members change under writes, reads and a watch that never rest: nothing acknowledged is lost, no event missed or doubled. */
 @FullCampaign
@@ -93,7 +93,7 @@ class RollingReplacementTest {
             List<String> voters = new ArrayList<>();
             status.path("members").forEach(member -> {
                 if (member.path("voter").asBoolean()) {
-                    voters.add(member.path("id").asText());
+                    voters.add(member.path("id").asString());
                 }
             });
             return voters.stream().sorted().toList().equals(wanted);

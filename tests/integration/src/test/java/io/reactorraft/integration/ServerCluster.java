@@ -2,8 +2,6 @@ package io.reactorraft.integration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.reactorraft.testkit.internal.fixtures.FreePorts;
 import java.io.IOException;
 import java.net.URI;
@@ -25,6 +23,8 @@ import reactor.core.Exceptions;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** Three (or more) {@link MemberProcesses} of this build, with the requests and commands that people give them. */
 final class ServerCluster implements AutoCloseable {
@@ -135,7 +135,7 @@ final class ServerCluster implements AutoCloseable {
         await("a leader that says so itself", patience, () -> {
             for (String id : ids()) {
                 JsonNode status = status(id);
-                if (status != null && "leader".equals(status.path("role").asText())) {
+                if (status != null && "leader".equals(status.path("role").asString())) {
                     leader[0] = id;
                     return true;
                 }
@@ -159,11 +159,7 @@ final class ServerCluster implements AutoCloseable {
     /** An answer of a node. */
     record Answer(int status, String body, Map<String, List<String>> headers) {
         JsonNode json() {
-            try {
-                return JSON.readTree(body);
-            } catch (IOException garbled) {
-                throw new AssertionError("not JSON: " + body, garbled);
-            }
+            return JSON.readTree(body);
         }
 
         String header(String name) {

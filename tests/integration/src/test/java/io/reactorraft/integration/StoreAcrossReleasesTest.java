@@ -74,7 +74,7 @@ class StoreAcrossReleasesTest {
                     (node, log) -> node.snapshot().then(node.propose(put("d"))).block(SOON));
             members.start(ID, released.server());
             members.awaitReady(ID);
-            assertThat(members.get(ID, "/v1/kv").path("entries").findValuesAsText("key"))
+            assertThat(members.get(ID, "/v1/kv").path("entries").findValuesAsString("key"))
                     .containsExactly("a", "b", "c", "d");
             members.stop(ID);
             assertThat(members.process(ID).everything()).doesNotContain(" ERROR ");

@@ -93,7 +93,7 @@ class StreamsAcrossReleasesTest {
         members.json(ID, "PUT", "/v1/kv/" + before, "value");
         members.json(ID, "POST", "/v1/snapshot", "");
         members.json(ID, "PUT", "/v1/kv/" + after, "value");
-        assertThat(members.get(ID, "/v1/kv").path("entries").findValuesAsText("key"))
+        assertThat(members.get(ID, "/v1/kv").path("entries").findValuesAsString("key"))
                 .startsWith("a", "b")
                 .endsWith(before, after);
         members.stop(ID);

@@ -2,7 +2,6 @@ package io.reactorraft.integration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.reactorraft.harness.FullCampaign;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -14,6 +13,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** What people do to data directories in good faith, so that acknowledged writes are on one side alone. */
 @Tag("campaign")
@@ -124,7 +124,7 @@ class TwoHistoriesTest {
 
     private static boolean leads(ServerCluster cluster, String id) {
         JsonNode status = cluster.status(id);
-        return status != null && status.path("role").asText().equals("leader");
+        return status != null && status.path("role").asString().equals("leader");
     }
 
     private static String alarm(ServerCluster cluster, String id) {
@@ -133,7 +133,8 @@ class TwoHistoriesTest {
 
     private static boolean raises(ServerCluster cluster, String id, String kind) {
         JsonNode status = cluster.status(id);
-        return status != null && status.path("alarms").findValuesAsText("kind").contains(kind);
+        return status != null
+                && status.path("alarms").findValuesAsString("kind").contains(kind);
     }
 
     private static boolean has(ServerCluster cluster, String id, String key) {

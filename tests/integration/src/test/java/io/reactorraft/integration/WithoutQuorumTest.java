@@ -71,11 +71,11 @@ class WithoutQuorumTest {
             assertThat(answer.status()).isIn(503, 504);
             assertThat(answer.header("content-type")).startsWith("application/problem+json");
             if (answer.status() == 504) { // asked of a leader that was about to find out
-                assertThat(answer.json().path("applied").asText()).isEqualTo("unknown");
+                assertThat(answer.json().path("applied").asString()).isEqualTo("unknown");
                 return false;
             }
-            assertThat(answer.json().path("applied").asText()).isEqualTo("no");
-            return answer.json().path("type").asText().equals("urn:reactor-raft:problem:no-leader");
+            assertThat(answer.json().path("applied").asString()).isEqualTo("no");
+            return answer.json().path("type").asString().equals("urn:reactor-raft:problem:no-leader");
         } catch (IOException unreachable) {
             throw new AssertionError("the survivor must answer", unreachable);
         }

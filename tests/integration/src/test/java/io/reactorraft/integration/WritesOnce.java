@@ -2,8 +2,6 @@ package io.reactorraft.integration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.reactorraft.harness.Pauses;
 import java.io.IOException;
 import java.net.http.HttpResponse;
@@ -16,6 +14,8 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * Clients that write and read while members are exchanged. Each write has a key and an idempotency key of its own and is
@@ -99,9 +99,9 @@ final class WritesOnce implements AutoCloseable {
             JsonNode page = members.get(id, "/v1/kv?prefix=" + prefix + "&limit=" + PAGE + after);
             page.path("entries")
                     .forEach(entry -> found.put(
-                            entry.path("key").asText(), entry.path("revision").asLong()));
+                            entry.path("key").asString(), entry.path("revision").asLong()));
             more = page.path("more").asBoolean();
-            after = "&after=" + page.path("entries").path(PAGE - 1).path("key").asText() + "&revision="
+            after = "&after=" + page.path("entries").path(PAGE - 1).path("key").asString() + "&revision="
                     + page.path("revision").asLong();
         }
         return found;

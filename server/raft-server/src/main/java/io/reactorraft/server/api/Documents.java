@@ -1,7 +1,5 @@
 package io.reactorraft.server.api;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 import io.reactorraft.Alarm;
 import io.reactorraft.Leadership;
@@ -29,6 +27,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Builds the JSON responses, which are the same over HTTP and RSocket. Fields are only ever added. */
 public final class Documents {

@@ -1,14 +1,13 @@
 package io.reactorraft.server.api;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.reactorraft.server.text.Base64Text;
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /** An object in a request. A field of the wrong kind is a {@link Problem} that names the field. */
 public class Fields {
@@ -40,11 +39,11 @@ public class Fields {
     }
 
     boolean isText(String name) {
-        return data.path(name).isTextual();
+        return data.path(name).isString();
     }
 
     boolean looksLikePlainText(String name) {
-        return isText(name) && Base64Text.looksPlain(data.path(name).asText());
+        return isText(name) && Base64Text.looksPlain(data.path(name).asString());
     }
 
     boolean requiredFlag(String name) {
@@ -87,7 +86,7 @@ public class Fields {
 
     /** Refuses all other fields: a misspelt field would ask for something else than was meant. */
     public void only(Set<String> known) {
-        data.fieldNames().forEachRemaining(name -> {
+        data.propertyNames().forEach(name -> {
             if (!known.contains(name)) {
                 throw Problem.invalid(where + name, "the field '" + name + "' is not known here");
             }
@@ -99,13 +98,13 @@ public class Fields {
         if (value.isMissingNode() || value.isNull()) {
             return null;
         }
-        if (!value.isTextual()) {
+        if (!value.isString()) {
             throw Problem.invalid(where + name, "must be text");
         }
-        if (!StandardCharsets.UTF_8.newEncoder().canEncode(value.asText())) {
+        if (!StandardCharsets.UTF_8.newEncoder().canEncode(value.asString())) {
             throw Problem.invalid(where + name, "has half a character: a surrogate without the other one");
         }
-        return value.asText();
+        return value.asString();
     }
 
     /** The whole number of a field, {@code least} or higher; null where it is not there. */
@@ -148,7 +147,7 @@ public class Fields {
                 throw Problem.invalid(where + name, "is missing");
             }
             return Base64.getDecoder().decode(text);
-        } catch (IllegalArgumentException | IOException notBase64) {
+        } catch (IllegalArgumentException notBase64) {
             throw Problem.invalid(where + name, "must be base64");
         }
     }

@@ -1,25 +1,27 @@
 package io.reactorraft.server.api;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.JsonParseException;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.StreamReadConstraints;
-import com.fasterxml.jackson.core.StreamReadFeature;
-import com.fasterxml.jackson.core.exc.StreamConstraintsException;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.cfg.MapperBuilder;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.util.Map;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.core.StreamReadFeature;
+import tools.jackson.core.exc.StreamConstraintsException;
+import tools.jackson.core.exc.StreamReadException;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.cfg.MapperBuilder;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * JSON as trees, so that the order and the names of fields stand where they are written, and nothing is reflected. Trees are read and
@@ -68,7 +70,7 @@ public final class Json {
         return parse(FACTORY, bytes);
     }
 
-    /** As {@link #parse(byte[])}, but throws a {@link StreamConstraintsException} beyond the {@link #REQUEST_LIMITS}. */
+    /** As {@link #parse(byte[])}, but also refuses what is beyond the {@link #REQUEST_LIMITS}. */
     public static JsonNode parseRequest(byte[] bytes) throws IOException {
         return parse(OF_REQUESTS, bytes);
     }
@@ -84,31 +86,33 @@ public final class Json {
 
     /** The refusal of a request that could not be parsed in this format. */
     public static Problem refusal(String field, String format, IOException garbled) {
-        if (garbled instanceof StreamConstraintsException) {
+        if (garbled.getCause() instanceof StreamConstraintsException) {
             return Problem.at(
                     ProblemType.TOO_LARGE,
                     field,
                     "a request has at most " + MAX_REQUEST_DEPTH + " levels, and " + MAX_REQUEST_TOKENS
-                            + " names, values and brackets: " + reason(garbled));
+                            + " names, values and brackets: " + garbled.getMessage());
         }
-        return Problem.invalid(field, "is not " + format + ": " + reason(garbled));
+        return Problem.invalid(field, "is not " + format + ": " + garbled.getMessage());
     }
 
     private static JsonNode parse(JsonFactory factory, byte[] bytes) throws IOException {
-        try (JsonParser parser = factory.createParser(bytes)) {
+        try (JsonParser parser = factory.createParser(ObjectReadContext.empty(), bytes)) {
             if (parser.nextToken() == null) {
                 return NODES.missingNode();
             }
             JsonNode tree = read(parser);
             if (parser.nextToken() != null) {
-                throw new JsonParseException(parser, "Trailing token found after the value");
+                throw new StreamReadException(parser, "Trailing token found after the value");
             }
             return tree;
+        } catch (JacksonException garbled) {
+            throw checked(garbled);
         }
     }
 
     /** The value that begins at the current token. The parser limits the depth. */
-    private static JsonNode read(JsonParser parser) throws IOException {
+    private static JsonNode read(JsonParser parser) {
         return switch (parser.currentToken()) {
             case START_OBJECT -> {
                 ObjectNode object = object();
@@ -133,26 +137,22 @@ public final class Json {
                     default -> NODES.numberNode(parser.getBigIntegerValue());
                 };
             case VALUE_NUMBER_FLOAT -> NODES.numberNode(parser.getDoubleValue());
-            case VALUE_STRING -> NODES.textNode(parser.getText());
+            case VALUE_STRING -> NODES.stringNode(parser.getString());
             case VALUE_TRUE, VALUE_FALSE -> NODES.booleanNode(parser.getBooleanValue());
             case VALUE_NULL -> NODES.nullNode();
-            default -> throw new JsonParseException(parser, "Expected a value");
+            default -> throw new StreamReadException(parser, "Expected a value");
         };
     }
 
-    /** Why bytes could not be parsed, without the parser's own words for where it read them. */
-    public static String reason(IOException garbled) {
-        return garbled instanceof JsonProcessingException processing
-                ? processing.getOriginalMessage()
-                : String.valueOf(garbled.getMessage());
+    /** A checked exception, so that no caller forgets bad input. It lacks the parser's words for where it read the bytes. */
+    public static IOException checked(JacksonException garbled) {
+        return new IOException(garbled.getOriginalMessage(), garbled);
     }
 
     public static byte[] bytes(ObjectNode node) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        try (JsonGenerator out = FACTORY.createGenerator(bytes)) {
+        try (JsonGenerator out = FACTORY.createGenerator(ObjectWriteContext.empty(), bytes)) {
             write(node, out);
-        } catch (IOException impossible) {
-            throw new AssertionError("a tree of plain values is always JSON", impossible);
         }
         return bytes.toByteArray();
     }
@@ -160,20 +160,18 @@ public final class Json {
     /** The same as {@link JsonNode#toString}, which makes a mapper. */
     public static String text(JsonNode node) {
         StringWriter text = new StringWriter();
-        try (JsonGenerator out = FACTORY.createGenerator(text)) {
+        try (JsonGenerator out = FACTORY.createGenerator(ObjectWriteContext.empty(), text)) {
             write(node, out);
-        } catch (IOException impossible) {
-            throw new AssertionError("a tree of plain values is always JSON", impossible);
         }
         return text.toString();
     }
 
-    private static void write(JsonNode node, JsonGenerator out) throws IOException {
+    private static void write(JsonNode node, JsonGenerator out) {
         switch (node.getNodeType()) {
             case OBJECT -> {
                 out.writeStartObject();
                 for (Map.Entry<String, JsonNode> field : node.properties()) {
-                    out.writeFieldName(field.getKey());
+                    out.writeName(field.getKey());
                     write(field.getValue(), out);
                 }
                 out.writeEndObject();

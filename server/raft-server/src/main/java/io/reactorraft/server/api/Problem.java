@@ -1,9 +1,9 @@
 package io.reactorraft.server.api;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.time.Duration;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The reason why a request was not served. A route throws it, and it is written as {@code application/problem+json}

@@ -1,10 +1,10 @@
 package io.reactorraft.server.api;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.reactorraft.coordination.internal.store.Transactions;
 import java.util.ArrayList;
 import java.util.List;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * What looks like a mistake in a valid request. The request keeps its meaning, and the answer gets the field {@code warnings}. A warning

@@ -1,12 +1,12 @@
 package io.reactorraft.server.http;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 import io.reactorraft.coordination.internal.store.StoreView;
 import io.reactorraft.server.api.Documents;
 import io.reactorraft.server.api.Json;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Lists the keys under a prefix as a file manager does: without values, and with one folder for all keys that go on behind a slash. */
 final class FoldedKeys {

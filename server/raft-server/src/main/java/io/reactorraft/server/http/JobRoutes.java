@@ -1,6 +1,5 @@
 package io.reactorraft.server.http;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.reactorraft.coordination.internal.serving.ClientSessions;
 import io.reactorraft.coordination.proto.Command;
 import io.reactorraft.coordination.proto.JobCommand;
@@ -19,6 +18,7 @@ import io.reactorraft.server.http.Route.Trait;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import tools.jackson.databind.node.ObjectNode;
 
 /** {@code /v1/jobs}: the jobs that Java clients schedule. An id stands in the body, because it may be any text, such as {@code a/../b}. */
 record JobRoutes(RequestGate gate) {

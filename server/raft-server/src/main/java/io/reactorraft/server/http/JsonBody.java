@@ -1,6 +1,5 @@
 package io.reactorraft.server.http;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.reactorraft.coordination.internal.store.Key;
 import io.reactorraft.server.api.Json;
@@ -10,6 +9,7 @@ import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Reads the body of a request for an action. It accepts only JSON, which a form on another site's page cannot send. A
@@ -67,7 +67,7 @@ final class JsonBody {
 
     /** Refuses an object that has any other field: a misspelt one would ask for something else than was meant. */
     static void only(JsonNode body, String where, List<String> names) {
-        body.fieldNames().forEachRemaining(name -> {
+        body.propertyNames().forEach(name -> {
             if (!names.contains(name)) {
                 throw Problem.invalid(
                         where + name, "there is no field '" + name + "' here: " + String.join(", ", names));
@@ -81,21 +81,21 @@ final class JsonBody {
         if (value.isMissingNode() || value.isNull()) {
             return null;
         }
-        if (!value.isTextual() || value.asText().isBlank()) {
+        if (!value.isString() || value.asString().isBlank()) {
             throw Problem.invalid(name, "must be text");
         }
-        return value.asText();
+        return value.asString();
     }
 
     /** The name of a lock or a job, which must be there. Java clients may choose any text, also a blank one. */
     static String name(JsonNode body, String field, int maxLength) {
         JsonNode value = body.path(field);
-        if (!value.isTextual() || value.asText().isEmpty() || value.asText().length() > maxLength) {
+        if (!value.isString() || value.asString().isEmpty() || value.asString().length() > maxLength) {
             throw Problem.invalid(
                     field,
                     value.isMissingNode() ? "is missing" : "must be a text of 1 to " + maxLength + " characters");
         }
-        return Problem.checked(field, () -> Key.encoded(value.asText(), "a name"))
+        return Problem.checked(field, () -> Key.encoded(value.asString(), "a name"))
                 .toStringUtf8();
     }
 

@@ -1,6 +1,5 @@
 package io.reactorraft.server.http;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.reactorraft.coordination.internal.store.Commands;
 import io.reactorraft.coordination.internal.store.Key;
@@ -27,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
+import tools.jackson.databind.JsonNode;
 
 /** Single keys, transactions and compaction. Conditions travel in the command and are judged where it is applied. */
 record KeyValueRoutes(RequestGate gate, PortAccess portAccess) {

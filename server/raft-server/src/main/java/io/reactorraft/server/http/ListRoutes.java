@@ -1,7 +1,5 @@
 package io.reactorraft.server.http;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.reactorraft.Consistency;
 import io.reactorraft.coordination.internal.serving.ClientSessions.Kind;
 import io.reactorraft.coordination.internal.serving.ClientSessions.Session;
@@ -22,6 +20,8 @@ import java.util.Objects;
 import java.util.function.BiConsumer;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The lists of sessions, locks, leaderships and jobs, a page at a time. Each page shows the state of its own moment. */
 record ListRoutes(RequestGate gate) {

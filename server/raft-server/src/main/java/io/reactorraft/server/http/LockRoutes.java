@@ -1,6 +1,5 @@
 package io.reactorraft.server.http;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.reactorraft.coordination.internal.serving.ClientSessions;
@@ -27,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import reactor.core.publisher.Mono;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * {@code /v1/sessions}, {@code /v1/locks/{name}}, {@code /v1/leaderships/{name}} and {@code /v1/free}. A client that goes away while it

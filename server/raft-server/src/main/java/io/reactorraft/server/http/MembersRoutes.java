@@ -1,6 +1,5 @@
 package io.reactorraft.server.http;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.reactorraft.Member;
 import io.reactorraft.Membership;
 import io.reactorraft.server.api.Documents;
@@ -15,6 +14,7 @@ import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
+import tools.jackson.databind.JsonNode;
 
 /**
  * {@code /v1/members} and {@code /v1/leadership/transfer}: who belongs to the cluster, and who leads it. Any member may be

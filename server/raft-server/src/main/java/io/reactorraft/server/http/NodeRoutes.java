@@ -1,7 +1,5 @@
 package io.reactorraft.server.http;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.reactorraft.Leadership;
 import io.reactorraft.server.access.Caller;
@@ -19,6 +17,8 @@ import java.util.List;
 import java.util.Map;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The routes that concern one node: its status, its view of the leadership, the rights that it gives a caller, and the request for a snapshot. */
 final class NodeRoutes {

@@ -1,7 +1,5 @@
 package io.reactorraft.server.http;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.reactorraft.server.http.Route.Trait;
 import io.reactorraft.spi.internal.RaftSchedulers;
 import java.io.IOException;
@@ -12,6 +10,8 @@ import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.Yaml;
 import org.yaml.snakeyaml.constructor.SafeConstructor;
 import reactor.core.publisher.Mono;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /** {@code GET /v1/openapi.json}: the description of all routes. People maintain it as YAML, and tools get it as JSON. */
 final class OpenApiRoute {

@@ -1,6 +1,5 @@
 package io.reactorraft.server.http;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.reactorraft.coordination.internal.serving.ClientSessions;
 import io.reactorraft.server.api.Json;
 import io.reactorraft.server.api.Problem;
@@ -9,6 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import reactor.core.publisher.Mono;
+import tools.jackson.databind.JsonNode;
 
 /** The parameters for a new session, which a client sends in the query or in a JSON body. */
 record SessionParameters(String client, Duration time) {
@@ -42,7 +42,7 @@ record SessionParameters(String client, Duration time) {
 
     private static String value(String name, Query query, JsonNode body, String otherwise) {
         String inQuery = query.one(name);
-        String inBody = body.path(name).isNumber() ? body.path(name).asText() : JsonBody.text(body, name);
+        String inBody = body.path(name).isNumber() ? body.path(name).asString() : JsonBody.text(body, name);
         if (inQuery != null && inBody != null && !inQuery.equals(inBody)) {
             throw Problem.invalid(name, "is '" + inQuery + "' in the query and '" + inBody + "' in the body");
         }

@@ -1,6 +1,5 @@
 package io.reactorraft.server.http;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.reactorraft.coordination.internal.store.proto.SettingsChange;
 import io.reactorraft.server.api.Documents;
 import io.reactorraft.server.api.Operations;
@@ -11,6 +10,7 @@ import io.reactorraft.server.text.Durations;
 import io.reactorraft.server.text.Sizes;
 import java.util.Map;
 import reactor.core.publisher.Mono;
+import tools.jackson.databind.JsonNode;
 
 /** {@code /v1/settings}: what all replicas depend on. A PUT sets those it names and leaves the others. */
 record SettingsRoute(RequestGate gate) {
@@ -52,11 +52,11 @@ record SettingsRoute(RequestGate gate) {
             switch (name) {
                 case "version" -> change.setVersion((int) Math.min(Integer.MAX_VALUE, whole(name, value)));
                 case "quota" ->
-                    change.setQuotaBytes(value.isTextual() ? Sizes.parse(value.asText()) : whole(name, value));
+                    change.setQuotaBytes(value.isString() ? Sizes.parse(value.asString()) : whole(name, value));
                 case "history" -> change.setHistory(whole(name, value));
                 case "idempotencyWindow" ->
                     change.setIdempotencyWindowMillis(
-                            Durations.parse(value.asText()).toMillis());
+                            Durations.parse(value.asString()).toMillis());
                 default ->
                     throw Problem.invalid(
                             name,

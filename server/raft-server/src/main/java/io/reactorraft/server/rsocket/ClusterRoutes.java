@@ -1,6 +1,5 @@
 package io.reactorraft.server.rsocket;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.reactorraft.Leadership;
 import io.reactorraft.server.access.Reach;
 import io.reactorraft.server.access.Role;
@@ -12,6 +11,7 @@ import java.util.List;
 import java.util.Set;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The routes that tell of the members and their leader, for one connection. */
 final class ClusterRoutes {

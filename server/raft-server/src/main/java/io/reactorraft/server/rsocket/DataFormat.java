@@ -1,23 +1,23 @@
 package io.reactorraft.server.rsocket;
 
-import com.fasterxml.jackson.core.Base64Variant;
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.util.JsonGeneratorDelegate;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.cfg.MapperBuilder;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.dataformat.cbor.CBORFactory;
-import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
 import io.reactorraft.server.api.Json;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Base64;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.Base64Variant;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.core.util.JsonGeneratorDelegate;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.cfg.MapperBuilder;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.dataformat.cbor.CBORFactory;
+import tools.jackson.dataformat.cbor.CBORMapper;
 
 /** The encoding of the data of requests and answers: the same documents, as text or as binary. */
 enum DataFormat {
@@ -40,15 +40,15 @@ enum DataFormat {
 
     /** The tree that the data is; anything else is an {@link IOException}. */
     JsonNode parse(byte[] data) throws IOException {
-        return mapper.readTree(data);
+        try {
+            return mapper.readTree(data);
+        } catch (JacksonException garbled) {
+            throw Json.checked(garbled);
+        }
     }
 
     byte[] bytes(ObjectNode document) {
-        try {
-            return mapper.writeValueAsBytes(document);
-        } catch (JsonProcessingException impossible) {
-            throw new AssertionError("a tree of plain values can always be written", impossible);
-        }
+        return mapper.writeValueAsBytes(document);
     }
 
     /**
@@ -76,9 +76,9 @@ enum DataFormat {
         }
 
         @Override
-        public void writeBinary(Base64Variant variant, byte[] value, int offset, int length) throws IOException {
+        public JsonGenerator writeBinary(Base64Variant variant, byte[] value, int offset, int length) {
             ByteBuffer base64 = Base64.getEncoder().encode(ByteBuffer.wrap(value, offset, length));
-            writeRawUTF8String(base64.array(), 0, base64.limit());
+            return writeRawUTF8String(base64.array(), 0, base64.limit());
         }
     }
 

@@ -1,6 +1,5 @@
 package io.reactorraft.server.rsocket;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.reactorraft.coordination.internal.store.Commands;
@@ -26,6 +25,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import reactor.core.publisher.Mono;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The routes of the key-value store, for one connection. */
 record KeyRoutes(RequestGate gate, Duration timeout, Routes.Client client) {

@@ -1,11 +1,11 @@
 package io.reactorraft.server.rsocket;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.reactorraft.server.access.Permit;
 import io.reactorraft.server.api.Fields;
 import io.reactorraft.server.api.Json;
 import io.reactorraft.server.api.Problem;
 import java.io.IOException;
+import tools.jackson.databind.JsonNode;
 
 /** The data of a request as a document, whose fields are all known or it is refused. */
 final class Request extends Fields {

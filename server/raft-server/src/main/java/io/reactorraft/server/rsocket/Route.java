@@ -1,11 +1,11 @@
 package io.reactorraft.server.rsocket;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.reactorraft.server.access.Reach;
 import io.reactorraft.server.access.Role;
 import java.util.function.Function;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import tools.jackson.databind.node.ObjectNode;
 
 /** A name that clients may ask for, with the role that they need. */
 sealed interface Route {

@@ -1,6 +1,5 @@
 package io.reactorraft.server.rsocket;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 import io.reactorraft.coordination.internal.store.WatchEvent;
 import io.reactorraft.coordination.internal.store.Watches;
@@ -17,6 +16,7 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The route {@code watch}, for one connection. Each change is a payload of its own, unless the client asks for batches. */
 record WatchRoute(RequestGate gate, Routes.Client client) {

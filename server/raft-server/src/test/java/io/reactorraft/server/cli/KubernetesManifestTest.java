@@ -2,8 +2,6 @@ package io.reactorraft.server.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -19,6 +17,8 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.yaml.snakeyaml.Yaml;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** The parts of the manifests in {@code server/raft-server/deploy} fit each other, and the server. No cluster is needed for that. */
 class KubernetesManifestTest {
@@ -34,14 +34,16 @@ class KubernetesManifestTest {
         for (Object document : new Yaml().loadAll(Files.readString(DEPLOY.resolve("kubernetes/raft-server.yaml")))) {
             JsonNode json = new ObjectMapper().valueToTree(document);
             documents.put(
-                    json.path("kind").asText() + " " + json.at("/metadata/name").asText(), json);
+                    json.path("kind").asString() + " "
+                            + json.at("/metadata/name").asString(),
+                    json);
         }
         set = document("StatefulSet raft").path("spec");
         container = set.at("/template/spec/containers/0");
         container
                 .path("env")
                 .forEach(each -> environment.put(
-                        each.path("name").asText(), each.path("value").asText("raft-0")));
+                        each.path("name").asString(), each.path("value").asString("raft-0")));
     }
 
     private JsonNode document(String name) {
@@ -62,10 +64,11 @@ class KubernetesManifestTest {
     /** A member is ready once it knows a leader; it knows one once it finds the others. */
     @Test
     void membersFindEachOtherBeforeTheyAreReady() {
-        JsonNode peers = document("Service " + set.path("serviceName").asText()).path("spec");
-        assertThat(peers.path("clusterIP").asText()).isEqualTo("None");
+        JsonNode peers =
+                document("Service " + set.path("serviceName").asString()).path("spec");
+        assertThat(peers.path("clusterIP").asString()).isEqualTo("None");
         assertThat(peers.path("publishNotReadyAddresses").asBoolean()).isTrue();
-        assertThat(set.path("podManagementPolicy").asText()).isEqualTo("Parallel");
+        assertThat(set.path("podManagementPolicy").asString()).isEqualTo("Parallel");
         List<String> founders = new ArrayList<>();
         for (int i = 0; i < set.path("replicas").asInt(); i++) {
             founders.add("raft-" + i + "=raft-" + i + ".raft-peers:7001");
@@ -82,7 +85,7 @@ class KubernetesManifestTest {
         assertThat(List.copyOf(environment.keySet()))
                 .as("Kubernetes puts in earlier variables only")
                 .containsSubsequence("POD_NAMESPACE", "RAFT_RSOCKET_ADVERTISE");
-        assertThat(document("Service raft").findValuesAsText("port")).contains("9001");
+        assertThat(document("Service raft").findValuesAsString("port")).contains("9001");
         assertThat(Files.readString(DEPLOY.resolve("container/Containerfile"))).containsPattern("EXPOSE .*9001");
     }
 
@@ -106,27 +109,27 @@ class KubernetesManifestTest {
         List<String> mounts = new ArrayList<>();
         container
                 .path("volumeMounts")
-                .forEach(mount -> mounts.add(mount.path("mountPath").asText() + "/"));
+                .forEach(mount -> mounts.add(mount.path("mountPath").asString() + "/"));
         environment.values().stream()
                 .filter(value -> value.startsWith("/"))
                 .forEach(file -> assertThat(mounts).as(file).anyMatch(file::startsWith));
         List<String> ports = new ArrayList<>();
-        container.path("ports").forEach(port -> ports.add(port.path("name").asText()));
+        container.path("ports").forEach(port -> ports.add(port.path("name").asString()));
         Stream.of("startupProbe", "livenessProbe", "readinessProbe")
                 .forEach(probe -> assertThat(ports)
-                        .contains(container.path(probe).at("/httpGet/port").asText()));
+                        .contains(container.path(probe).at("/httpGet/port").asString()));
         assertThat(environment.get("RAFT_METRICS_LISTEN"))
                 .endsWith(":"
                         + set.at("/template/metadata/annotations")
                                 .path("prometheus.io/port")
-                                .asText());
+                                .asString());
     }
 
     /** The container recipe makes the same user, and the same folder. */
     @Test
     void thePodAndTheContainerAgree() throws IOException {
         String recipe = Files.readString(DEPLOY.resolve("container/Containerfile"));
-        String user = set.at("/template/spec/securityContext/runAsUser").asText();
+        String user = set.at("/template/spec/securityContext/runAsUser").asString();
         assertThat(recipe).contains("USER " + user + ":" + user, "chown " + user + ":" + user + " /data");
         assertThat(recipe).containsPattern("ENV RAFT_DATA_DIR=/data/");
         assertThat(container.at("/securityContext/readOnlyRootFilesystem").asBoolean())
@@ -144,8 +147,8 @@ class KubernetesManifestTest {
         }
         assertThat(pod.path("securityContext")).isEqualTo(set.at("/template/spec/securityContext"));
         assertThat(disk.path("volumeMounts")).allMatch(mount -> contains(container.path("volumeMounts"), mount));
-        assertThat(pod.at("/volumes/0/persistentVolumeClaim/claimName").asText())
-                .isEqualTo(set.at("/volumeClaimTemplates/0/metadata/name").asText() + "-raft-0");
+        assertThat(pod.at("/volumes/0/persistentVolumeClaim/claimName").asString())
+                .isEqualTo(set.at("/volumeClaimTemplates/0/metadata/name").asString() + "-raft-0");
     }
 
     @Test
@@ -160,10 +163,10 @@ class KubernetesManifestTest {
         }
         assertThat(pod.at("/metadata/labels/app")).isNotEqualTo(set.at("/selector/matchLabels/app"));
         assertThat(pod.findPath("claimName")).isEqualTo(parts.get(0).at("/metadata/name"));
-        assertThat(pod.findPath("volumeMounts").findValuesAsText("name"))
-                .isEqualTo(pod.findPath("volumes").findValuesAsText("name"));
+        assertThat(pod.findPath("volumeMounts").findValuesAsString("name"))
+                .isEqualTo(pod.findPath("volumes").findValuesAsString("name"));
         assertThat(pod.findPath("args").toString())
-                .contains(pod.findValuesAsText("mountPath"))
+                .contains(pod.findValuesAsString("mountPath"))
                 .contains("https://raft:" + document("Service raft").at("/spec/ports/0/port"));
     }
 

@@ -1,6 +1,5 @@
 package io.reactorraft.server.cli;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.reactorraft.Member;
 import io.reactorraft.server.access.SecurityFiles;
 import io.reactorraft.server.cli.options.ClientOptions;
@@ -16,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import tools.jackson.databind.JsonNode;
 
 /** A real cluster of one member in this process, for what needs sessions or the log's time. */
 public final class SingleServer implements AutoCloseable {

@@ -3,8 +3,6 @@ package io.reactorraft.server.http;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpMethod;
@@ -20,7 +18,6 @@ import io.reactorraft.server.api.RequestGate;
 import io.reactorraft.server.member.FakeNode;
 import io.reactorraft.server.metrics.ServerMetrics;
 import io.reactorraft.spi.internal.HostPort;
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Set;
@@ -30,6 +27,9 @@ import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
 import reactor.netty.http.client.HttpClient;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** A real server on a free port around a {@link FakeNode}, and a real client. */
 public final class HttpFixture implements AutoCloseable {
@@ -191,7 +191,7 @@ public final class HttpFixture implements AutoCloseable {
         JsonNode json() {
             try {
                 return JSON.readTree(bytes);
-            } catch (IOException garbled) {
+            } catch (JacksonException garbled) {
                 throw new AssertionError("not JSON: " + body(), garbled);
             }
         }
@@ -202,11 +202,11 @@ public final class HttpFixture implements AutoCloseable {
             assertThat(header("content-type")).isEqualTo("application/problem+json");
             assertThat(header("content-length")).isEqualTo(Integer.toString(bytes.length));
             JsonNode problem = json();
-            assertThat(problem.path("type").asText()).isEqualTo("urn:reactor-raft:problem:" + type);
+            assertThat(problem.path("type").asString()).isEqualTo("urn:reactor-raft:problem:" + type);
             assertThat(problem.path("status").asInt()).isEqualTo(expectedStatus);
-            assertThat(problem.path("title").asText()).isNotBlank();
-            assertThat(problem.path("detail").asText()).isNotBlank();
-            assertThat(problem.path("applied").asText()).isEqualTo(applied);
+            assertThat(problem.path("title").asString()).isNotBlank();
+            assertThat(problem.path("detail").asString()).isNotBlank();
+            assertThat(problem.path("applied").asString()).isEqualTo(applied);
             return problem;
         }
     }

@@ -2,7 +2,6 @@ package io.reactorraft.server.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.reactorraft.coordination.proto.RunOutcome;
 import io.reactorraft.server.http.HttpFixture.Response;
 import java.io.IOException;
@@ -12,6 +11,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** What an operator sees of jobs, and who may run or pause a job and free a lock. */
 class JobRoutesTest {
@@ -52,7 +52,7 @@ class JobRoutesTest {
 
         JsonNode running = get("root", "/v1/jobs?prefix=orders/").at("/jobs/0");
         assertThat(List.of("/id", "/owner", "/nextFiring", "/lastRun/outcome", "/lastRun/error", "/openRun/instance"))
-                .map(field -> running.at(field).asText())
+                .map(field -> running.at(field).asString())
                 .containsExactly(
                         "orders/a",
                         ScheduledJob.OWNER,
@@ -64,7 +64,7 @@ class JobRoutesTest {
         job.endOwner();
         JsonNode orphan = get("root", "/v1/jobs?prefix=orders/").at("/jobs/0");
         assertThat(orphan.path("owner").isNull()).isTrue();
-        assertThat(orphan.at("/lastRun/outcome").asText()).isEqualTo("aborted");
+        assertThat(orphan.at("/lastRun/outcome").asString()).isEqualTo("aborted");
         assertThat(orphan.has("openRun")).isFalse();
     }
 
@@ -73,9 +73,9 @@ class JobRoutesTest {
         List.of("orders/b", "orders/a").forEach(id -> new ScheduledJob(teams.http, id).endOwner());
 
         JsonNode first = get("orders", "/v1/jobs?limit=1");
-        assertThat(first.findValuesAsText("id")).containsExactly("orders/a");
+        assertThat(first.findValuesAsString("id")).containsExactly("orders/a");
         assertThat(first.toString()).endsWith("\"total\":2,\"more\":true}");
-        assertThat(get("orders", "/v1/jobs?after=orders/a").findValuesAsText("id"))
+        assertThat(get("orders", "/v1/jobs?after=orders/a").findValuesAsString("id"))
                 .containsExactly("orders/b");
         assertThat(get("orders", "/v1/jobs?prefix=billing/").path("jobs")).isEmpty();
         assertThat(get("deployer", "/v1/jobs").path("jobs")).hasSize(3);
@@ -115,7 +115,7 @@ class JobRoutesTest {
         assertThat(get("billing", "/v1/locks").findValues("freed")).isEmpty();
 
         assertThat(post("root", "/v1/free", held).status()).isEqualTo(200);
-        assertThat(get("billing", "/v1/locks").findValuesAsText("freed")).containsExactly("true");
+        assertThat(get("billing", "/v1/locks").findValuesAsString("freed")).containsExactly("true");
         teams.http.put(heartbeat, "", "Authorization", "Bearer billing").isProblem(410, "session-ended", "no");
         assertThat(teams.auditLog()).anyMatch(line -> line.startsWith("Freeing the lock 'billing/known' by Ada"));
     }
@@ -138,6 +138,6 @@ class JobRoutesTest {
         return post("root", path, body)
                 .isProblem(400, "invalid", "no")
                 .path("field")
-                .asText();
+                .asString();
     }
 }

@@ -150,7 +150,7 @@ class KeyValueRoutesTest {
             })
     void aHeaderThatCannotBeHeededIsRefusedByName(String method, String header, String value) {
         Response response = http.send(method, "/v1/kv/a", method.equals("PUT") ? "1" : "", header, value);
-        assertThat(response.isProblem(400, "invalid", "no").path("field").asText())
+        assertThat(response.isProblem(400, "invalid", "no").path("field").asString())
                 .isEqualTo(header);
         assertThat(http.get("/v1/kv/a").status()).as("nothing was done").isEqualTo(404);
     }
@@ -202,7 +202,7 @@ class KeyValueRoutesTest {
     })
     void aParameterThatNobodyKnowsIsRefusedByName(String method, String query, String field) {
         Response response = http.send(method, "/v1/kv/a?" + query, "");
-        assertThat(response.isProblem(400, "invalid", "no").path("field").asText())
+        assertThat(response.isProblem(400, "invalid", "no").path("field").asString())
                 .isEqualTo(field);
     }
 
@@ -226,7 +226,7 @@ class KeyValueRoutesTest {
     @ValueSource(strings = {"", "/a", "a/", "a//b", "a%2F%2Fb", "%2E%2E/a", "a/%2e", "%C3", "%C0%AF", "a%4", "%"})
     void keysThatAreNoneAreRefused(String path) {
         Response response = http.get("/v1/kv/" + path);
-        assertThat(response.isProblem(400, "invalid", "no").path("field").asText())
+        assertThat(response.isProblem(400, "invalid", "no").path("field").asString())
                 .isEqualTo("key");
     }
 

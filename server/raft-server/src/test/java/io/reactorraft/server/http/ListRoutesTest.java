@@ -2,11 +2,11 @@ package io.reactorraft.server.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Flux;
+import tools.jackson.databind.JsonNode;
 
 /** What an operator sees of sessions and locks. */
 class ListRoutesTest {
@@ -37,7 +37,7 @@ class ListRoutesTest {
         assertThat(http.get("/v1/locks?prefix=/jobs/")
                         .isProblem(400, "invalid", "no")
                         .path("detail")
-                        .asText())
+                        .asString())
                 .contains("begin with a slash");
     }
 
@@ -53,7 +53,7 @@ class ListRoutesTest {
                         + ",\"client\":\"billing\",\"time\":\"600s\",\"requests\":1}],\"total\":3,\"more\":true}");
         JsonNode last =
                 http.get("/v1/sessions?prefix=web&limit=1&after=" + first).json();
-        assertThat(last.findValuesAsText("session")).containsExactly(Long.toString(second));
+        assertThat(last.findValuesAsString("session")).containsExactly(Long.toString(second));
         assertThat(last.path("more").asBoolean()).isFalse();
     }
 
@@ -65,8 +65,8 @@ class ListRoutesTest {
         take("locks/a", billing, 3);
         long fence = take("leaderships/b/1", billing, 4);
 
-        assertThat(http.get("/v1/locks").json().findValuesAsText("name")).containsExactly("a", "b/1", "b/2");
-        assertThat(http.get("/v1/locks?prefix=b/&after=b/1").json().findValuesAsText("name"))
+        assertThat(http.get("/v1/locks").json().findValuesAsString("name")).containsExactly("a", "b/1", "b/2");
+        assertThat(http.get("/v1/locks?prefix=b/&after=b/1").json().findValuesAsString("name"))
                 .containsExactly("b/2");
         assertThat(http.get("/v1/leaderships?consistency=stale").body())
                 .isEqualTo("{\"leaderships\":[{\"name\":\"b/1\",\"fence\":" + fence

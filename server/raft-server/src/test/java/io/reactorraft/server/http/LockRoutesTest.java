@@ -3,7 +3,6 @@ package io.reactorraft.server.http;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.reactorraft.coordination.internal.serving.ClientSessions;
 import io.reactorraft.server.http.HttpFixture.Response;
 import java.io.IOException;
@@ -18,6 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.Disposable;
 import reactor.core.publisher.Mono;
+import tools.jackson.databind.JsonNode;
 
 class LockRoutesTest {
 
@@ -39,7 +39,7 @@ class LockRoutesTest {
         Disposable asked = next.subscribe();
         JsonNode seen = awaitQueue(names, 1);
         assertThat(seen.path("fence").asLong()).isEqualTo(fence);
-        assertThat(seen.path("client").asText()).isEqualTo("one");
+        assertThat(seen.path("client").asString()).isEqualTo("one");
         assertThat(seen.path("session").asLong()).isEqualTo(one);
         assertThat(seen.path("waiting").toString())
                 .isEqualTo("[{\"client\":\"other\",\"session\":" + other + ",\"request\":7}]");
@@ -65,7 +65,7 @@ class LockRoutesTest {
         long one = open("one");
         http.delete(path("/v1/locks/", one, 1));
         JsonNode refused = http.put(path("/v1/locks/", one, 1) + "&wait=1m", "").isProblem(409, "request-over", "no");
-        assertThat(refused.path("field").asText()).isEqualTo("request");
+        assertThat(refused.path("field").asString()).isEqualTo("request");
         http.get("/v1/locks/stock").isProblem(404, "not-found", "no");
     }
 
@@ -186,7 +186,7 @@ class LockRoutesTest {
     void aWrongRequestIsToldWhatIsWrong(String request) {
         String[] parts = request.split(" ", -1);
         JsonNode problem = http.send(parts[0], parts[1], "").isProblem(400, "invalid", "no");
-        assertThat(problem.path("field").asText()).isEqualTo(parts[2]);
+        assertThat(problem.path("field").asString()).isEqualTo(parts[2]);
     }
 
     @Test
@@ -196,16 +196,16 @@ class LockRoutesTest {
         assertThat(plain.body()).matches("\\{\"session\":\\d+}");
 
         Response json = http.send("POST", "/v1/sessions?time=1m", "", "Accept", "application/json");
-        assertThat(json.json().path("time").asText()).isEqualTo("60s");
+        assertThat(json.json().path("time").asString()).isEqualTo("60s");
     }
 
     @Test
     void aSessionIsOpenedAsItsBodySays() {
         Response opened = openWith("", "{\"client\":\"report\",\"time\":\"2m\"}");
 
-        assertThat(opened.json().path("time").asText()).isEqualTo("120s");
+        assertThat(opened.json().path("time").asString()).isEqualTo("120s");
         http.put(path("/v1/locks/", opened.json().path("session").asLong(), 1), "");
-        assertThat(http.get("/v1/locks/stock").json().path("client").asText()).isEqualTo("report");
+        assertThat(http.get("/v1/locks/stock").json().path("client").asString()).isEqualTo("report");
     }
 
     @Test
@@ -233,7 +233,7 @@ class LockRoutesTest {
         String misspelt = "/v1/locks/stok?session=" + one + "&request=1";
         for (Response refused :
                 List.of(http.delete(misspelt), http.put(misspelt, ""), http.delete(path("/v1/leaderships/", one, 1)))) {
-            assertThat(refused.isProblem(409, "refused", "no").path("detail").asText())
+            assertThat(refused.isProblem(409, "refused", "no").path("detail").asString())
                     .contains("is for the lock 'stock'");
         }
         assertThat(fence(http.put(path("/v1/locks/", one, 1), ""))).isEqualTo(fence);
@@ -286,7 +286,7 @@ class LockRoutesTest {
     }
 
     private static void assertInvalid(Response response, String field) {
-        assertThat(response.isProblem(400, "invalid", "no").path("field").asText())
+        assertThat(response.isProblem(400, "invalid", "no").path("field").asString())
                 .isEqualTo(field);
     }
 

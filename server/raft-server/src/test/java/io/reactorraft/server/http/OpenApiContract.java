@@ -2,9 +2,6 @@ package io.reactorraft.server.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.node.TextNode;
 import com.networknt.schema.InputFormat;
 import com.networknt.schema.SchemaRegistry;
 import com.networknt.schema.dialect.Dialects;
@@ -18,6 +15,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.StringNode;
 
 /** Finds the schemas of a request or an answer in an OpenAPI document, and lets a stock validator judge each part. */
 final class OpenApiContract {
@@ -62,7 +62,7 @@ final class OpenApiContract {
         if (node instanceof ObjectNode object) {
             if (object.has("$ref")) {
                 object.setAll((ObjectNode)
-                        document.requiredAt(object.remove("$ref").asText().substring(1)));
+                        document.requiredAt(object.remove("$ref").asString().substring(1)));
             }
             if (object.has("properties")) {
                 object.put("additionalProperties", false);
@@ -93,8 +93,8 @@ final class OpenApiContract {
         /** The parameters in the query, the path or the headers, by their names. */
         Map<String, JsonNode> parametersIn(String place) {
             return parameters.stream()
-                    .filter(it -> it.path("in").asText().equals(place))
-                    .collect(Collectors.toMap(it -> it.path("name").asText(), it -> it));
+                    .filter(it -> it.path("in").asString().equals(place))
+                    .collect(Collectors.toMap(it -> it.path("name").asString(), it -> it));
         }
 
         void checkRequest(String uri, Map<String, String> headers, String body) {
@@ -128,8 +128,8 @@ final class OpenApiContract {
             JsonNode response = responses.path(responses.has(status) ? status : "default");
             String contentType = answer.header("Content-Type");
             if (contentType.equals("application/problem+json")) { // otherwise the default would allow every status
-                String name = answer.json().path("type").asText().replace("urn:reactor-raft:problem:", "");
-                assertThat(response.path("description").asText())
+                String name = answer.json().path("type").asString().replace("urn:reactor-raft:problem:", "");
+                assertThat(response.path("description").asString())
                         .as("the problems of %s", this)
                         .contains("- `" + name + "` (" + status + ")");
             }
@@ -149,8 +149,8 @@ final class OpenApiContract {
                             .as("%s lacks %s", this, name)
                             .isFalse();
                 } else {
-                    boolean isText = schema.path("type").asText().equals("string");
-                    validate(name, schema, isText ? TextNode.valueOf(value).toString() : value);
+                    boolean isText = schema.path("type").asString().equals("string");
+                    validate(name, schema, isText ? StringNode.valueOf(value).toString() : value);
                 }
             });
         }

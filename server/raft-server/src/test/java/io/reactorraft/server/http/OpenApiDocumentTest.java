@@ -3,8 +3,6 @@ package io.reactorraft.server.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.reactorraft.Consistency;
 import io.reactorraft.RaftStatus.CatchUp;
 import io.reactorraft.Role;
@@ -26,6 +24,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The served document is valid, and has the routes, parameters and problems of the code. Each check fails on a wrong document. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -101,7 +101,7 @@ class OpenApiDocumentTest {
                             .forEach(name -> uri.append(name).append("=1&"));
                     JsonNode refusal =
                             http.send(operation.method(), uri + "unknown=1", "").isProblem(400, "invalid", "no");
-                    assertThat(refusal.path("field").asText()).isEqualTo("unknown");
+                    assertThat(refusal.path("field").asString()).isEqualTo("unknown");
                 });
     }
 
@@ -124,7 +124,7 @@ class OpenApiDocumentTest {
         assertThat(closedObjects(document)).isEmpty();
         assertThat(closedObjects(without("/components/schemas/MemberStatus", "additionalProperties")))
                 .containsExactly(document.at("/components/schemas/MemberStatus/description")
-                        .asText());
+                        .asString());
     }
 
     private static List<String> closedObjects(JsonNode checked) {
@@ -132,14 +132,14 @@ class OpenApiDocumentTest {
                 .flatMap(responses -> reachable(checked, responses))
                 .filter(node -> node.has("properties")
                         && !node.path("additionalProperties").asBoolean())
-                .map(node -> node.path("description").asText(node.toString()))
+                .map(node -> node.path("description").asString(node.toString()))
                 .toList();
     }
 
     private static Stream<JsonNode> reachable(JsonNode checked, JsonNode node) {
         return node.has("$ref")
                 ? reachable(
-                        checked, checked.requiredAt(node.path("$ref").asText().substring(1)))
+                        checked, checked.requiredAt(node.path("$ref").asString().substring(1)))
                 : Stream.concat(Stream.of(node), node.valueStream().flatMap(child -> reachable(checked, child)));
     }
 
@@ -152,7 +152,7 @@ class OpenApiDocumentTest {
     }
 
     private void checkEnumeration(String schema, Enum<?>[] values) {
-        assertThat(document.at("/components" + schema + "/enum").valueStream().map(JsonNode::asText))
+        assertThat(document.at("/components" + schema + "/enum").valueStream().map(JsonNode::asString))
                 .containsExactlyInAnyOrderElementsOf(
                         Stream.of(values).map(EnumNames::of).toList());
     }

@@ -44,7 +44,7 @@ class ProbesTest {
         assertThat(http.get(path)
                         .isProblem(503, "not-ready", "no")
                         .path("detail")
-                        .asText())
+                        .asString())
                 .isEqualTo("the server is stopping");
     }
 
@@ -123,7 +123,7 @@ class ProbesTest {
         assertThat(http.get("/readyz/etcd")
                         .isProblem(404, "not-found", "no")
                         .path("detail")
-                        .asText())
+                        .asString())
                 .isEqualTo("there is no check 'etcd' in /readyz: log, open, leader, state, disk");
     }
 

@@ -32,7 +32,7 @@ class ProblemsTest {
             assertThat(http.put("/v1/kv/a", "1")
                             .isProblem(503, "no-leader", "no")
                             .path("leader")
-                            .asText())
+                            .asString())
                     .isEqualTo("n2");
         }
     }
@@ -74,7 +74,7 @@ class ProblemsTest {
             assertThat(http.put("/v1/kv/a", "1")
                             .isProblem(400, "invalid", "no")
                             .path("detail")
-                            .asText())
+                            .asString())
                     .isEqualTo("too large for the log");
         }
     }
@@ -93,7 +93,7 @@ class ProblemsTest {
             assertThat(http.delete("/v1/members/n2")
                             .isProblem(status, type, "no")
                             .path("detail")
-                            .asText())
+                            .asString())
                     .isEqualTo("because of n2");
         }
     }

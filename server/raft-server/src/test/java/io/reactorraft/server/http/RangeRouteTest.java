@@ -2,7 +2,6 @@ package io.reactorraft.server.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.reactorraft.server.http.HttpFixture.Response;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,6 +9,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 class RangeRouteTest {
 
@@ -44,8 +44,8 @@ class RangeRouteTest {
         int changed = 0;
         while (true) {
             page.path("entries").forEach(entry -> {
-                keys.add(entry.path("key").asText());
-                assertThat(entry.path("value").asText()).isEqualTo("b2xk");
+                keys.add(entry.path("key").asString());
+                assertThat(entry.path("value").asString()).isEqualTo("b2xk");
             });
             if (!page.path("more").asBoolean()) {
                 break;
@@ -94,7 +94,7 @@ class RangeRouteTest {
                 .forEach(route -> assertThat(http.get(route + "?prefix=" + prefix)
                                 .isProblem(400, "invalid", "no")
                                 .path("detail")
-                                .asText())
+                                .asString())
                         .contains(cause)));
         assertThat(http.get("/v1/kv?prefix=a/..").status()).as("a/..b is a key").isEqualTo(200);
     }
@@ -110,7 +110,7 @@ class RangeRouteTest {
                         "{\"revision\":6,\"entries\":[{\"key\":\"a\",\"bytes\":6,\"revision\":1},{\"folder\":\"a/\"}],\"more\":true}");
         assertThat(http.get("/v1/kv?fold=true&after=a/").body())
                 .endsWith("[{\"key\":\"a0\",\"bytes\":6,\"revision\":5},{\"folder\":\"b/\"}],\"more\":false}");
-        assertThat(http.get("/v1/kv?fold=true&prefix=a/").json().findValuesAsText("folder"))
+        assertThat(http.get("/v1/kv?fold=true&prefix=a/").json().findValuesAsString("folder"))
                 .containsExactly("a/b/");
         http.get("/v1/kv?fold=yes").isProblem(400, "invalid", "no");
     }
@@ -119,7 +119,7 @@ class RangeRouteTest {
         List<String> keys = new ArrayList<>();
         response.json()
                 .path("entries")
-                .forEach(entry -> keys.add(entry.path("key").asText()));
+                .forEach(entry -> keys.add(entry.path("key").asString()));
         return keys;
     }
 }

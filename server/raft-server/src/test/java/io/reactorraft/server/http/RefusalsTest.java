@@ -2,7 +2,6 @@ package io.reactorraft.server.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.reactorraft.RaftException;
 import io.reactorraft.coordination.internal.store.Commands;
 import io.reactorraft.coordination.internal.store.IdempotencyKey;
@@ -19,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import reactor.core.publisher.Flux;
+import tools.jackson.databind.JsonNode;
 
 /** Everything the store's HTTP face refuses: what is asked, and what is said. One line each. */
 class RefusalsTest {
@@ -282,8 +282,8 @@ class RefusalsTest {
             Response response = http.send(
                     asked.method(), asked.path(), asked.body(), asked.headers().toArray(new String[0]));
             JsonNode problem = response.isProblem(expected.status(), expected.type(), expected.applied());
-            assertThat(problem.path("field").asText(null)).isEqualTo(expected.field());
-            assertThat(problem.path("detail").asText()).contains(expected.said());
+            assertThat(problem.path("field").asString(null)).isEqualTo(expected.field());
+            assertThat(problem.path("detail").asString()).contains(expected.said());
             assertThat(response.headers().names())
                     .as("nobody's page may read it")
                     .noneMatch(name -> name.toLowerCase(java.util.Locale.ROOT).startsWith("access-control"));
@@ -311,7 +311,7 @@ class RefusalsTest {
             Asked asked = expected.asked();
             Response response = http.send(
                     asked.method(), asked.path(), asked.body(), asked.headers().toArray(new String[0]));
-            assertThat(response.isProblem(503, "no-leader", "no").path("detail").asText())
+            assertThat(response.isProblem(503, "no-leader", "no").path("detail").asString())
                     .contains(expected.said());
             assertThat(response.header("retry-after")).isEqualTo("1");
         }
@@ -355,7 +355,9 @@ class RefusalsTest {
             assertThat(http.put("/v1/kv/a", "x".repeat((1 << 20) - 65)).status())
                     .isEqualTo(200);
             JsonNode problem = http.put("/v1/kv/b", "x").isProblem(507, "quota", "no");
-            assertThat(problem.path("detail").asText()).contains("delete keys").contains("settings quota=");
+            assertThat(problem.path("detail").asString())
+                    .contains("delete keys")
+                    .contains("settings quota=");
             assertThat(http.delete("/v1/kv/a").status()).isEqualTo(200);
             assertThat(http.put("/v1/kv/b", "x").status()).isEqualTo(200);
         }

@@ -74,7 +74,7 @@ class RouterTest {
         assertThat(post.status()).isEqualTo(405);
         assertThat(post.header("allow")).isEqualTo("DELETE, GET, HEAD, PUT");
         assertThat(post.header("content-type")).isEqualTo("application/problem+json");
-        assertThat(post.json().path("type").asText()).isEqualTo("about:blank");
+        assertThat(post.json().path("type").asString()).isEqualTo("about:blank");
         assertThat(http.send("OPTIONS", "/v1/status", "").header("allow")).isEqualTo("GET, HEAD");
         assertThat(http.send("DELETE", "/livez", "").status()).isEqualTo(405);
     }
@@ -114,7 +114,7 @@ class RouterTest {
         String said = http.get("/v1/kv/a", "Host", "Raft_Backend.:8080")
                 .isProblem(421, "wrong-host", "no")
                 .path("detail")
-                .asText();
+                .asString();
         assertThat(said).contains("'Raft_Backend.:8080'").contains("--http-hosts=raft_backend,");
         assertThat(HttpSettings.hosts("raft_backend, db.example.org.:80")).hasSize(2);
         assertThat(HttpSettings.hosts("")).isEmpty();

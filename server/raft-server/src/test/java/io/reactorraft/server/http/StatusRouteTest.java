@@ -55,7 +55,7 @@ class StatusRouteTest {
             HttpFixture.Response status = http.get("/v1/status");
             assertThat(status.json().path("leader").isNull()).isTrue();
             assertThat(status.json().get("heartbeatInMillis").isNull()).isTrue();
-            assertThat(status.json().path("role").asText()).isEqualTo("follower");
+            assertThat(status.json().path("role").asString()).isEqualTo("follower");
             status.json().path("members").forEach(member -> {
                 assertThat(member.get("match").isNull()).isTrue();
                 assertThat(member.get("state").isNull()).isTrue();
@@ -73,7 +73,7 @@ class StatusRouteTest {
             report(http, "n1", index, 1);
             report(http, "n2", index, 2);
             report(http, "n3", index, 1);
-            assertThat(http.get("/v1/status").json().at("/alarms/0/node").asText())
+            assertThat(http.get("/v1/status").json().at("/alarms/0/node").asString())
                     .isEqualTo("n2");
             assertThat(http.get("/metrics").body()).contains("raft_alarm{group=\"default\",kind=\"divergence\"} 1.0");
 
@@ -103,7 +103,7 @@ class StatusRouteTest {
             assertThat(http.get("/v1/status?verbose=1")
                             .isProblem(400, "invalid", "no")
                             .path("field")
-                            .asText())
+                            .asString())
                     .isEqualTo("verbose");
         }
     }

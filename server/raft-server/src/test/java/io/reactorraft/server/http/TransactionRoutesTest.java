@@ -2,13 +2,13 @@ package io.reactorraft.server.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 class TransactionRoutesTest {
     private final HttpFixture server = new HttpFixture().running();
@@ -27,7 +27,7 @@ class TransactionRoutesTest {
         JsonNode problem = post(document).isProblem(412, "precondition", "no");
 
         assertThat(problem.path("condition").asInt()).isEqualTo(1);
-        assertThat(problem.path("detail").asText()).isEqualTo("the last change of the key 'a' is revision 1");
+        assertThat(problem.path("detail").asString()).isEqualTo("the last change of the key 'a' is revision 1");
         assertThat(server.get("/v1/kv/a").body()
                         + server.get("/v1/kv/b?revision=1").body())
                 .isEqualTo("ä2");
@@ -38,7 +38,7 @@ class TransactionRoutesTest {
         assertThat(post("{'then':[{'put':'a','value':'ZGIy'}]}").json().has("warnings"))
                 .isFalse();
         assertThat(post(puts(12, 4).replace("text", "value")).json().path("warnings"))
-                .map(JsonNode::asText)
+                .map(JsonNode::asString)
                 .hasSize(11)
                 .endsWith("and 2 more")
                 .first()
@@ -73,7 +73,7 @@ class TransactionRoutesTest {
                 .forEach((document, field) -> assertThat(post(document)
                                 .isProblem(400, "invalid", "no")
                                 .path("field")
-                                .asText())
+                                .asString())
                         .as(document)
                         .isEqualTo(field));
 
@@ -86,7 +86,7 @@ class TransactionRoutesTest {
                 .forEach((document, limit) -> assertThat(post(document)
                                 .isProblem(413, "too-large", "no")
                                 .path("detail")
-                                .asText())
+                                .asString())
                         .contains(limit));
         assertThat(server.store.revision()).isZero();
 
@@ -104,11 +104,11 @@ class TransactionRoutesTest {
 
         assertThat(List.of(
                         server.get("/v1/kv/a").header("Key-Expires-At"),
-                        server.get("/v1/kv").json().at("/entries/0/expiresAt").asText(),
+                        server.get("/v1/kv").json().at("/entries/0/expiresAt").asString(),
                         server.get("/v1/kv?fold=true")
                                 .json()
                                 .at("/entries/0/expiresAt")
-                                .asText()))
+                                .asString()))
                 .containsOnly("2026-01-03T00:00:00Z");
         server.put("/v1/kv/a", "4");
         assertThat(server.get("/v1/kv/a").header("Key-Expires-At")).isEmpty();
@@ -119,7 +119,7 @@ class TransactionRoutesTest {
         String session = server.send("POST", "/v1/sessions?time=10m", "")
                 .json()
                 .path("session")
-                .asText();
+                .asString();
         server.put("/v1/kv/a?session=" + session, "1");
         assertThat(server.get("/v1/kv/a").header("Key-Session")).isEqualTo(session);
 

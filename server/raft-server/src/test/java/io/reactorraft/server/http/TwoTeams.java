@@ -7,7 +7,6 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.TextFormat;
 import io.reactorraft.coordination.proto.Command;
 import io.reactorraft.server.access.PortAccess;
@@ -23,6 +22,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** A server on which the team "billing" has keys, locks, a session and a job, and the team "orders" has a token with prefixes. */
 public final class TwoTeams implements AutoCloseable {

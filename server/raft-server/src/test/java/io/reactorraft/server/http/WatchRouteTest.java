@@ -133,7 +133,7 @@ class WatchRouteTest {
                     .concatMap(n -> http.exchange("PUT", "/v1/kv/a", "" + n))
                     .blockLast(Duration.ofSeconds(60));
             Response gone = http.get("/v1/watch?from=2");
-            assertThat(gone.isProblem(410, "compacted", "no").path("field").asText())
+            assertThat(gone.isProblem(410, "compacted", "no").path("field").asString())
                     .isEqualTo("from");
             http.get("/v1/kv/a?revision=1").isProblem(410, "compacted", "no");
             StepVerifier.create(lines(http, "/v1/watch?from=3").filter(line -> line.startsWith("id")))

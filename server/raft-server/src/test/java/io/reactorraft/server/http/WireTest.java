@@ -146,9 +146,9 @@ class WireTest {
                 .contains("content-type: application/problem+json", "date: ");
         String body = answer.substring(answer.indexOf("\r\n\r\n") + 4);
         var problem = Json.parse(body.getBytes(StandardCharsets.UTF_8));
-        assertThat(problem.path("type").asText()).isEqualTo("urn:reactor-raft:problem:" + type);
+        assertThat(problem.path("type").asString()).isEqualTo("urn:reactor-raft:problem:" + type);
         assertThat(problem.path("status").asInt()).isEqualTo(status);
-        assertThat(problem.path("detail").asText()).contains(said);
+        assertThat(problem.path("detail").asString()).contains(said);
     }
 
     private InetSocketAddress address() {

@@ -3,7 +3,6 @@ package io.reactorraft.server.metrics;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.reactorraft.server.Tools;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -11,6 +10,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 /** The files of {@code server/raft-server/monitoring} by themselves. */
 class AlertsTest {
@@ -48,13 +48,13 @@ class AlertsTest {
     @Test
     void thePanelsOfTheDashboardHaveAPlaceOfTheirOwn() {
         JsonNode dashboard = MonitoringFiles.dashboard();
-        assertThat(dashboard.path("title").asText()).isNotBlank();
+        assertThat(dashboard.path("title").asString()).isNotBlank();
         Set<Integer> ids = new HashSet<>();
         List<String> taken = new ArrayList<>();
         for (JsonNode panel : dashboard.path("panels")) {
             assertThat(ids.add(panel.path("id").asInt())).isTrue();
-            assertThat(panel.path("title").asText()).isNotBlank();
-            assertThat(panel.path("datasource").path("uid").asText()).isEqualTo("${datasource}");
+            assertThat(panel.path("title").asString()).isNotBlank();
+            assertThat(panel.path("datasource").path("uid").asString()).isEqualTo("${datasource}");
             JsonNode place = panel.path("gridPos");
             for (int x = 0; x < place.path("w").asInt(); x++) {
                 for (int y = 0; y < place.path("h").asInt(); y++) {

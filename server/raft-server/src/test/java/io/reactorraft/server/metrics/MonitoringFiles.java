@@ -2,8 +2,6 @@ package io.reactorraft.server.metrics;
 
 import static java.util.Objects.requireNonNull;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -13,6 +11,8 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.yaml.snakeyaml.Yaml;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** What is in {@code server/raft-server/monitoring}. */
 final class MonitoringFiles {
@@ -52,11 +52,7 @@ final class MonitoringFiles {
     }
 
     static JsonNode dashboard() {
-        try {
-            return new ObjectMapper().readTree(FOLDER.resolve("dashboard.json").toFile());
-        } catch (IOException failed) {
-            throw new UncheckedIOException(failed);
-        }
+        return new ObjectMapper().readTree(FOLDER.resolve("dashboard.json").toFile());
     }
 
     /** The queries of all panels, with its variables filled in for a job. */
@@ -65,7 +61,7 @@ final class MonitoringFiles {
         for (JsonNode panel : dashboard().path("panels")) {
             for (JsonNode target : panel.path("targets")) {
                 queries.add(target.path("expr")
-                        .asText()
+                        .asString()
                         .replace("$__rate_interval", "1m")
                         .replace("$job", job)
                         .replace("$instance", ".*"));

@@ -4,8 +4,6 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.reactorraft.Member;
 import io.reactorraft.rsocket.TlsFiles;
 import io.reactorraft.server.Tools;
@@ -46,6 +44,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** The alert rules and the dashboard of {@code server/raft-server/monitoring}, tried on what a real cluster shows. */
 @Tag("campaign")
@@ -168,7 +169,7 @@ class MonitoringTest {
                         .path("data")
                         .path("groups")
                         .forEach(group -> group.path("rules").forEach(rule -> {
-                            if (!rule.path("health").asText().equals("ok")) {
+                            if (!rule.path("health").asString().equals("ok")) {
                                 unsound.add(rule.toString());
                             }
                         }));
@@ -196,9 +197,11 @@ class MonitoringTest {
     private static boolean hasData(String address, String query) {
         JsonNode answer =
                 json("http://" + address + "/api/v1/query?query=" + URLEncoder.encode(query, StandardCharsets.UTF_8));
-        assertThat(answer.path("errorType").asText()).as(query + ": " + answer).isNotEqualTo("bad_data");
+        assertThat(answer.path("errorType").asString())
+                .as(query + ": " + answer)
+                .isNotEqualTo("bad_data");
         for (JsonNode result : answer.path("data").path("result")) {
-            if (!result.path("value").path(1).asText().equals("NaN")) {
+            if (!result.path("value").path(1).asString().equals("NaN")) {
                 return true;
             }
         }
@@ -250,7 +253,7 @@ class MonitoringTest {
     private static JsonNode json(String url) {
         try {
             return new ObjectMapper().readTree(get(url));
-        } catch (IOException notYet) {
+        } catch (JacksonException notYet) {
             return new ObjectMapper().createObjectNode();
         }
     }

@@ -2,7 +2,6 @@ package io.reactorraft.server.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.node.TextNode;
 import io.reactorraft.Alarm;
 import io.reactorraft.harness.Generated;
 import io.reactorraft.server.api.ServerAlarm;
@@ -19,6 +18,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.node.StringNode;
 
 /**
  * The page on troubleshooting is the one source of advice. The heading of an entry names its alarms and alerts, and its
@@ -161,6 +161,6 @@ class TroubleshootingPageTest {
 
     /** A JSON string is also one in YAML and in JavaScript. */
     private static String quoted(String text) {
-        return new TextNode(text).toString();
+        return new StringNode(text).toString();
     }
 }

@@ -3,17 +3,15 @@ package io.reactorraft.server.page;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.reactorraft.harness.Chromium;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** A headless Chromium with one page, and further windows on request. */
 final class Browser implements AutoCloseable {
@@ -46,12 +44,8 @@ final class Browser implements AutoCloseable {
     }
 
     private JsonNode send(String method, Map<String, ?> parameters) {
-        try {
-            return JSON.readTree(chromium.send(session, method, JSON.writeValueAsString(parameters)))
-                    .path("result");
-        } catch (IOException garbled) {
-            throw new UncheckedIOException(garbled);
-        }
+        return JSON.readTree(chromium.send(session, method, JSON.writeValueAsString(parameters)))
+                .path("result");
     }
 
     void open(String url) {
@@ -129,7 +123,7 @@ final class Browser implements AutoCloseable {
     }
 
     private byte[] picture(Map<String, ?> options) {
-        String data = send("Page.captureScreenshot", options).path("data").asText();
+        String data = send("Page.captureScreenshot", options).path("data").asString();
         return Base64.getDecoder().decode(data);
     }
 
@@ -144,7 +138,7 @@ final class Browser implements AutoCloseable {
     /** The text that a selector finds, all elements together. */
     String text(String selector) {
         return evaluate("[...document.querySelectorAll('" + selector + "')].map(e => e.textContent).join('\\n')")
-                .asText();
+                .asString();
     }
 
     /** Waits until the text that a selector finds contains another one. */
@@ -183,7 +177,7 @@ final class Browser implements AutoCloseable {
     /** Presses Tab until this element has the focus. */
     void tabTo(String id) {
         for (int i = 0; i < 100; i++) {
-            if (evaluate("document.activeElement.id").asText().equals(id)) {
+            if (evaluate("document.activeElement.id").asString().equals(id)) {
                 return;
             }
             press("Tab");

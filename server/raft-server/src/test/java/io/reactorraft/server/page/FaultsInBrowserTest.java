@@ -186,7 +186,7 @@ class FaultsInBrowserTest extends InBrowser {
         browser.await("#key-list", "password");
         click("#sign-out");
         assertOnlyThePromptIsLeft();
-        assertThat(browser.evaluate("location.hash").asText()).isEmpty();
+        assertThat(browser.evaluate("location.hash").asString()).isEmpty();
     }
 
     @Test
@@ -234,7 +234,7 @@ class FaultsInBrowserTest extends InBrowser {
     void sevenWindowsOnOneMemberWork() {
         openPassword();
         String address = browser.evaluate("location.href.replace(/#.*/, '#prefix=billing/')")
-                .asText();
+                .asString();
         List<Browser> others =
                 IntStream.range(0, 6).mapToObj(_ -> browser.anotherWindow()).toList();
         try {
@@ -321,6 +321,6 @@ class FaultsInBrowserTest extends InBrowser {
                         browser.evaluate(
                                 "[...document.querySelectorAll('#details h2')].map(h => getComputedStyle(h, '::after').content)"))
                 .hasSize(8)
-                .allMatch(mark -> mark.asText().contains("may be old"));
+                .allMatch(mark -> mark.asString().contains("may be old"));
     }
 }

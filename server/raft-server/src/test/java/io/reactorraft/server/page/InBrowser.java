@@ -66,7 +66,7 @@ abstract class InBrowser {
     }
 
     String value() {
-        return browser.evaluate("document.getElementById('value').value").asText();
+        return browser.evaluate("document.getElementById('value').value").asString();
     }
 
     /** With {@code -Draft.pictures=FOLDER}, a picture of the window is written there. */

@@ -2,7 +2,6 @@ package io.reactorraft.server.page;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.reactorraft.RaftException;
 import io.reactorraft.server.access.SecurityFiles;
 import io.reactorraft.server.cli.SingleServer;
@@ -19,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.publisher.Mono;
+import tools.jackson.databind.JsonNode;
 
 /** The keys of the page, as people use it. */
 class KeysInBrowserTest extends InBrowser {
@@ -50,7 +50,7 @@ class KeysInBrowserTest extends InBrowser {
 
         openFirstKey();
         assertThat(value()).isEqualTo("hunter2");
-        assertThat(browser.evaluate("location.hash").asText()).isEqualTo("#key=shop/db/password");
+        assertThat(browser.evaluate("location.hash").asString()).isEqualTo("#key=shop/db/password");
         assertThat(browser.evaluate("document.documentElement.scrollWidth").asInt())
                 .isLessThanOrEqualTo(width);
         keepPicture("editor", width);
@@ -62,7 +62,7 @@ class KeysInBrowserTest extends InBrowser {
         browser.await("#key-list .folder", "a/");
         click(".folder");
         browser.await("#key-list .key", "b +&#%");
-        String address = browser.evaluate("document.querySelector('.key').href").asText();
+        String address = browser.evaluate("document.querySelector('.key').href").asString();
 
         browser.open("about:blank");
         browser.open(address);
@@ -232,7 +232,7 @@ class KeysInBrowserTest extends InBrowser {
         browser.reload();
         browser.await("#editor[open] #editor-note", "Your change is not saved yet.");
         assertThat(value()).isEqualTo(mine);
-        assertThat(browser.evaluate("ttl.value + ' ' + sessionStorage.length").asText())
+        assertThat(browser.evaluate("ttl.value + ' ' + sessionStorage.length").asString())
                 .isEqualTo("3 0");
 
         http.put("/v1/kv/a", "theirs");
@@ -261,7 +261,7 @@ class KeysInBrowserTest extends InBrowser {
         click("#save");
         browser.await("#editor-note", "Nobody knows whether this was done. The member cannot be reached.");
         browser.await("#editor .old-note", "n1 does not answer");
-        assertThat(browser.evaluate("key.value").asText()).isEqualTo("a");
+        assertThat(browser.evaluate("key.value").asString()).isEqualTo("a");
         click("#close");
         browser.await("#editor-note", "may still take effect. Discarding your text does not undo that.");
     }
@@ -366,7 +366,7 @@ class KeysInBrowserTest extends InBrowser {
             setTimeToLive("1.5", "h");
             closeWith("save");
             Instant deadline = Instant.parse(
-                    server.ask("GET", "/v1/kv").at("/entries/0/expiresAt").asText());
+                    server.ask("GET", "/v1/kv").at("/entries/0/expiresAt").asString());
             assertThat(deadline.minus(Duration.ofMinutes(90)))
                     .isBetween(before, Instant.now().plusSeconds(60));
 

@@ -78,7 +78,7 @@ class ListsInBrowserTest extends InBrowser {
             browser.evaluate("document.querySelector('#key-list li:last-child').scrollIntoView()");
             pressEnterOn("#keys [data-name=Next]");
             browser.await("#key-list li:first-child a", "150");
-            assertThat(browser.evaluate("document.activeElement.textContent").asText())
+            assertThat(browser.evaluate("document.activeElement.textContent").asString())
                     .isEqualTo("150");
             assertThat(topOf("#key-list li")).isBetween(Math.max(0, topOf("#key-list")), 780);
             pressEnterOn("#keys [data-name=Previous]");
@@ -89,7 +89,7 @@ class ListsInBrowserTest extends InBrowser {
         click("#key-list a");
         browser.await("#about-value", "revision");
         closeWith("close");
-        assertThat(browser.evaluate("location.hash").asText()).isEqualTo("#prefix=a/&after=a/149");
+        assertThat(browser.evaluate("location.hash").asString()).isEqualTo("#prefix=a/&after=a/149");
 
         browser.reload();
         browser.await("#key-list li:first-child a", "150");
@@ -143,7 +143,7 @@ class ListsInBrowserTest extends InBrowser {
         browser.tabTo("yes");
         browser.press("Enter");
         browser.await("#jobs [data-label=\"Next run\"]", "paused");
-        assertThat(browser.evaluate("document.activeElement.textContent").asText())
+        assertThat(browser.evaluate("document.activeElement.textContent").asString())
                 .isEqualTo("Resume");
 
         pressEnterOn("#jobs .actions button");

@@ -39,7 +39,7 @@ class PageInBrowserTest extends InBrowser {
         http.node.leadership(4, Role.CANDIDATE, null);
         browser.await("#verdict", "No leader: nothing can be written");
         browser.await("#changes li:first-child", "no leader, term 4");
-        assertThat(browser.evaluate("document.title").asText()).startsWith("No leader");
+        assertThat(browser.evaluate("document.title").asString()).startsWith("No leader");
 
         http.node.leadership(5, Role.FOLLOWER, "n2");
         browser.await("#changes li:first-child", "n2 leads, term 5");
@@ -154,7 +154,7 @@ class PageInBrowserTest extends InBrowser {
         browser.await("#key-list .key", "a");
         browser.await("#alarm-list", "The disk is full");
 
-        assertThat(browser.evaluate("document.activeElement.textContent").asText())
+        assertThat(browser.evaluate("document.activeElement.textContent").asString())
                 .isEqualTo("b");
         assertThat(browser.evaluate("kept.isConnected").asBoolean()).isTrue();
     }
@@ -208,6 +208,6 @@ class PageInBrowserTest extends InBrowser {
         String unnamed = "[...document.querySelectorAll('button, input, textarea, select, a')].filter(e =>"
                 + " !((!e.options && e.textContent.trim()) || e.ariaLabel"
                 + " || e.labels?.[0]?.textContent.trim())).map(e => e.outerHTML).join()";
-        assertThat(browser.evaluate(unnamed).asText()).isEmpty();
+        assertThat(browser.evaluate(unnamed).asString()).isEmpty();
     }
 }

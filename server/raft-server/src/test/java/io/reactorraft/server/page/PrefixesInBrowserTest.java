@@ -188,6 +188,6 @@ class PrefixesInBrowserTest extends InBrowser {
                     }
                   }
                 })()""".formatted(path, method, token);
-        return browser.evaluate(script).asText();
+        return browser.evaluate(script).asString();
     }
 }

@@ -3,7 +3,6 @@ package io.reactorraft.server.rsocket;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.ByteBufUtil;
@@ -50,6 +49,7 @@ import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
 import reactor.test.StepVerifier;
+import tools.jackson.databind.JsonNode;
 
 /** A real client, which sends its routes as Spring's does. */
 class RSocketApiTest {
@@ -99,7 +99,7 @@ class RSocketApiTest {
                 .isEqualTo(2);
         assertThat(ask("kv.get", "{\"key\":\"a\",\"revision\":1,\"consistency\":\"stale\"}")
                         .path("value")
-                        .asText())
+                        .asString())
                 .isEqualTo("MQ==");
         assertThat(ask("kv.delete", "{\"key\":\"a\"}").toString()).isEqualTo("{\"revision\":3,\"deleted\":1}");
         assertThat(ask("status", "").path("revision").asInt()).isEqualTo(3);
@@ -109,7 +109,7 @@ class RSocketApiTest {
     void aValueOfTheLargestSizeComesThrough() {
         String value = Base64.getEncoder().encodeToString(new byte[1 << 20]);
         ask("kv.put", "{\"key\":\"a\",\"value\":\"" + value + "\"}");
-        assertThat(ask("kv.get", "{\"key\":\"a\"}").path("value").asText()).isEqualTo(value);
+        assertThat(ask("kv.get", "{\"key\":\"a\"}").path("value").asString()).isEqualTo(value);
     }
 
     @ParameterizedTest
@@ -198,9 +198,9 @@ class RSocketApiTest {
         JsonNode second =
                 ask("kv.range", "{\"prefix\":\"k\",\"after\":\"k2\",\"revision\":" + first.path("revision") + "}");
 
-        assertThat(first.findValuesAsText("key")).containsExactly("k1", "k2");
+        assertThat(first.findValuesAsString("key")).containsExactly("k1", "k2");
         assertThat(first.path("more").asBoolean()).isTrue();
-        assertThat(second.findValuesAsText("key")).containsExactly("k3");
+        assertThat(second.findValuesAsString("key")).containsExactly("k3");
         assertThat(second.path("more").asBoolean()).isFalse();
     }
 
@@ -290,7 +290,7 @@ class RSocketApiTest {
 
         StepVerifier.create(own.requestStream(watch)
                         .concatMap(batch -> Mono.fromCallable(() -> format.parse(ByteBufUtil.getBytes(batch.data()))))
-                        .map(batch -> String.join(",", batch.path("events").findValuesAsText("revision"))))
+                        .map(batch -> String.join(",", batch.path("events").findValuesAsString("revision"))))
                 .expectNext("0", "1,2,3", "4,5")
                 .thenCancel()
                 .verify(SOON);

@@ -3,7 +3,6 @@ package io.reactorraft.server.rsocket;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
@@ -65,6 +64,7 @@ import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
 import reactor.test.StepVerifier;
 import reactor.util.retry.Retry;
+import tools.jackson.databind.JsonNode;
 
 /** Clients of all kinds: what they speak, and what becomes of those that do not listen. */
 @Tag("slow")
@@ -111,7 +111,7 @@ class RSocketClientsTest {
         JsonNode got = DataFormat.CBOR.parse(ask(client, composite("kv.get", null), get));
         assertThat(got.path("value").isBinary()).isTrue();
         assertThat(got.path("value").binaryValue()).isEqualTo(value);
-        assertThat(got.path("key").asText()).isEqualTo("a");
+        assertThat(got.path("key").asString()).isEqualTo("a");
 
         JsonNode status = Json.parse(ask(client, composite("status", "application/json"), new byte[0]));
         assertThat(status.path("revision").asInt())
@@ -120,7 +120,7 @@ class RSocketClientsTest {
         byte[] json = "{\"key\":\"a\"}".getBytes(StandardCharsets.UTF_8);
         assertThat(Json.parse(ask(client, composite("kv.get", null), json))
                         .path("value")
-                        .asText())
+                        .asString())
                 .as("a client that was written before there was CBOR")
                 .isEqualTo("AAH/");
         StepVerifier.create(client.requestResponse(
@@ -139,24 +139,24 @@ class RSocketClientsTest {
         assertThat(DataFormat.CBOR
                         .parse(ask(cbor, composite("status", null), none))
                         .path("id")
-                        .asText())
+                        .asString())
                 .isEqualTo("n1");
         assertThat(DataFormat.CBOR
                         .parse(firstOf(cbor, composite("leadership", null), none))
                         .path("leader")
-                        .asText())
+                        .asString())
                 .isEqualTo("n1");
         assertThat(Json.parse(ask(cbor, composite("status", null), emptyJson))
                         .path("id")
-                        .asText())
+                        .asString())
                 .isEqualTo("n1");
         assertThat(Json.parse(firstOf(cbor, composite("leadership", null), emptyJson))
                         .path("leader")
-                        .asText())
+                        .asString())
                 .isEqualTo("n1");
         assertThat(Json.parse(firstOf(cbor, composite("leadership", "application/json"), none))
                         .path("leader")
-                        .asText())
+                        .asString())
                 .isEqualTo("n1");
     }
 
@@ -215,7 +215,7 @@ class RSocketClientsTest {
     @ValueSource(strings = {"application/json;charset=UTF-8", "application/binary", "text/plain", "Application/JSON"})
     void everythingThatNamesNoOtherFormatIsJson(String type) throws IOException {
         JsonNode status = Json.parse(ask(connect(type, COMPOSITE), composite("status", null), new byte[0]));
-        assertThat(status.path("id").asText()).isEqualTo("n1");
+        assertThat(status.path("id").asString()).isEqualTo("n1");
     }
 
     @ParameterizedTest
@@ -235,7 +235,7 @@ class RSocketClientsTest {
         ByteBuf route =
                 type.equals(ROUTING) ? routing("status") : Unpooled.copiedBuffer("status", StandardCharsets.UTF_8);
         JsonNode status = Json.parse(ask(connect("application/json", type), route, new byte[0]));
-        assertThat(status.path("id").asText()).isEqualTo("n1");
+        assertThat(status.path("id").asString()).isEqualTo("n1");
     }
 
     @Test

@@ -3,9 +3,6 @@ package io.reactorraft.server.rsocket;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.core.exc.StreamConstraintsException;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.reactorraft.coordination.internal.serving.ClientSessions;
 import io.reactorraft.coordination.internal.state.Commands;
 import io.reactorraft.coordination.internal.store.Transactions;
@@ -18,6 +15,9 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import tools.jackson.core.exc.StreamConstraintsException;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Each parser of requests stops at too many elements or levels, and reads the largest valid request. */
 class RequestLimitsTest {
@@ -35,9 +35,9 @@ class RequestLimitsTest {
 
         for (ObjectNode request : List.of(wide, deep)) {
             assertThatThrownBy(() -> format.parse(format.bytes(request)))
-                    .isInstanceOf(StreamConstraintsException.class);
+                    .hasCauseInstanceOf(StreamConstraintsException.class);
             assertThatThrownBy(() -> Json.parseRequest(Json.bytes(request)))
-                    .isInstanceOf(StreamConstraintsException.class);
+                    .hasCauseInstanceOf(StreamConstraintsException.class);
         }
     }
 

@@ -2,8 +2,6 @@ package io.reactorraft.tutorial;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.reactorraft.harness.Chromium;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -12,6 +10,8 @@ import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** The tutorial's page in Chromium. */
 final class Window {
@@ -55,7 +55,7 @@ final class Window {
     void awaitText(String text) {
         Laptop.await(
                 "the page shows '" + text + "'",
-                () -> evaluate("document.body.innerText").asText().contains(text));
+                () -> evaluate("document.body.innerText").asString().contains(text));
     }
 
     void awaitLive() {
@@ -73,7 +73,7 @@ final class Window {
 
     /** nginx lists every address that it has tried, and the last one has answered. */
     boolean isServedBy(String address) {
-        return evaluate("streams.at(-1).instance").asText().endsWith(address);
+        return evaluate("streams.at(-1).instance").asString().endsWith(address);
     }
 
     void reserve(int seat, String name) {
@@ -95,7 +95,7 @@ final class Window {
             String pictures = System.getProperty("tutorial.pictures");
             if (pictures != null) {
                 String png =
-                        send("Page.captureScreenshot", Map.of()).path("data").asText();
+                        send("Page.captureScreenshot", Map.of()).path("data").asString();
                 Files.write(
                         Path.of(pictures, name + "-" + width + ".png"),
                         Base64.getDecoder().decode(png));

@@ -1,14 +1,8 @@
 package io.reactorraft.client.internal.connection;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import java.io.ByteArrayOutputStream;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.LinkedHashMap;
@@ -16,6 +10,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.json.JsonFactory;
 
 /** An object of JSON, to a server or from a server. A field that is null counts as absent. One thread at a time. */
 public final class Document {
@@ -25,37 +26,37 @@ public final class Document {
 
     /** Throws a {@link Failure} if the bytes are no object of JSON. */
     public static Document parse(byte[] json) {
-        try (JsonParser parser = JSON.createParser(json)) {
+        try (JsonParser parser = JSON.createParser(ObjectReadContext.empty(), json)) {
             if (parser.nextToken() != JsonToken.START_OBJECT) {
                 throw Failure.garbled("it is no object of JSON");
             }
             return object(parser);
-        } catch (IOException unreadable) {
+        } catch (JacksonException _) {
             throw Failure.garbled("it is no JSON");
         }
     }
 
-    private static Document object(JsonParser parser) throws IOException {
+    private static Document object(JsonParser parser) {
         Document document = new Document();
-        while (parser.nextToken() == JsonToken.FIELD_NAME) {
+        while (parser.nextToken() == JsonToken.PROPERTY_NAME) {
             document.with(parser.currentName(), value(parser, parser.nextToken()));
         }
         return document;
     }
 
     /** Null for the kinds of values that no route needs. */
-    private static @Nullable Object value(JsonParser parser, JsonToken token) throws IOException {
+    private static @Nullable Object value(JsonParser parser, JsonToken token) {
         return switch (token) {
             case START_OBJECT -> object(parser);
             case START_ARRAY -> array(parser);
-            case VALUE_STRING -> parser.getText();
+            case VALUE_STRING -> parser.getString();
             case VALUE_NUMBER_INT -> parser.getNumberValue();
             case VALUE_TRUE, VALUE_FALSE -> parser.getBooleanValue();
             default -> null;
         };
     }
 
-    private static Document[] array(JsonParser parser) throws IOException {
+    private static Document[] array(JsonParser parser) {
         List<Document> objects = new ArrayList<>();
         while (parser.nextToken() != JsonToken.END_ARRAY) {
             if (value(parser, parser.currentToken()) instanceof Document object) {
@@ -73,29 +74,32 @@ public final class Document {
 
     public byte[] toJson() {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        try (JsonGenerator json = JSON.createGenerator(bytes)) {
+        try (JsonGenerator json = JSON.createGenerator(ObjectWriteContext.empty(), bytes)) {
             writeTo(json);
-        } catch (IOException impossible) {
-            throw new UncheckedIOException(impossible);
         }
         return bytes.toByteArray();
     }
 
-    private void writeTo(JsonGenerator json) throws IOException {
+    private void writeTo(JsonGenerator json) {
         json.writeStartObject();
         for (Map.Entry<String, Object> field : fields.entrySet()) {
-            if (field.getValue() instanceof Document[] objects) {
-                json.writeArrayFieldStart(field.getKey());
-                for (Document object : objects) {
-                    object.writeTo(json);
+            json.writeName(field.getKey());
+            switch (field.getValue()) {
+                case Document[] objects -> {
+                    json.writeStartArray();
+                    for (Document object : objects) {
+                        object.writeTo(json);
+                    }
+                    json.writeEndArray();
                 }
-                json.writeEndArray();
-            } else if (field.getValue() instanceof byte[] bytes) { // The JDK encodes several times as fast as Jackson.
-                byte[] base64 = Base64.getEncoder().encode(bytes);
-                json.writeFieldName(field.getKey());
-                json.writeRawUTF8String(base64, 0, base64.length);
-            } else {
-                json.writePOJOField(field.getKey(), field.getValue());
+                case byte[] bytes -> { // The JDK encodes several times as fast as Jackson.
+                    byte[] base64 = Base64.getEncoder().encode(bytes);
+                    json.writeRawUTF8String(base64, 0, base64.length);
+                }
+                case String text -> json.writeString(text);
+                case Boolean flag -> json.writeBoolean(flag);
+                case Number number -> json.writeNumber(number.toString());
+                default -> throw new IllegalArgumentException("JSON has no value for the field " + field.getKey());
             }
         }
         json.writeEndObject();

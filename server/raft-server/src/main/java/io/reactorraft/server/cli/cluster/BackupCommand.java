@@ -1,6 +1,5 @@
 package io.reactorraft.server.cli.cluster;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.reactorraft.server.api.Json;
 import io.reactorraft.server.backup.BackupReader;
 import io.reactorraft.server.cli.console.ExitCode;
@@ -30,6 +29,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
+import tools.jackson.databind.node.ObjectNode;
 
 /** {@code backup}: the whole store into a file or a pipe, checked on its way. */
 @Command(

@@ -1,8 +1,5 @@
 package io.reactorraft.server.cli.cluster;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.MissingNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.reactorraft.server.api.Json;
 import io.reactorraft.server.cli.console.ExitCode;
 import io.reactorraft.server.cli.console.RequestFailedException;
@@ -22,6 +19,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * {@code member}: shows the members, and changes them. A change that a server does not see done in its own time goes on by
@@ -123,14 +123,14 @@ public final class MemberCommand extends Subcommand implements Runnable {
 
     /** By which data directory it is known, before anything is asked: what takes its place is to stay. */
     private static String dataId(ClientOptions client, String id) throws IOException {
-        return known(client, id).path("dataId").asText("");
+        return known(client, id).path("dataId").asString("");
     }
 
     /** The member as it is before anything is asked; a missing node where there is none. */
     private static JsonNode known(ClientOptions client, String id) throws IOException {
         JsonNode members = new Endpoints(client).json(Endpoints.Request.get("/v1/members"));
         for (JsonNode each : members.path("members")) {
-            if (each.path("id").asText().equals(id)) {
+            if (each.path("id").asString().equals(id)) {
                 return each;
             }
         }
@@ -208,10 +208,10 @@ public final class MemberCommand extends Subcommand implements Runnable {
         Table table = new Table("MEMBER", "VOTES", "PEERS AT", "CLIENTS AT");
         for (JsonNode each : answer.path("members")) {
             table.row(
-                    each.path("id").asText(),
+                    each.path("id").asString(),
                     each.path("learner").asBoolean() ? "no" : "yes",
-                    each.path("address").asText(),
-                    each.path("http").asText("-"));
+                    each.path("address").asString(),
+                    each.path("http").asString("-"));
         }
         return (table.text() + priorities(answer)).stripTrailing();
     }
@@ -221,8 +221,8 @@ public final class MemberCommand extends Subcommand implements Runnable {
         StringJoiner line = new StringJoiner(", ", "Leader priorities: ", "\n");
         boolean hasAny = false;
         for (JsonNode each : answer.path("members")) {
-            line.add(
-                    each.path("id").asText() + " " + each.path("leaderPriority").asText("unknown"));
+            line.add(each.path("id").asString() + " "
+                    + each.path("leaderPriority").asString("unknown"));
             hasAny |= each.path("leaderPriority").asInt() != 0;
         }
         return hasAny ? line.toString() : "";

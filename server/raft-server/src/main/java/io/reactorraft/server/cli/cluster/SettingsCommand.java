@@ -1,10 +1,5 @@
 package io.reactorraft.server.cli.cluster;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.BooleanNode;
-import com.fasterxml.jackson.databind.node.LongNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.node.TextNode;
 import io.reactorraft.server.api.Json;
 import io.reactorraft.server.cli.console.ExitCode;
 import io.reactorraft.server.cli.console.RequestFailedException;
@@ -20,6 +15,11 @@ import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.TypeConversionException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.BooleanNode;
+import tools.jackson.databind.node.LongNode;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.StringNode;
 
 /** {@code settings}: shows what all replicas depend on, or sets some of it. */
 @Command(
@@ -39,7 +39,7 @@ public final class SettingsCommand extends ClientCommand {
         JsonNode settings = ask(changes.isEmpty() ? Endpoints.Request.get("/v1/settings") : put());
         Table table = new Table("SETTING", "VALUE");
         settings.properties()
-                .forEach(each -> table.row(each.getKey(), each.getValue().asText()));
+                .forEach(each -> table.row(each.getKey(), each.getValue().asString()));
         return show(settings, table.text().stripTrailing());
     }
 
@@ -81,6 +81,6 @@ public final class SettingsCommand extends ClientCommand {
         if (value.equals("true") || value.equals("false")) {
             return BooleanNode.valueOf(value.equals("true"));
         }
-        return value.matches("[0-9]{1,18}") ? LongNode.valueOf(Long.parseLong(value)) : TextNode.valueOf(value);
+        return value.matches("[0-9]{1,18}") ? LongNode.valueOf(Long.parseLong(value)) : StringNode.valueOf(value);
     }
 }

@@ -1,10 +1,10 @@
 package io.reactorraft.server.cli.cluster;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.reactorraft.server.cli.remote.ClientCommand;
 import io.reactorraft.server.cli.remote.Endpoints;
 import java.io.IOException;
 import picocli.CommandLine.Command;
+import tools.jackson.databind.JsonNode;
 
 /** {@code snapshot}: has one member take a snapshot now. */
 @Command(

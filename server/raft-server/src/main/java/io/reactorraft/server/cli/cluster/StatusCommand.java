@@ -1,6 +1,5 @@
 package io.reactorraft.server.cli.cluster;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.reactorraft.server.cli.console.ExitCode;
 import io.reactorraft.server.cli.console.RequestFailedException;
 import io.reactorraft.server.cli.console.Table;
@@ -20,6 +19,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
+import tools.jackson.databind.JsonNode;
 
 /** {@code status}: the cluster as its leader sees it, or, where none is known, as whoever answers does. */
 @Command(name = "status", sortOptions = false, description = "Shows the members, their versions, and who leads.")
@@ -60,7 +60,7 @@ public final class StatusCommand extends ClientCommand {
             if (status == null) {
                 continue;
             }
-            if (status.path("role").asText().equals("leader")) {
+            if (status.path("role").asString().equals("leader")) {
                 return status;
             }
             found = found == null ? status : found;
@@ -71,7 +71,7 @@ public final class StatusCommand extends ClientCommand {
 
     private static @Nullable JsonNode ofTheLeader(Endpoints endpoints, JsonNode status) {
         for (JsonNode member : status.path("members")) {
-            if (member.path("id").asText().equals(status.path("leader").asText(null))) {
+            if (member.path("id").asString().equals(status.path("leader").asString(null))) {
                 return of(member, endpoints);
             }
         }
@@ -80,10 +80,10 @@ public final class StatusCommand extends ClientCommand {
 
     /** What a member tells of itself, if its address for clients is known. */
     private static @Nullable JsonNode of(JsonNode member, Endpoints endpoints) {
-        if (!member.path("http").isTextual()) {
+        if (!member.path("http").isString()) {
             return null;
         }
-        URI told = URI.create(member.path("http").asText());
+        URI told = URI.create(member.path("http").asString());
         // A token that went over TLS does not go on without it.
         boolean asSafe = told.getScheme().equals(endpoints.members().get(0).getScheme());
         return asSafe ? endpoints.ask(told, "/v1/status") : null;
@@ -93,13 +93,13 @@ public final class StatusCommand extends ClientCommand {
     private static Map<String, JsonNode> ofTheOthers(Endpoints endpoints, JsonNode status) {
         Map<String, JsonNode> others = new LinkedHashMap<>();
         for (JsonNode member : status.path("members")) {
-            String id = member.path("id").asText();
+            String id = member.path("id").asString();
             boolean mayAnswer = member.path("active").asBoolean(true)
-                    && !id.equals(status.path("id").asText());
+                    && !id.equals(status.path("id").asString());
             JsonNode own = mayAnswer ? of(member, endpoints) : null;
             // Another member may answer at this address, for instance behind a forwarded port.
             if (own != null) {
-                others.put(own.path("id").asText(), own);
+                others.put(own.path("id").asString(), own);
             }
         }
         return others;
@@ -111,12 +111,12 @@ public final class StatusCommand extends ClientCommand {
         Set<JsonNode> known = new HashSet<>();
         for (JsonNode alarm : status.path("alarms")) {
             known.add(alarm);
-            all.add(alarm.path("message").asText());
+            all.add(alarm.path("message").asString());
         }
         others.forEach((id, own) -> {
             for (JsonNode alarm : own.path("alarms")) {
                 if (known.add(alarm)) { // each names its node, so this is no other one's
-                    all.add(id + ": " + alarm.path("message").asText());
+                    all.add(id + ": " + alarm.path("message").asString());
                 }
             }
         });
@@ -126,29 +126,30 @@ public final class StatusCommand extends ClientCommand {
     private static String version(@Nullable JsonNode status) {
         return status == null
                 ? "-"
-                : status.path("version").asText() + " (" + status.path("commit").asText() + ")";
+                : status.path("version").asString() + " ("
+                        + status.path("commit").asString() + ")";
     }
 
     private static String table(JsonNode status, Map<String, JsonNode> others, List<String> alarms) {
-        String seen = "cluster " + status.path("clusterId").asText()
-                + ", leader " + status.path("leader").asText("none")
+        String seen = "cluster " + status.path("clusterId").asString()
+                + ", leader " + status.path("leader").asString("none")
                 + ", term " + status.path("term").asLong()
                 + ", revision " + status.path("revision").asLong()
-                + ", seen by " + status.path("id").asText() + "\n";
+                + ", seen by " + status.path("id").asString() + "\n";
         Table table = new Table("MEMBER", "ROLE", "ALIVE", "MATCH", "STATE", "PEERS AT", "CLIENTS AT", "VERSION");
         for (JsonNode member : status.path("members")) {
-            String id = member.path("id").asText();
-            boolean leads = id.equals(status.path("leader").asText(null));
+            String id = member.path("id").asString();
+            boolean leads = id.equals(status.path("leader").asString(null));
             String voting = member.path("voter").asBoolean() ? "voter" : "learner";
             table.row(
                     id,
                     leads ? "leader" : voting,
                     member.path("active").isNull() ? "-" : member.path("active").asBoolean() ? "yes" : "NO",
-                    member.path("match").asText("-"),
-                    member.path("state").asText("-"),
-                    member.path("address").asText(),
-                    member.path("http").asText("-"),
-                    version(id.equals(status.path("id").asText()) ? status : others.get(id)));
+                    member.path("match").asString("-"),
+                    member.path("state").asString("-"),
+                    member.path("address").asString(),
+                    member.path("http").asString("-"),
+                    version(id.equals(status.path("id").asString()) ? status : others.get(id)));
         }
         StringBuilder text = new StringBuilder(seen).append(table.text()).append(MemberCommand.priorities(status));
         for (JsonNode member : status.path("members")) {
@@ -159,7 +160,7 @@ public final class StatusCommand extends ClientCommand {
         }
         for (JsonNode part : status.path("parts")) {
             List<String> missing = new ArrayList<>();
-            part.path("heldUpBy").forEach(member -> missing.add(member.asText()));
+            part.path("heldUpBy").forEach(member -> missing.add(member.asString()));
             if (!missing.isEmpty()) {
                 text.append("Locks begin once these members run this version, or are removed: ")
                         .append(String.join(", ", missing))
@@ -174,7 +175,7 @@ public final class StatusCommand extends ClientCommand {
 
     /** The leader tells what it sends, and the member itself what it receives and restores. */
     private static String catchUp(JsonNode catchUp) {
-        String phase = catchUp.path("phase").asText();
+        String phase = catchUp.path("phase").asString();
         long expected = catchUp.path("expectedBytes").asLong();
         long rate = catchUp.path("bytesPerSecond").asLong();
         String bytes = Sizes.rounded(catchUp.path("bytes").asLong());
@@ -183,7 +184,7 @@ public final class StatusCommand extends ClientCommand {
             case "absent", "replicating" -> ", " + bytes + " behind";
             default -> ", " + bytes + (expected > 0 ? " of " + Sizes.rounded(expected) : "");
         };
-        return SettingText.shown("Catch-up of " + catchUp.path("member").asText() + ": " + phase) + " for "
+        return SettingText.shown("Catch-up of " + catchUp.path("member").asString() + ": " + phase) + " for "
                 + catchUp.path("durationMillis").asLong() / 1000 + " s" + progress
                 + (rate > 0 ? ", " + Sizes.rounded(rate) + "/s\n" : "\n");
     }
@@ -192,18 +193,18 @@ public final class StatusCommand extends ClientCommand {
         if (!alarms.isEmpty()) {
             return alarms.get(0);
         }
-        if (!status.path("role").asText().equals("leader")) {
-            String leader = status.path("leader").asText(null);
+        if (!status.path("role").asString().equals("leader")) {
+            String leader = status.path("leader").asString(null);
             return leader == null
                     ? "there is no leader"
                     : leader + " leads, and did not tell who is alive: name its address in --endpoints";
         }
         for (JsonNode member : status.path("members")) {
             if (!member.path("active").asBoolean()) {
-                return member.path("id").asText() + " is not heard from";
+                return member.path("id").asString() + " is not heard from";
             }
-            if (member.path("state").asText().equals("snapshot")) {
-                return member.path("id").asText() + " copies a snapshot";
+            if (member.path("state").asString().equals("snapshot")) {
+                return member.path("id").asString() + " copies a snapshot";
             }
             if (obstacle(member) != null) {
                 return obstacle(member);
@@ -214,6 +215,6 @@ public final class StatusCommand extends ClientCommand {
 
     private static @Nullable String obstacle(JsonNode member) {
         JsonNode why = member.path("cannotLead");
-        return why.isTextual() ? member.path("id").asText() + " cannot lead now: " + why.asText() : null;
+        return why.isString() ? member.path("id").asString() + " cannot lead now: " + why.asString() : null;
     }
 }

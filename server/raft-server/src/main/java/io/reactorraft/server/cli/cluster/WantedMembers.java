@@ -1,6 +1,5 @@
 package io.reactorraft.server.cli.cluster;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.reactorraft.server.api.Json;
 import io.reactorraft.server.cli.console.RequestFailedException;
 import io.reactorraft.server.cli.remote.Endpoints;
@@ -11,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.StringJoiner;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The members that are expected at the end of a change which the cluster completes by itself.
@@ -67,15 +67,15 @@ record WantedMembers(List<JsonNode> members, boolean alone) {
     /** What is not yet as it should be; empty: nothing. */
     String missing(JsonNode listed) {
         Map<String, JsonNode> others = new LinkedHashMap<>();
-        listed.path("members").forEach(each -> others.put(each.path("id").asText(), each));
+        listed.path("members").forEach(each -> others.put(each.path("id").asString(), each));
         StringJoiner missing = new StringJoiner(", ");
         for (JsonNode each : members) {
-            String id = each.path("id").asText();
+            String id = each.path("id").asString();
             JsonNode known = others.remove(id);
             if (known == null) {
                 missing.add(id + " is no member yet");
             } else if (each.has("address") && !each.path("address").equals(known.path("address"))) {
-                missing.add(id + " is still known at " + known.path("address").asText());
+                missing.add(id + " is still known at " + known.path("address").asString());
             } else if (each.has("learner") && !each.path("learner").equals(known.path("learner"))) {
                 missing.add(id + (known.path("learner").asBoolean() ? " has no vote yet" : " still has its vote"));
             }

@@ -1,12 +1,12 @@
 package io.reactorraft.server.cli.keys;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.reactorraft.server.cli.remote.ClientCommand;
 import io.reactorraft.server.cli.remote.Endpoints;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
+import tools.jackson.databind.JsonNode;
 
 /** {@code compact}: drops the history, and with it the values that were deleted or overwritten. */
 @Command(

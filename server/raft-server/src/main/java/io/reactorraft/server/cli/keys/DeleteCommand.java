@@ -1,8 +1,5 @@
 package io.reactorraft.server.cli.keys;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.reactorraft.server.api.Json;
 import io.reactorraft.server.cli.console.ExitCode;
 import io.reactorraft.server.cli.console.RequestFailedException;
@@ -23,6 +20,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** {@code delete}: deletes a key, or all keys under a prefix; 1 if there was none. */
 @Command(
@@ -115,7 +115,7 @@ public final class DeleteCommand extends ClientCommand {
         ArrayNode keys = result.putArray("keys");
         long count = 0;
         while (pages.hasNext()) {
-            for (String found : pages.next().findValuesAsText("key")) {
+            for (String found : pages.next().findValuesAsString("key")) {
                 count++;
                 if (client.json()) {
                     keys.add(found);
@@ -152,7 +152,7 @@ public final class DeleteCommand extends ClientCommand {
      */
     private static void deleteInSteps(String prefix, Pages pages, Steps steps) throws IOException {
         while (pages.hasNext()) {
-            List<String> keys = pages.next().findValuesAsText("key");
+            List<String> keys = pages.next().findValuesAsString("key");
             if (!pages.hasNext() && steps.tryDeletePrefix(prefix)) {
                 return;
             }

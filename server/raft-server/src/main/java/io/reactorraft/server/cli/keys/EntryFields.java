@@ -1,6 +1,5 @@
 package io.reactorraft.server.cli.keys;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
 import io.reactorraft.coordination.internal.store.Key;
 import io.reactorraft.coordination.internal.store.Transactions;
@@ -9,6 +8,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.Base64;
+import tools.jackson.databind.JsonNode;
 
 /** Reads the fields of an entry in an export. An {@link IllegalArgumentException} names a wrong field, but shows no value: it may be a secret. */
 final class EntryFields {
@@ -21,11 +21,11 @@ final class EntryFields {
     private EntryFields() {}
 
     static String string(JsonNode entry, String field) {
-        if (!entry.path(field).isTextual()) {
+        if (!entry.path(field).isString()) {
             throw new IllegalArgumentException(
                     "'" + field + (entry.has(field) ? "' must be a string" : "' is missing"));
         }
-        return entry.path(field).asText();
+        return entry.path(field).asString();
     }
 
     /** The field {@code text} or {@code value} of our own format. */
@@ -55,7 +55,7 @@ final class EntryFields {
     /** Whether a number is there and is not 0. Some tools put a number of 64 bits in quotes, and others round it. */
     static boolean isSet(JsonNode entry, String field) {
         JsonNode number = entry.path(field);
-        if (entry.hasNonNull(field) && !number.isNumber() && !number.asText().matches("-?[0-9]+")) {
+        if (entry.hasNonNull(field) && !number.isNumber() && !number.asString().matches("-?[0-9]+")) {
             throw new IllegalArgumentException("'" + field + "' must be a number");
         }
         return number.asDouble() != 0;

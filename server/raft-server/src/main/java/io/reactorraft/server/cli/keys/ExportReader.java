@@ -1,7 +1,5 @@
 package io.reactorraft.server.cli.keys;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 import io.reactorraft.coordination.internal.store.Key;
 import io.reactorraft.server.api.Json;
@@ -17,6 +15,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Reads and checks a whole export: ours, etcd's, Consul's, or a flat object. The fields of each object show who wrote it. For one thread. */
 final class ExportReader {
@@ -103,11 +103,11 @@ final class ExportReader {
     private void readFlatKey(String name, JsonNode value) {
         hasEntries = true;
         ByteString bytes = Key.encoded(name, "a key");
-        if (!value.isTextual()) {
+        if (!value.isString()) {
             throw input.refused("the value of '" + shown(bytes) + "' is not a text: "
-                    + (value.isContainerNode() ? "--flat takes no nested values" : "put it in quotes"));
+                    + (value.isContainer() ? "--flat takes no nested values" : "put it in quotes"));
         }
-        addOfAnotherStore(bytes, Key.encoded(value.asText(), "the value of '" + shown(bytes) + "'"));
+        addOfAnotherStore(bytes, Key.encoded(value.asString(), "the value of '" + shown(bytes) + "'"));
     }
 
     /** Files that were written by hand lack the flags. Their other entries mean the same in our format. */
@@ -116,9 +116,9 @@ final class ExportReader {
     }
 
     private static boolean isBareFolder(JsonNode entry) {
-        return entry.path("key").asText().endsWith("/")
+        return entry.path("key").asString().endsWith("/")
                 && entry.propertyStream().allMatch(field -> OF_CONSUL_KEY.contains(field.getKey()))
-                && (!entry.hasNonNull("value") || "".equals(entry.path("value").textValue()));
+                && (!entry.hasNonNull("value") || "".equals(entry.path("value").stringValue()));
     }
 
     private void readOurKey(JsonNode entry, Instant now) {
@@ -132,7 +132,7 @@ final class ExportReader {
         boolean isAdded = add(bytes, false, value, deadline, entry.hasNonNull("session"));
         // A line with a revision was printed by range, so its value is base64 whatever it looks like.
         if (isAdded && entry.hasNonNull("value") && !entry.hasNonNull("revision")) {
-            options.binary.check(entry.path("value").asText(), value);
+            options.binary.check(entry.path("value").asString(), value);
         }
     }
 
@@ -184,7 +184,7 @@ final class ExportReader {
             return;
         }
         // People and scripts also write Consul's format by hand, and nothing tells such a file from an export.
-        options.binary.check(entry.path("value").asText(""), value);
+        options.binary.check(entry.path("value").asString(""), value);
         if (EntryFields.isSet(entry, "flags")) {
             remarks.add(Kind.FLAGS, name);
         }
@@ -196,7 +196,7 @@ final class ExportReader {
     /** Consul's HTTP API has the fields of an export with capitals, and also names the session that holds a key. */
     private void readConsulKeyOfHttp(JsonNode entry) {
         begin(entry, OF_CONSUL_HTTP);
-        if (!entry.path("Session").asText("").isEmpty()) {
+        if (!entry.path("Session").asString("").isEmpty()) {
             remarks.add(Kind.OF_SESSION, EntryFields.string(entry, "Key"));
             return;
         }
@@ -206,7 +206,7 @@ final class ExportReader {
     }
 
     private static boolean isDefault(JsonNode scope) {
-        return List.of("", "default").contains(scope.asText(""));
+        return List.of("", "default").contains(scope.asString(""));
     }
 
     private void begin(JsonNode entry, List<String> fields) {

@@ -1,6 +1,5 @@
 package io.reactorraft.server.cli.keys;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 import io.reactorraft.coordination.internal.store.Commands;
 import io.reactorraft.coordination.internal.store.Key;
@@ -9,6 +8,7 @@ import io.reactorraft.server.api.Json;
 import java.time.Duration;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * A key that the store can hold, with its value and its lifetime.

@@ -1,6 +1,5 @@
 package io.reactorraft.server.cli.keys;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.reactorraft.server.api.Json;
 import io.reactorraft.server.cli.console.RequestFailedException;
 import io.reactorraft.server.cli.keys.ImportPreview.Effect;
@@ -16,6 +15,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import tools.jackson.databind.node.ObjectNode;
 
 /** {@code import}: puts the keys of an export. The whole input is checked before the first write. */
 @Command(

@@ -1,6 +1,5 @@
 package io.reactorraft.server.cli.keys;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.reactorraft.server.cli.console.RequestFailedException;
 import io.reactorraft.server.cli.remote.Endpoints;
 import java.io.IOException;
@@ -10,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import tools.jackson.databind.JsonNode;
 
 /** Finds out by reads alone what an import would do to each key. Blocks: for the main thread. */
 final class ImportPreview {
@@ -87,7 +87,7 @@ final class ImportPreview {
     }
 
     private void compare(JsonNode stored) {
-        String name = stored.path("key").asText();
+        String name = stored.path("key").asString();
         ExportedKey wanted = imported.get(name);
         if (wanted != null) {
             boolean hasLifetime = wanted.expiresAt() != null || stored.has("expiresAt") || stored.has("session");

@@ -1,12 +1,5 @@
 package io.reactorraft.server.cli.keys;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.StreamReadFeature;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.reactorraft.server.api.Json;
 import io.reactorraft.server.cli.console.ExitCode;
 import io.reactorraft.server.cli.console.RequestFailedException;
@@ -24,6 +17,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.StreamReadFeature;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * JSON from a file or from standard input, one value after the other. The parser recognizes UTF-8, UTF-16 and UTF-32, with or without a
@@ -33,6 +34,7 @@ final class JsonInput implements AutoCloseable {
 
     private static final JsonMapper MAPPER = JsonMapper.builder()
             .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+            .disable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS) // it reads one value of many
             .build();
 
     /** The ends of the parser's messages, which speak of its grammar and its options. */
@@ -52,9 +54,9 @@ final class JsonInput implements AutoCloseable {
         this.expected = expected;
         try {
             this.parser = MAPPER.createParser(emptyIfOnlyMark(content));
-        } catch (CharConversionException noKnownEncoding) {
+        } catch (JacksonException noKnownEncoding) {
             content.close();
-            throw notJson(Json.reason(noKnownEncoding));
+            throw notJson(reason(noKnownEncoding));
         }
     }
 
@@ -103,20 +105,20 @@ final class JsonInput implements AutoCloseable {
                 token = parser.nextToken();
             }
             return token == null ? null : object(streamed);
-        } catch (JsonProcessingException | CharConversionException garbled) {
+        } catch (JacksonException garbled) {
             line = parser.currentLocation().getLineNr();
-            throw notJson(Json.reason(garbled));
+            throw notJson(reason(garbled));
         }
     }
 
-    private ObjectNode object(Map<String, Consumer<ObjectNode>> streamed) throws IOException {
+    private ObjectNode object(Map<String, Consumer<ObjectNode>> streamed) {
         int firstLine = parser.currentTokenLocation().getLineNr();
         line = firstLine;
         if (!parser.hasToken(JsonToken.START_OBJECT)) {
             throw unexpected("is not a JSON object");
         }
         ObjectNode object = Json.object();
-        for (String field = parser.nextFieldName(); field != null; field = parser.nextFieldName()) {
+        for (String field = parser.nextName(); field != null; field = parser.nextName()) {
             Consumer<ObjectNode> elements = streamed.get(field);
             if (parser.nextToken() == JsonToken.START_ARRAY && elements != null) {
                 object.putArray(field);
@@ -133,11 +135,19 @@ final class JsonInput implements AutoCloseable {
 
     /** Refuses all other fields: what they say would be lost. A misspelt deadline, for instance, would make a key permanent. */
     void only(JsonNode object, List<String> known) {
-        object.fieldNames().forEachRemaining(field -> {
+        object.propertyNames().forEach(field -> {
             if (!known.contains(field)) {
                 throw unexpected("has the unknown field '" + SettingText.excerpt(field, MAX_SHOWN) + "'");
             }
         });
+    }
+
+    /** Throws if the input could not be read at all, which is no fault of its content. */
+    private static String reason(JacksonException failure) throws IOException {
+        if (failure.getCause() instanceof IOException unread && !(unread instanceof CharConversionException)) {
+            throw unread;
+        }
+        return failure.getOriginalMessage();
     }
 
     private RequestFailedException notJson(String reason) {
@@ -171,7 +181,7 @@ final class JsonInput implements AutoCloseable {
     }
 
     @Override
-    public void close() throws IOException {
+    public void close() {
         parser.close();
     }
 }

@@ -1,9 +1,9 @@
 package io.reactorraft.server.cli.keys;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.reactorraft.server.cli.remote.Endpoints;
 import io.reactorraft.server.cli.remote.KeyPath;
 import java.io.IOException;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Goes once through the keys under a prefix. Each page is of the latest revision, since changes push older revisions out of the history.
@@ -31,7 +31,7 @@ final class Pages {
         JsonNode entries = page.path("entries");
         hasNext = page.path("more").asBoolean();
         after = "&after="
-                + KeyPath.encoded(entries.path(entries.size() - 1).path("key").asText());
+                + KeyPath.encoded(entries.path(entries.size() - 1).path("key").asString());
         return entries;
     }
 }

@@ -1,6 +1,5 @@
 package io.reactorraft.server.cli.keys;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
 import io.reactorraft.coordination.internal.store.Commands;
 import io.reactorraft.server.cli.console.ExitCode;
@@ -22,6 +21,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import tools.jackson.databind.JsonNode;
 
 /** {@code put}: sets a key, exactly once however often it has to be tried. */
 @Command(name = "put", sortOptions = false, description = "Sets a key to a value.")

@@ -1,6 +1,5 @@
 package io.reactorraft.server.cli.keys;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.reactorraft.server.cli.console.ExitCode;
 import io.reactorraft.server.cli.console.RequestFailedException;
 import io.reactorraft.server.cli.console.Table;
@@ -14,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import tools.jackson.databind.JsonNode;
 
 /** {@code range}: the keys under a prefix, all of one revision, however many pages that takes. */
 @Command(
@@ -53,7 +53,7 @@ public final class RangeCommand extends ClientCommand {
             JsonNode entries = page.path("entries");
             print(entries, after == null);
             left -= entries.size();
-            after = entries.path(entries.size() - 1).path("key").asText(null);
+            after = entries.path(entries.size() - 1).path("key").asString(null);
         } while (page.path("more").asBoolean() && left > 0);
         return ExitCode.DONE;
     }
@@ -66,10 +66,10 @@ public final class RangeCommand extends ClientCommand {
         boolean hasLifetimes = entries.findValue("expiresAt") != null || entries.findValue("session") != null;
         Table table = new Table("KEY", "REVISION", "VALUE", hasLifetimes ? "LIFETIME" : "");
         for (JsonNode entry : entries) {
-            byte[] value = Base64.getDecoder().decode(entry.path("value").asText());
+            byte[] value = Base64.getDecoder().decode(entry.path("value").asString());
             table.row(
-                    SettingText.shown(entry.path("key").asText()),
-                    entry.path("revision").asText(),
+                    SettingText.shown(entry.path("key").asString()),
+                    entry.path("revision").asString(),
                     Table.cell(value),
                     lifetime(entry));
         }
@@ -80,10 +80,10 @@ public final class RangeCommand extends ClientCommand {
     /** Needs no heading, since the first key with a lifetime may be on a later page. */
     private static String lifetime(JsonNode entry) {
         if (entry.has("expiresAt")) {
-            return "expires " + entry.path("expiresAt").asText();
+            return "expires " + entry.path("expiresAt").asString();
         }
         return entry.has("session")
-                ? "ends with session " + entry.path("session").asText()
+                ? "ends with session " + entry.path("session").asString()
                 : "";
     }
 }

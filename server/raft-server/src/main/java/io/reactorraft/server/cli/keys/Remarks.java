@@ -1,12 +1,12 @@
 package io.reactorraft.server.cli.keys;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.reactorraft.server.text.SettingText;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The keys that an import leaves out, or does not store as their author may expect. For one thread. */
 final class Remarks {

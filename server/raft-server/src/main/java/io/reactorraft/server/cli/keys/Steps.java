@@ -1,7 +1,5 @@
 package io.reactorraft.server.cli.keys;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.reactorraft.coordination.internal.store.Transactions;
 import io.reactorraft.server.api.Json;
 import io.reactorraft.server.api.TransactionDocument;
@@ -12,6 +10,8 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Makes any number of changes in as few transactions as the limits allow. Each has the same conditions. Blocks: for the main thread. */
 final class Steps {

@@ -1,7 +1,5 @@
 package io.reactorraft.server.cli.keys;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 import io.reactorraft.server.cli.options.FlagValues;
 import io.reactorraft.server.cli.remote.ClientCommand;
@@ -13,6 +11,8 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** {@code transaction}: conditions and changes from a file. The member judges the document, so its rules stand in one place. */
 @Command(
@@ -83,7 +83,7 @@ public final class TransactionCommand extends ClientCommand {
             try {
                 if (step.hasNonNull("value")) {
                     ByteString decoded = EntryFields.textOrValue(step);
-                    binary.check(step.path("value").asText(), decoded);
+                    binary.check(step.path("value").asString(), decoded);
                 }
             } catch (IllegalArgumentException wrong) {
                 throw input.refused("then[" + index + "]: " + wrong.getMessage());

@@ -1,7 +1,5 @@
 package io.reactorraft.server.cli.keys;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 import io.reactorraft.server.api.Json;
 import io.reactorraft.server.api.TransactionDocument;
@@ -13,6 +11,8 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Sends a transaction, which is made once however often it has to be tried. */
 final class TransactionRequest {

@@ -1,7 +1,5 @@
 package io.reactorraft.server.cli.keys;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.reactorraft.coordination.internal.store.Key;
 import io.reactorraft.server.api.Json;
 import io.reactorraft.server.cli.console.ExitCode;
@@ -19,6 +17,8 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** {@code watch}: changes as they come, until it is stopped; a lost stream is resumed where it broke off. */
 @Command(
@@ -76,7 +76,7 @@ public final class WatchCommand extends ClientCommand {
         } else if (event.name().equals("no-leader")) {
             flush();
             JsonNode problem = Json.parse(event.data().getBytes(StandardCharsets.UTF_8));
-            stream.warn(problem.path("detail").asText() + "; trying the next endpoint");
+            stream.warn(problem.path("detail").asString() + "; trying the next endpoint");
         }
         return shown < count;
     }
@@ -98,15 +98,15 @@ public final class WatchCommand extends ClientCommand {
                     .toString();
         }
         String cause =
-                entry.has("cause") ? "(" + SettingText.shown(entry.path("cause").asText()) + ")" : "";
+                entry.has("cause") ? "(" + SettingText.shown(entry.path("cause").asString()) + ")" : "";
         String value = entry.path("value").isNull()
                 ? cause
-                : Table.cell(Base64.getDecoder().decode(entry.path("value").asText()));
+                : Table.cell(Base64.getDecoder().decode(entry.path("value").asString()));
         // String.format would take more time than all other work on an event.
-        String revision = entry.path("revision").asText();
+        String revision = entry.path("revision").asString();
         String padding = " ".repeat(Math.max(0, REVISION_WIDTH - revision.length()));
         String kind = event.name().equals("put") ? "put   " : event.name();
-        String key = SettingText.shown(entry.path("key").asText());
+        String key = SettingText.shown(entry.path("key").asString());
         return String.join("  ", padding + revision, kind, key, value).stripTrailing();
     }
 }

@@ -1,6 +1,5 @@
 package io.reactorraft.server.cli.lock;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.reactorraft.server.cli.console.ExitCode;
 import io.reactorraft.server.cli.console.Table;
 import io.reactorraft.server.cli.options.FlagValues;
@@ -14,6 +13,7 @@ import java.util.Locale;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import tools.jackson.databind.JsonNode;
 
 /** {@code sessions} and {@code locks}: a list of the coordination, however many pages that takes. */
 public abstract class ListCommand extends ClientCommand {
@@ -44,10 +44,10 @@ public abstract class ListCommand extends ClientCommand {
                     root.out.println(item);
                 } else {
                     table.row(fields.stream()
-                            .map(field -> SettingText.shown(item.path(field).asText()))
+                            .map(field -> SettingText.shown(item.path(field).asString()))
                             .toArray(String[]::new));
                 }
-                after = "&after=" + KeyPath.encoded(item.path(fields.get(0)).asText());
+                after = "&after=" + KeyPath.encoded(item.path(fields.get(0)).asString());
             }
         } while (page.path("more").asBoolean());
         if (!client.json()) {

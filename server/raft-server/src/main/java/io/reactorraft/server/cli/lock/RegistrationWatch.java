@@ -1,6 +1,5 @@
 package io.reactorraft.server.cli.lock;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.reactorraft.coordination.internal.backend.KeyState;
 import io.reactorraft.coordination.internal.backend.RegisteredKey;
 import io.reactorraft.server.api.Json;
@@ -14,6 +13,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.function.Consumer;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Follows a registered key during one session, on a thread of its own, and has the key put back when {@link RegisteredKey} says so. Each
@@ -98,7 +98,7 @@ final class RegistrationWatch {
         }
         JsonNode change = Json.parse(event.data().getBytes(StandardCharsets.UTF_8));
         long revision = change.path("revision").asLong();
-        if (change.path("key").asText().equals(key)) {
+        if (change.path("key").asString().equals(key)) {
             KeyState ifAbsent = change.has("cause") ? KeyState.ENDED : KeyState.DELETED;
             seen = revision - 1; // if the read fails, the watch resumes here
             registered.see(event.name().equals("put") ? stateAfterPut(revision) : ifAbsent);
@@ -140,7 +140,7 @@ final class RegistrationWatch {
 
     private KeyState stateIn(JsonNode page) {
         JsonNode first = page.path("entries").path(0);
-        return first.path("key").asText().equals(key)
+        return first.path("key").asString().equals(key)
                 ? KeyState.present(first.path("session").asLong())
                 : KeyState.MISSING;
     }

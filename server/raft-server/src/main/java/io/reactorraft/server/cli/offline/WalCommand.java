@@ -1,6 +1,5 @@
 package io.reactorraft.server.cli.offline;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.reactorraft.server.cli.console.ExitCode;
 import io.reactorraft.server.cli.console.Subcommand;
 import io.reactorraft.server.cli.options.FlagValues;
@@ -15,6 +14,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * {@code wal}: looks into the log of a node that is stopped. {@code inspect} shows all there is, {@code verify} says in a line whether

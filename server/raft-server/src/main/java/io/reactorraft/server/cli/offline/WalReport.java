@@ -1,8 +1,5 @@
 package io.reactorraft.server.cli.offline;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.reactorraft.spi.LogStore;
 import io.reactorraft.wal.LogInspection;
 import io.reactorraft.wal.LogInspection.GroupReport;
@@ -14,6 +11,9 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Formats the inspection of a log as a table or as JSON. */
 final class WalReport {

@@ -1,6 +1,5 @@
 package io.reactorraft.server.cli.remote;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.reactorraft.server.api.Json;
 import io.reactorraft.server.cli.console.ExitCode;
 import io.reactorraft.server.cli.console.Subcommand;
@@ -8,6 +7,7 @@ import io.reactorraft.server.cli.options.ClientOptions;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Mixin;
+import tools.jackson.databind.JsonNode;
 
 /** A command that asks the members of a cluster, and prints what they answer. */
 public abstract class ClientCommand extends Subcommand implements Callable<Integer> {
@@ -33,7 +33,7 @@ public abstract class ClientCommand extends Subcommand implements Callable<Integ
 
     /** Prints who leads. */
     public final int showLeadership(JsonNode leadership) {
-        String leader = leadership.path("leader").asText(null);
+        String leader = leadership.path("leader").asString(null);
         long term = leadership.path("term").asLong();
         return show(leadership, (leader == null ? "no leader" : "leader " + leader) + " (term " + term + ")");
     }

@@ -1,7 +1,5 @@
 package io.reactorraft.server.cli.remote;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 import io.reactorraft.server.api.Json;
 import io.reactorraft.server.cli.console.ExitCode;
@@ -34,6 +32,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import javax.net.ssl.SSLParameters;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The members that a command may ask, over HTTP. One after the other is tried until one answers, as long as nothing was

@@ -2,7 +2,6 @@ package io.reactorraft.server.cli.remote;
 
 import static io.reactorraft.server.cli.remote.Endpoints.MAY_HAVE_BEEN_MADE;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.reactorraft.server.api.Json;
 import io.reactorraft.server.cli.console.ExitCode;
 import io.reactorraft.server.cli.console.RequestFailedException;
@@ -11,6 +10,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.net.UnknownHostException;
 import java.nio.channels.UnresolvedAddressException;
+import tools.jackson.databind.JsonNode;
 
 /** Translates a failed HTTP request into a message, and an exit code that says whether a change may have been made. */
 final class Failures {
@@ -59,15 +59,15 @@ final class Failures {
         } catch (IOException notAProblem) {
             problem = Json.object(); // a proxy's page, and nothing of it helps
         }
-        String type = problem.path("type").asText("");
+        String type = problem.path("type").asString("");
         String name = type.substring(type.lastIndexOf(':') + 1);
-        String field = problem.path("field").asText("");
-        String detail = problem.path("detail").asText(member + " answered " + status);
+        String field = problem.path("field").asString("");
+        String detail = problem.path("detail").asString(member + " answered " + status);
         String line = (field.isEmpty() ? "" : field + ": ")
                 + detail
                 + (name.isEmpty() ? "" : " (" + name + ")")
                 + (status == 401 ? "; --token-file or --profile gives it" : "");
-        int code = code(status, name, problem.path("applied").asText(request.changes() ? "" : "no"));
+        int code = code(status, name, problem.path("applied").asString(request.changes() ? "" : "no"));
         boolean over = code == ExitCode.UNKNOWN && status < 500;
         return new RequestFailedException(code, line, name, over);
     }

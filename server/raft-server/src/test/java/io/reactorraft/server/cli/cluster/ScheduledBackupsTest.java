@@ -3,8 +3,6 @@ package io.reactorraft.server.cli.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.reactorraft.server.access.SecurityFiles;
 import io.reactorraft.server.access.SecurityFiles.ClientTls;
 import io.reactorraft.server.cli.Ran;
@@ -29,6 +27,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.yaml.snakeyaml.Yaml;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** The commands of the unit and of the CronJob, against a server with the files that {@code certs} makes. */
 @Tag("slow")
@@ -103,7 +103,7 @@ class ScheduledBackupsTest {
         for (Object document : new Yaml().loadAll(Files.readString(Path.of("deploy/kubernetes/backup.yaml")))) {
             for (JsonNode word :
                     new ObjectMapper().<JsonNode>valueToTree(document).findPath("args")) {
-                command.add(word.asText()
+                command.add(word.asString()
                         .replace("=/backups", "=" + backups)
                         .replace("=/client", "=" + client)
                         .replace("https://raft:8001", endpoint));

@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.joran.JoranConfigurator;
 import ch.qos.logback.core.joran.spi.JoranException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -15,6 +13,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 class LoggingTest {
 
@@ -38,10 +38,9 @@ class LoggingTest {
         String written = err.toString(StandardCharsets.UTF_8);
         assertThat(written).hasLineCount(1);
         JsonNode line = new ObjectMapper().readTree(written);
-        assertThat(line.path("level").asText()).isEqualTo("WARN");
-        assertThat(line.path("formattedMessage").asText()).isEqualTo("two\nlines of text");
-        assertThat(line.fieldNames())
-                .toIterable()
+        assertThat(line.path("level").asString()).isEqualTo("WARN");
+        assertThat(line.path("formattedMessage").asString()).isEqualTo("two\nlines of text");
+        assertThat(line.propertyNames())
                 .as("the fields that messages.md names")
                 .contains("timestamp", "nanoseconds", "level", "loggerName", "threadName", "formattedMessage", "mdc");
     }

@@ -86,6 +86,6 @@ class ExportedKeyTest {
     @CsvSource({"PT0.001S, 1s", "PT60S, 60s", "PT60.001S, 61s", "P365DT5S, 31536000s"})
     void theTimeThatIsLeftIsOneThatAMemberTakes(Duration left, String ttl) {
         ExportedKey key = new ExportedKey(Key.of("a"), ByteString.EMPTY, NOW.plus(left), false);
-        assertThat(key.put(NOW).path("ttl").asText()).isEqualTo(ttl);
+        assertThat(key.put(NOW).path("ttl").asString()).isEqualTo(ttl);
     }
 }

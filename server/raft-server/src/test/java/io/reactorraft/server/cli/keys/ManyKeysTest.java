@@ -3,7 +3,6 @@ package io.reactorraft.server.cli.keys;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.reactorraft.server.api.Json;
 import io.reactorraft.server.cli.Ran;
 import io.reactorraft.server.cli.SingleServer;
@@ -24,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
 
 /** Transactions and lifetimes at the command line. The tests share a server, and each has a prefix of its own. */
 @Tag("slow")
@@ -67,7 +67,7 @@ class ManyKeysTest {
         long session = server.openSession();
         String fence = server.ask("PUT", "/v1/locks/a%26b?request=1&session=" + session)
                 .path("fence")
-                .asText();
+                .asString();
         assertThat(server.runWithToken(fence, "put", "h/a", "1", "--if-held=a&b")
                         .code())
                 .isZero();
@@ -87,7 +87,7 @@ class ManyKeysTest {
     @Test
     void aDeadlineIsShownAndStaysOnlyIfItIsKept() throws IOException {
         server.run("put", "l/a", "1", "--ttl", "365d");
-        String deadline = entry("l/a").path("expiresAt").asText();
+        String deadline = entry("l/a").path("expiresAt").asString();
         assertThat(Instant.parse(deadline)).isAfter(Instant.now().plus(Duration.ofDays(364)));
         server.run("put", "l/a", "2", "--ttl", "keep");
         assertThat(server.run("range", "l/").out()).contains("LIFETIME", "2  expires " + deadline);
@@ -114,7 +114,7 @@ class ManyKeysTest {
         server.run("put", "i/ä", "\0ü");
         server.run("put", "i/token", "", "--ttl=1h");
         server.ask("PUT", "/v1/kv/i/service?session=" + server.openSession());
-        Instant deadline = Instant.parse(entry("i/token").path("expiresAt").asText());
+        Instant deadline = Instant.parse(entry("i/token").path("expiresAt").asString());
         String file = file(server.run("range", "i/", "-o", "json").out()
                 + "{'key':'i/old','text':'','expiresAt':'2001-01-01T00:00:00Z'}");
         assertThat(server.run("delete", "--prefix=i/").out()).startsWith("deleted 3 keys, revision");
@@ -127,7 +127,7 @@ class ManyKeysTest {
                 .hasLineCount(2);
         assertThat(keys("i/")).containsExactly("i/token", "i/ä");
         assertThat(server.run("get", "i/ä").out()).isEqualTo("\0ü");
-        assertThat(Instant.parse(entry("i/token").path("expiresAt").asText()))
+        assertThat(Instant.parse(entry("i/token").path("expiresAt").asString()))
                 .isBetween(deadline.minusSeconds(60), deadline.plusSeconds(60));
     }
 
@@ -249,13 +249,13 @@ class ManyKeysTest {
         String change = "{'then':[{'put':'w/b','value':'true'}]}";
         assertFails(server.run("import", file(keys)), 1, "add --binary");
         assertFails(server.run("transaction", "--file", file(change)), 1, "then[0]: 'value' is read as base64");
-        assertThat(server.ask("GET", "/v1/kv?prefix=w/").findValuesAsText("value"))
+        assertThat(server.ask("GET", "/v1/kv?prefix=w/").findValuesAsString("value"))
                 .isEmpty();
 
         assertThat(server.run("import", file(keys), "--binary").code()).isZero();
         assertThat(server.run("transaction", "--file", file(change), "--binary").code())
                 .isZero();
-        assertThat(server.ask("GET", "/v1/kv?prefix=w/").findValuesAsText("value"))
+        assertThat(server.ask("GET", "/v1/kv?prefix=w/").findValuesAsString("value"))
                 .containsExactly("5432", "true");
         assertThat(server.run(
                                 "import",
@@ -308,6 +308,6 @@ class ManyKeysTest {
     }
 
     private static List<String> keys(String prefix) throws IOException {
-        return server.ask("GET", "/v1/kv?prefix=" + prefix).findValuesAsText("key");
+        return server.ask("GET", "/v1/kv?prefix=" + prefix).findValuesAsString("key");
     }
 }

@@ -2,8 +2,6 @@ package io.reactorraft.server.cli.offline;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.protobuf.ByteString;
 import io.reactorraft.proto.Entry;
 import io.reactorraft.proto.HardState;
@@ -25,6 +23,8 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** Offline, read-only: what is there, whether it is whole, and where it is not. */
 class WalCommandTest {
@@ -63,7 +63,7 @@ class WalCommandTest {
         assertThat(json.get("damage").isNull()).isTrue();
         assertThat(json.at("/segments/0/records/entry").asInt()).isEqualTo(3);
         assertThat(json.at("/groups/0/lastIndex").asInt()).isEqualTo(3);
-        assertThat(json.at("/groups/0/hardState/vote").asText()).isEqualTo("n2");
+        assertThat(json.at("/groups/0/hardState/vote").asString()).isEqualTo("n2");
     }
 
     @Test
