@@ -6,22 +6,16 @@ import io.reactorraft.client.RaftClient;
 import io.reactorraft.coordination.CoordinationAdmin;
 import io.reactorraft.coordination.Job;
 import io.reactorraft.coordination.JobStatus;
-import io.reactorraft.coordination.JobTurn;
 import io.reactorraft.coordination.Schedule;
 import io.rsocket.RSocket;
 import io.rsocket.core.RSocketConnector;
 import io.rsocket.transport.netty.client.TcpClientTransport;
 import io.rsocket.util.DefaultPayload;
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Predicate;
 import reactor.core.publisher.Mono;
 
@@ -30,8 +24,6 @@ import reactor.core.publisher.Mono;
  *
  * <pre>
  *   PORT write PREFIX      runs jobs and makes numbered writes, and prints what a repeat of each write must be answered
- *   PORT succeed ID        runs a job, which needs only version 2 of the coordination's rules
- *   PORT succeed-late ID   runs a job that reports its outcome after its session has ended, which needs version 4
  *   PORT jobs              prints what the group remembers of its jobs
  * </pre>
  */
@@ -44,17 +36,11 @@ final class RecordClients {
     private static final ObjectMapper JSON = new ObjectMapper()
             .registerModule(new SimpleModule().addSerializer(Instant.class, ToStringSerializer.instance));
 
-    public static void main(String[] args) throws IOException, InterruptedException {
+    public static void main(String[] args) throws IOException {
         int port = Integer.parseInt(args[0]);
         if (args[1].equals("write")) {
             runJobs(port, args[2]);
             writeNumbered(port, args[2]);
-        } else if (args[1].equals("succeed")) {
-            RaftClient client = client(port, args[2]);
-            run(client, Job.of(args[2], ONCE), Mono.empty(), job -> job.lastRun() != null);
-            client.close().block(PATIENCE);
-        } else if (args[1].equals("succeed-late")) {
-            succeedLate(port, args[2]);
         } else {
             RaftClient client = client(port, "reader");
             System.out.println(JSON.writerWithDefaultPrettyPrinter()
@@ -93,34 +79,6 @@ final class RecordClients {
             throw new IllegalStateException("the group has kept the job " + prefix + "-forgotten");
         }
         run(staying, Job.of(prefix + "-open", ONCE), Mono.never(), job -> job.openRun() != null);
-    }
-
-    /** The work is like a void method: it outlasts its session, which an operator ends, and then succeeds. */
-    private static void succeedLate(int port, String id) throws IOException, InterruptedException {
-        RaftClient client = RaftClient.builder(List.of("127.0.0.1:" + port))
-                .namespace("released")
-                .id(id)
-                .build();
-        JobTurn outlasting = new JobTurn() {
-            @Override
-            public Mono<Boolean> begin() {
-                return Mono.just(true);
-            }
-
-            @Override
-            public Optional<Throwable> errorAfterCancel() {
-                return Optional.empty();
-            }
-        };
-        run(client, Job.of(id, ONCE).inTurns(() -> outlasting), Mono.never(), job -> job.openRun() != null);
-        for (var session : client.coordination().admin().sessions().block(PATIENCE).items()) {
-            if (session.instance().equals(id)) {
-                URI uri = URI.create("http://127.0.0.1:19711/v1/sessions/" + session.id());
-                HttpClient.newHttpClient().send(HttpRequest.newBuilder(uri).DELETE().build(), BodyHandlers.discarding());
-            }
-        }
-        await(client, id, job -> job.counts().succeeded() == 1);
-        client.close().block(PATIENCE);
     }
 
     private static void run(RaftClient client, Job job, Mono<?> work, Predicate<JobStatus> reached) {

@@ -5,7 +5,6 @@ import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
 import io.reactorraft.Codec;
 import io.reactorraft.Discovery;
 import io.reactorraft.RaftNode;
-import io.reactorraft.StoreStatus;
 import io.reactorraft.coordination.Coordination;
 import io.reactorraft.coordination.CoordinationAdmin;
 import io.reactorraft.coordination.Firing;
@@ -22,7 +21,6 @@ import java.time.Instant;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.h2.jdbcx.JdbcDataSource;
-import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
@@ -77,8 +75,6 @@ final class RecordTable {
             crashed.succeed("many-" + i);
         }
         crashed.writeNotes();
-        crashed.awaitSave();
-        // Only the claims know these two runs.
         crashed.succeed("late");
         crashed.run(Job.of("open", ONCE), firing -> Mono.never(), job -> job.openRun() != null);
         crashed.noteJobs();
@@ -110,7 +106,6 @@ final class RecordTable {
         coordination.admin().pause("paused").block(PATIENCE);
         Mono<?> failure = Mono.error(new IllegalStateException("out of stock"));
         run(Job.of("failed", ONCE), firing -> failure, job -> job.lastRun() != null);
-        // A retry takes the group to version 3 of the coordination's rules.
         run(
                 Job.of("retried", ONCE).retries(1, Duration.ZERO),
                 firing -> firing.attempt() == 1 ? failure : Mono.empty(),
@@ -130,17 +125,6 @@ final class RecordTable {
                 .repeat()
                 .flatMapIterable(CoordinationAdmin.Listing::items)
                 .filter(status -> status.id().equals(job.id()) && reached.test(status))
-                .blockFirst(PATIENCE);
-    }
-
-    private void awaitSave() {
-        Instant now = Instant.now();
-        Flux.interval(POLL)
-                .mapNotNull(poll -> node.selfManaged()
-                        .flatMap(group -> group.store())
-                        .map(StoreStatus::savedAt)
-                        .orElse(null))
-                .filter(now::isBefore)
                 .blockFirst(PATIENCE);
     }
 

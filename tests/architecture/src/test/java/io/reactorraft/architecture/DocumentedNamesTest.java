@@ -22,18 +22,18 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Each name that the manual of release 0.7 shows still exists, or the changelog of a later release names it. The lists in the release's
+ * Each name that the manual of release 0.8 shows still exists, or the changelog of a later release names it. The lists in the release's
  * record have those names.
  *
  * <p>The test compares the parameters of a method, but not its result.
  */
 class DocumentedNamesTest {
-    private static final Path RECORD = Pages.ROOT.resolve("tests/released/f709ec6e");
+    private static final Path RECORD = Pages.ROOT.resolve("tests/released/08333870");
     private static final JavaClasses PRESENT = Modules.load(Modules.all());
 
     /** The older sections name what they have added, which excuses no removal. */
     private static final String CHANGES =
-            Pages.read(Pages.ROOT.resolve("server/docs/changelog.md")).split("(?m)^## 0\\.7\\b", 2)[0];
+            Pages.read(Pages.ROOT.resolve("server/docs/changelog.md")).split("(?m)^## 0\\.8\\b", 2)[0];
 
     @Test
     void everyTypeAndMemberExistsOrIsInTheChangelog() {
