@@ -4,8 +4,6 @@ import static io.reactorraft.integration.ServerCluster.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.integration.ServerCluster.Answer;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
@@ -109,8 +107,6 @@ record KeyClient(MemberProcesses members, String member) {
                 }
             }
             throw new AssertionError("the watch ended without an event: " + response);
-        } catch (IOException garbled) {
-            throw new UncheckedIOException(garbled);
         }
     }
 }

@@ -3,19 +3,15 @@ package io.reactorraft.integration;
 import io.reactorraft.coordination.Schedule;
 import java.io.IOException;
 import java.time.Duration;
-import java.time.Instant;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectMapper;
-import tools.jackson.databind.module.SimpleModule;
-import tools.jackson.databind.ser.std.ToStringSerializer;
 
 /** Jobs as the programs in {@code tests/released} run and print them. */
 final class RecordedJobs {
     /** The first firing is due at once, and the second never. */
     static final Schedule ONCE = Schedule.fixedRate(Duration.ofDays(36_500), Duration.ZERO);
 
-    private static final ObjectMapper JSON = new ObjectMapper()
-            .registerModule(new SimpleModule().addSerializer(Instant.class, ToStringSerializer.instance));
+    private static final ObjectMapper JSON = new ObjectMapper();
 
     private RecordedJobs() {}
 
