@@ -13,28 +13,6 @@
 
   <dependencyManagement>
     <dependencies>
-      <!-- The recipe "Without Spring Boot" of versions.md. The project "plain" takes the oldest versions instead. -->
-      <dependency>
-        <groupId>io.netty</groupId>
-        <artifactId>netty-bom</artifactId>
-        <version>4.2.22.Final</version>
-        <type>pom</type>
-        <scope>import</scope>
-      </dependency>
-      <dependency>
-        <groupId>io.projectreactor</groupId>
-        <artifactId>reactor-bom</artifactId>
-        <version>2026.0.1</version>
-        <type>pom</type>
-        <scope>import</scope>
-      </dependency>
-      <dependency>
-        <groupId>io.rsocket</groupId>
-        <artifactId>rsocket-bom</artifactId>
-        <version>1.1.5</version>
-        <type>pom</type>
-        <scope>import</scope>
-      </dependency>
       <dependency>
         <groupId>io.reactorraft</groupId>
         <artifactId>reactor-raft-bom</artifactId>
@@ -52,7 +30,7 @@
     </dependency>
     <dependency>
       <groupId>io.reactorraft</groupId>
-      <artifactId>reactor-raft-coordination</artifactId>
+      <artifactId>reactor-raft-json</artifactId>
     </dependency>
   </dependencies>
 </project>

@@ -33,10 +33,5 @@
       <artifactId>shedlock-spring</artifactId>
       <version>${shedlock}</version>
     </dependency>
-    <dependency>
-      <groupId>com.google.protobuf</groupId>
-      <artifactId>protobuf-java</artifactId>
-      <version>${protobuf}</version>
-    </dependency>
   </dependencies>
 </project>

@@ -15,9 +15,12 @@ final class ClassPath {
 
     private ClassPath() {}
 
-    /** Argument: the class path. */
+    /** Arguments: the class path, and the version of Netty unless Spring Boot chooses it. */
     public static void main(String[] args) {
         List<String> faults = faults(List.of(args[0].split(File.pathSeparator)));
+        if (args.length > 1 && !args[0].contains("netty-handler-" + args[1] + ".jar")) {
+            faults.add("it lacks Netty " + args[1]);
+        }
         if (!faults.isEmpty()) {
             throw new AssertionError(String.join("; ", faults) + "\n" + args[0].replace(File.pathSeparatorChar, '\n'));
         }

@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 /** Copies the first Java program of a README into a source folder. Only its ports are replaced, by free ones. */
 final class FirstProgram {
     private static final Pattern CODE = Pattern.compile("(?s)```java\\R(.*?)```");
-    private static final Pattern CLASS = Pattern.compile("(?m)^(?:public )?class (\\w+)");
+    private static final String NAME = "HelloLeadership";
     private static final Pattern PORT = Pattern.compile("(?<=localhost:)\\d+");
 
     private FirstProgram() {}
@@ -21,28 +21,19 @@ final class FirstProgram {
     /** Arguments: the README, the source folder. Prints the name of the program's class. */
     public static void main(String[] args) throws IOException {
         String code = program(Files.readString(Path.of(args[0])));
-        String name = first(CLASS, code);
         Path folder = Files.createDirectories(Path.of(args[1]));
-        Files.writeString(folder.resolve(name + ".java"), withFreePorts(code));
-        System.out.println(name);
+        Files.writeString(folder.resolve(NAME + ".java"), withFreePorts(code));
+        System.out.println(NAME);
     }
 
-    /** The first block that declares a class. */
+    /** The first block that has a main method. */
     private static String program(String page) {
         return CODE.matcher(page)
                 .results()
                 .map(found -> found.group(1))
-                .filter(code -> CLASS.matcher(code).find())
+                .filter(code -> code.contains("void main("))
                 .findFirst()
                 .orElseThrow(() -> new IllegalArgumentException("the page shows no program"));
-    }
-
-    private static String first(Pattern pattern, String text) {
-        return pattern.matcher(text)
-                .results()
-                .findFirst()
-                .map(found -> found.group(1))
-                .orElseThrow(() -> new IllegalArgumentException("nothing matches " + pattern));
     }
 
     private static String withFreePorts(String code) throws IOException {

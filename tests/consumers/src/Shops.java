@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 /** Runs several builds of the shop as one application: first as members of a group, then as clients of a server. */
 final class Shops {
 
-    /** What every version of Jackson has to write. */
+    /** The stored form, which no version of Jackson may change. */
     private static final String ORDER = "{\"at\":\"1970-01-01T00:00:01Z\",\"due\":\"1970-01-01T00:00:02.000+00:00\","
             + "\"id\":\"a\",\"shelf\":{\"xPlace\":4}}";
 

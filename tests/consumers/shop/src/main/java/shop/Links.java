@@ -22,9 +22,9 @@ public final class Links {
     private static final int FIELD_REFERENCE = 9;
     private static final int INTERFACE_METHOD_REFERENCE = 11;
 
-    /** The libraries that the shop lacks, and those that only one major version of Spring Boot has. */
+    /** The libraries that the shop lacks. */
     private static final Pattern OPTIONAL = Pattern.compile(
-            "(reactor/blockhound|org/mockito|org/pcollections|com/zaxxer/hikari|io/r2dbc|org/springframework/(integration|jdbc|boot/r2dbc|test|boot/(actuate/)?health)|tools/jackson|com/fasterxml/jackson/databind)/.*");
+            "(reactor/blockhound|org/mockito|org/pcollections|com/zaxxer/hikari|io/r2dbc|org/springframework/(integration|jdbc|boot/r2dbc|test))/.*");
 
     private final Map<String, Set<String>> known = new HashMap<>();
     private final Set<String> missing = new TreeSet<>();
@@ -32,13 +32,9 @@ public final class Links {
 
     public static void main(String[] args) throws IOException {
         Links links = new Links();
-        boolean hasJackson3 = new ClassPathResource("tools/jackson/databind/ObjectMapper.class").exists();
         for (Resource type :
                 new PathMatchingResourcePatternResolver().getResources("classpath*:io/reactorraft/**/*.class")) {
-            // Only Jackson 3 loads these classes, and it brings newer annotations than the oldest Jackson 2 has.
-            if (hasJackson3 || !String.valueOf(type.getFilename()).startsWith("Jackson3")) {
-                links.check(new ClassReader(type.getContentAsByteArray()));
-            }
+            links.check(new ClassReader(type.getContentAsByteArray()));
         }
         if (links.checked == 0 || !links.missing.isEmpty()) {
             throw new AssertionError(

@@ -15,7 +15,7 @@ import org.springframework.stereotype.Component;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
-/** A state machine whose commands are JSON, with the values that the versions of Jackson write differently by default. */
+/** A state machine whose commands are JSON, with the values that Jackson's defaults would write differently. */
 @Component
 @ConditionalOnProperty("shop.instances")
 final class Orders implements StateMachine<Orders.Order, Long> {

@@ -34,7 +34,7 @@ class ReadmeProgramTest {
 
     @Test
     void helloLeadershipElectsALeader() throws IOException {
-        compile("HelloLeadership", withFreePorts(programNamed("HelloLeadership", README)));
+        compile("HelloLeadership", withFreePorts(blockWith("void main(", README)));
         List<ServerProcess> nodes = new ArrayList<>();
         try {
             for (String id : List.of("n1", "n2", "n3")) {
@@ -54,8 +54,8 @@ class ReadmeProgramTest {
     @Test
     @Tag("campaign")
     void eachProcessOfShardsComesToLeadTenGroups() throws IOException {
-        compile("Counter", programNamed("Counter", PAGES.resolve("state-machines.md")));
-        compile("Shards", withFreePorts(programNamed("Shards", PAGES.resolve("many-groups.md"))));
+        compile("Counter", blockWith("class Counter ", PAGES.resolve("state-machines.md")));
+        compile("Shards", withFreePorts(blockWith("class Shards ", PAGES.resolve("many-groups.md"))));
         List<ServerProcess> hosts = new ArrayList<>();
         try {
             for (String id : List.of("n1", "n2", "n3")) {
@@ -96,15 +96,15 @@ class ReadmeProgramTest {
         return false;
     }
 
-    /** The Java block of the page that declares this class. */
-    private static String programNamed(String name, Path page) throws IOException {
+    /** The Java block of the page that has this text. */
+    private static String blockWith(String text, Path page) throws IOException {
         Matcher blocks = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL).matcher(Files.readString(page));
         while (blocks.find()) {
-            if (blocks.group(1).contains("class " + name + " ")) {
+            if (blocks.group(1).contains(text)) {
                 return blocks.group(1);
             }
         }
-        throw new AssertionError(page + " shows no program " + name);
+        throw new AssertionError(page + " shows no program with " + text);
     }
 
     private void compile(String name, String source) throws IOException {
