@@ -27,7 +27,7 @@
  * <li>This package's API: {@code FencedLock}, {@code Election}, {@code SharedMap}, and {@code Job} with its defaults.
  * <li>{@code internal.rules}: the versions of the rules, and the limits of the state.
  * <li>{@code internal.backend}: the access of a process to the state, in its replica or on servers.
- * <li>{@code internal.store}: the server's key-value store, and the keys, transactions and lifetimes that maps use, too.
+ * <li>{@code internal.store}: the keys, transactions and lifetimes of maps, tables and the server's store.
  * </ul>
  */
 @NullMarked

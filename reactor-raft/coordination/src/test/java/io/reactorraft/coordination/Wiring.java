@@ -1,6 +1,5 @@
 package io.reactorraft.coordination;
 
-import io.reactorraft.coordination.internal.backend.Backend;
 import io.reactorraft.coordination.internal.job.JobSpec;
 import io.reactorraft.coordination.internal.replica.Group;
 import io.reactorraft.coordination.internal.threads.Workers;
@@ -12,10 +11,6 @@ public final class Wiring {
 
     public static Coordination start(Group group, Workers workers, Duration sessionTime) {
         return new LocalCoordination(group, workers, sessionTime).start();
-    }
-
-    public static Coordination start(Backend backend, Workers workers, Duration sessionTime) {
-        return new LocalCoordination(backend, workers, sessionTime).start();
     }
 
     public static JobSpec specOf(Job job) {

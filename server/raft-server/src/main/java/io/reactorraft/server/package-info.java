@@ -9,9 +9,8 @@
  * </pre>
  *
  * <p>The ports open before the log is read back, so that probes are answered. {@code RequestGate} lets requests in
- * afterwards. The state machine, {@code KeyValueStore}, is in the module {@code reactor-raft/coordination}. The server uses a
- * few public types of that store, and {@code ClientSessions} for locks and leaderships. None of these types is part of
- * the API for applications.
+ * afterwards. From the module {@code reactor-raft/coordination}, the server uses the {@code KeyTable} under its store, and
+ * {@code ClientSessions} for locks and leaderships. These types are no part of the API for applications.
  *
  * <h2>The packages of this module</h2>
  *
@@ -34,6 +33,7 @@
  * <li>{@code backup} and {@code trace}: the format of a backup, and traces of requests.
  * <li>{@code process}: finding and signalling the processes of the command {@code lock}.
  * <li>{@code text}: durations, sizes and addresses, as people type them.
+ * <li>{@code store}: the state machine {@code KeyValueStore}, with its history, snapshots and watches.
  * </ul>
  */
 @NullMarked

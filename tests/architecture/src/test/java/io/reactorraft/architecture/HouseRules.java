@@ -19,24 +19,9 @@ final class HouseRules {
     private static final String FOR_OUR_MODULES = "io.reactorraft.spi.internal";
     private static final String STORE = "io.reactorraft.coordination.internal.store";
 
-    /** What the server may use of the store, with their nested types. The messages of {@code kv.proto} come on top. */
-    private static final List<String> API_OF_THE_STORE = List.of(
-            "Change",
-            "ClientBytes",
-            "Commands",
-            "Divergence",
-            "IdempotencyKey",
-            "Key",
-            "KeyValueStore",
-            "Lifetime",
-            "PathRule",
-            "RevisionException",
-            "StoreSettings",
-            "StoreView",
-            "Transactions",
-            "Versioned",
-            "WatchEvent",
-            "Watches");
+    /** What the server may use of that package outside its own store, with their nested types. The messages of {@code kv.proto} come on top. */
+    private static final List<String> API_OF_THE_STORE =
+            List.of("Change", "Commands", "Key", "Lifetime", "PathRule", "StoreView", "Transactions", "Versioned");
 
     static final ArchRule QUORUM_KNOWS_THE_JDK_ALONE = classes()
             .that()
@@ -166,9 +151,11 @@ final class HouseRules {
     static final ArchRule SERVER_KNOWS_THE_API_OF_THE_STORE_ALONE = noClasses()
             .that()
             .resideInAPackage("io.reactorraft.server..")
+            .and()
+            .resideOutsideOfPackage("io.reactorraft.server.store")
             .should()
             .dependOnClassesThat(insideTheStore())
-            .because("the rest of the store is hidden, or public only for the shared map");
+            .because("the rest is hidden, or public only for the state machines");
 
     static final ArchRule METERS_KNOW_THE_API_AND_THE_SPI = usesOnly("micrometer", "spi");
 

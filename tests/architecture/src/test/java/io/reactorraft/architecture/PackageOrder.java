@@ -40,7 +40,7 @@ record PackageOrder(String top, List<String> packages, String wiring, List<Strin
                     "internal.aot"),
             of(
                     "server",
-                    "text process trace backup api metrics access http rsocket member cli.console cli.options"
+                    "store text process trace backup api metrics access http rsocket member cli.console cli.options"
                             + " cli.remote cli.keys cli.cluster cli.lock cli.serve cli.offline cli",
                     "RaftServer|CommandProcedures"),
             of(

@@ -1,12 +1,12 @@
 package io.reactorraft.server.access;
 
 import com.google.protobuf.ByteString;
-import io.reactorraft.coordination.internal.store.IdempotencyKey;
 import io.reactorraft.coordination.internal.store.Key;
 import io.reactorraft.coordination.internal.store.proto.Command;
 import io.reactorraft.coordination.internal.store.proto.Result;
 import io.reactorraft.server.api.Problem;
 import io.reactorraft.server.api.Problems;
+import io.reactorraft.server.store.IdempotencyKey;
 import io.reactorraft.server.text.EnumNames;
 import java.util.List;
 import java.util.Queue;

@@ -3,7 +3,7 @@ package io.reactorraft.server.api;
 import io.reactorraft.Member;
 import io.reactorraft.MembershipRefusal;
 import io.reactorraft.RaftException;
-import io.reactorraft.coordination.internal.store.RevisionException;
+import io.reactorraft.server.store.RevisionException;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -1,6 +1,6 @@
 package io.reactorraft.server.api;
 
-import io.reactorraft.coordination.internal.store.ClientBytes;
+import io.reactorraft.server.store.ClientBytes;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;

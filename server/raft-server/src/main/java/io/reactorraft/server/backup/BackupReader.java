@@ -1,8 +1,8 @@
 package io.reactorraft.server.backup;
 
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.reactorraft.coordination.internal.store.KeyValueStore;
 import io.reactorraft.coordination.internal.store.proto.BackupHeader;
+import io.reactorraft.server.store.KeyValueStore;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

@@ -2,13 +2,13 @@ package io.reactorraft.server.http;
 
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpVersion;
-import io.reactorraft.coordination.internal.store.ClientBytes;
 import io.reactorraft.server.access.PortAccess;
 import io.reactorraft.server.access.Reach;
 import io.reactorraft.server.access.Role;
 import io.reactorraft.server.api.Problem;
 import io.reactorraft.server.api.Problems;
 import io.reactorraft.server.metrics.ServerMetrics;
+import io.reactorraft.server.store.ClientBytes;
 import io.reactorraft.server.trace.TraceParent;
 import java.time.Duration;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.reactorraft.server.member;
 
 import com.sun.management.OperatingSystemMXBean;
-import io.reactorraft.coordination.internal.store.KeyValueStore;
-import io.reactorraft.coordination.internal.store.StoreSettings;
 import io.reactorraft.coordination.internal.store.proto.Settings;
+import io.reactorraft.server.store.KeyValueStore;
+import io.reactorraft.server.store.StoreSettings;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.function.Consumer;

@@ -8,8 +8,6 @@ import io.reactorraft.RaftNode;
 import io.reactorraft.coordination.internal.serving.ClientSessions;
 import io.reactorraft.coordination.internal.serving.ServedState;
 import io.reactorraft.coordination.internal.store.Commands;
-import io.reactorraft.coordination.internal.store.KeyValueStore;
-import io.reactorraft.coordination.internal.store.Watches;
 import io.reactorraft.coordination.internal.store.proto.Command;
 import io.reactorraft.coordination.internal.store.proto.Result;
 import io.reactorraft.rsocket.RSocketTransport;
@@ -26,6 +24,8 @@ import io.reactorraft.server.http.HttpApi;
 import io.reactorraft.server.http.HttpSettings;
 import io.reactorraft.server.metrics.ServerMetrics;
 import io.reactorraft.server.rsocket.RSocketApi;
+import io.reactorraft.server.store.KeyValueStore;
+import io.reactorraft.server.store.Watches;
 import io.reactorraft.spi.StartRefusedException;
 import io.reactorraft.spi.internal.HostPort;
 import io.reactorraft.spi.internal.RaftSchedulers;
@@ -105,7 +105,7 @@ public final class Server {
         this.closePeers = closePeers;
         this.metrics = new ServerMetrics(version, config.clusterId());
         this.access = new Access(config.ports().security(), metrics.security());
-        locks.serve(store);
+        store.dependOn(locks);
     }
 
     /** The addresses at which a started server listens for clients and for peers. */
@@ -141,7 +141,7 @@ public final class Server {
         gate.open(replica);
         replica.sessions()
                 .keepExpiring(
-                        store,
+                        store::firstDeadlineMillis,
                         Mono.defer(() -> Operations.change(
                                         replica,
                                         Commands.expire(),

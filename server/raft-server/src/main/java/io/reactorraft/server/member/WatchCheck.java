@@ -1,8 +1,8 @@
 package io.reactorraft.server.member;
 
-import io.reactorraft.coordination.internal.store.Watches;
 import io.reactorraft.server.api.Problem;
 import io.reactorraft.server.api.RequestGate;
+import io.reactorraft.server.store.Watches;
 import java.time.Duration;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;

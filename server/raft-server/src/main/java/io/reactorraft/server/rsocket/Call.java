@@ -1,9 +1,9 @@
 package io.reactorraft.server.rsocket;
 
-import io.reactorraft.coordination.internal.store.ClientBytes;
 import io.reactorraft.server.access.Permit;
 import io.reactorraft.server.api.Problem;
 import io.reactorraft.server.rsocket.MetadataFormat.Metadata;
+import io.reactorraft.server.store.ClientBytes;
 import java.time.Duration;
 
 /**

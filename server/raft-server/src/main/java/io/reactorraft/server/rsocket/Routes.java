@@ -1,7 +1,6 @@
 package io.reactorraft.server.rsocket;
 
 import io.netty.buffer.ByteBufUtil;
-import io.reactorraft.coordination.internal.store.ClientBytes;
 import io.reactorraft.server.access.Permit;
 import io.reactorraft.server.access.Reach;
 import io.reactorraft.server.access.Role;
@@ -10,6 +9,7 @@ import io.reactorraft.server.api.ProblemType;
 import io.reactorraft.server.api.Problems;
 import io.reactorraft.server.api.RequestGate;
 import io.reactorraft.server.rsocket.MetadataFormat.Metadata;
+import io.reactorraft.server.store.ClientBytes;
 import io.reactorraft.server.text.SettingText;
 import io.reactorraft.server.trace.TraceParent;
 import io.rsocket.Payload;

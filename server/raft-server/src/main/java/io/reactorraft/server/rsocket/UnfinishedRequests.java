@@ -1,7 +1,7 @@
 package io.reactorraft.server.rsocket;
 
 import io.netty.buffer.ByteBuf;
-import io.reactorraft.coordination.internal.store.ClientBytes;
+import io.reactorraft.server.store.ClientBytes;
 import io.rsocket.frame.FrameHeaderCodec;
 import io.rsocket.frame.FrameType;
 import java.util.EnumSet;

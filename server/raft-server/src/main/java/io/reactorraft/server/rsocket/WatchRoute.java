@@ -1,8 +1,6 @@
 package io.reactorraft.server.rsocket;
 
 import com.google.protobuf.ByteString;
-import io.reactorraft.coordination.internal.store.WatchEvent;
-import io.reactorraft.coordination.internal.store.Watches;
 import io.reactorraft.server.access.Reach;
 import io.reactorraft.server.access.Role;
 import io.reactorraft.server.api.ConnectionLimit;
@@ -10,6 +8,8 @@ import io.reactorraft.server.api.Documents;
 import io.reactorraft.server.api.Json;
 import io.reactorraft.server.api.Operations;
 import io.reactorraft.server.api.RequestGate;
+import io.reactorraft.server.store.WatchEvent;
+import io.reactorraft.server.store.Watches;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,13 +3,13 @@ package io.reactorraft.server.cli;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.reactorraft.coordination.internal.store.StoreSettings;
 import io.reactorraft.coordination.internal.store.proto.Settings;
 import io.reactorraft.coordination.internal.store.proto.SettingsChange;
 import io.reactorraft.harness.Generated;
 import io.reactorraft.server.cli.options.ClientOptions;
 import io.reactorraft.server.cli.options.LayeredDefaults;
 import io.reactorraft.server.cli.serve.ServeOptions;
+import io.reactorraft.server.store.StoreSettings;
 import io.reactorraft.server.text.Durations;
 import io.reactorraft.server.text.Sizes;
 import java.io.IOException;

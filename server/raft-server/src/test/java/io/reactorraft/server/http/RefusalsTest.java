@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.RaftException;
 import io.reactorraft.coordination.internal.store.Commands;
-import io.reactorraft.coordination.internal.store.IdempotencyKey;
 import io.reactorraft.coordination.internal.store.Key;
 import io.reactorraft.coordination.internal.store.proto.Command;
 import io.reactorraft.server.http.HttpFixture.Response;
+import io.reactorraft.server.store.IdempotencyKey;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

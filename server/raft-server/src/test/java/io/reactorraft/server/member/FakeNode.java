@@ -19,9 +19,9 @@ import io.reactorraft.SnapshotMeta;
 import io.reactorraft.StateMachine;
 import io.reactorraft.coordination.internal.serving.ClientSessions;
 import io.reactorraft.coordination.internal.serving.ServedState;
-import io.reactorraft.coordination.internal.store.KeyValueStore;
 import io.reactorraft.coordination.internal.store.proto.Command;
 import io.reactorraft.coordination.internal.store.proto.Result;
+import io.reactorraft.server.store.KeyValueStore;
 import io.reactorraft.stream.Position;
 import io.reactorraft.stream.Positioned;
 import io.reactorraft.stream.Update;
@@ -77,7 +77,7 @@ public final class FakeNode implements RaftNode<Command, Result> {
 
     public FakeNode(KeyValueStore store) {
         this(store, new ServedState());
-        locks.serve(store);
+        store.dependOn(locks);
     }
 
     FakeNode(KeyValueStore store, ServedState locks) {

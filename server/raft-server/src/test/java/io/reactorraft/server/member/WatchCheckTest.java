@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.reactorraft.RaftException;
-import io.reactorraft.coordination.internal.store.ClientBytes;
-import io.reactorraft.coordination.internal.store.KeyValueStore;
-import io.reactorraft.coordination.internal.store.Watches;
 import io.reactorraft.server.api.Problem;
+import io.reactorraft.server.store.ClientBytes;
+import io.reactorraft.server.store.KeyValueStore;
+import io.reactorraft.server.store.Watches;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;

@@ -4,10 +4,10 @@ import io.reactorraft.Consistency;
 import io.reactorraft.RaftNode;
 import io.reactorraft.coordination.internal.backend.Backend;
 import io.reactorraft.coordination.internal.rules.Limits;
-import io.reactorraft.coordination.internal.store.KeyValueStore;
 import io.reactorraft.coordination.proto.Command;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.LongSupplier;
 import reactor.core.publisher.Mono;
 
 /**
@@ -85,9 +85,10 @@ public interface ClientSessions {
     /**
      * Deletes the due keys of the store until the node ends. Call it once.
      *
+     * @param firstDeadlineMillis the store's earliest deadline, asked on any thread
      * @param expire proposes the store's command at each subscription, and answers how many keys it has deleted
      */
-    void keepExpiring(KeyValueStore store, Mono<Integer> expire);
+    void keepExpiring(LongSupplier firstDeadlineMillis, Mono<Integer> expire);
 
     /** Fails with {@code NotLeader} once this replica may miss what the group does. Never completes. */
     Mono<Void> outOfTouch();

@@ -16,12 +16,12 @@ import io.reactorraft.coordination.internal.state.CoordinationState;
 import io.reactorraft.coordination.internal.state.JobMemory;
 import io.reactorraft.coordination.internal.state.LockTable;
 import io.reactorraft.coordination.internal.state.OwnerSession;
-import io.reactorraft.coordination.internal.store.KeyValueStore;
 import io.reactorraft.coordination.internal.threads.Workers;
 import io.reactorraft.coordination.proto.Command;
 import io.reactorraft.coordination.proto.Kind;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
@@ -78,8 +78,8 @@ final class GroupSessions implements ClientSessions {
     }
 
     @Override
-    public void keepExpiring(KeyValueStore store, Mono<Integer> expire) {
-        backend.keepExpiring(store::firstDeadlineMillis, expire);
+    public void keepExpiring(LongSupplier firstDeadlineMillis, Mono<Integer> expire) {
+        backend.keepExpiring(firstDeadlineMillis, expire);
     }
 
     @Override

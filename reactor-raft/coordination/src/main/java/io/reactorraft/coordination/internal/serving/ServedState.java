@@ -6,22 +6,27 @@ import io.reactorraft.coordination.internal.replica.PartGroup;
 import io.reactorraft.coordination.internal.rules.Rules;
 import io.reactorraft.coordination.internal.state.CoordinationState;
 import io.reactorraft.coordination.internal.state.StateListener;
-import io.reactorraft.coordination.internal.store.KeyValueStore;
+import io.reactorraft.coordination.internal.store.Owners;
 import io.reactorraft.coordination.internal.threads.Workers;
 import io.reactorraft.coordination.proto.Command;
 import io.reactorraft.coordination.proto.Result;
+import java.util.function.LongConsumer;
 
 /** The state of the coordination, with what only a server asks of it. */
 public final class ServedState {
     private final CoordinationState state = new CoordinationState(Rules.FIFTH_VERSION);
 
-    /** Lets the transactions of the store depend on locks, and ends its keys with their sessions. Call it before the node starts. */
-    public void serve(KeyValueStore served) {
-        served.consult(state.owners());
+    /** The sessions and locks, for the transactions of the server's store. They answer on the apply thread. */
+    public Owners owners() {
+        return state.owners();
+    }
+
+    /** Tells of the end of each session, in the entry that ends the session. Call it before the node starts. */
+    public void onSessionEnd(LongConsumer told) {
         state.listen(new StateListener() {
             @Override
             public void ended(long session) {
-                served.endSession(session);
+                told.accept(session);
             }
         });
     }

@@ -27,7 +27,7 @@ public record Change(
      * The bytes that a change counts beside its key and value, for the tree nodes that it does not share with the next
      * revision.
      */
-    static final long OVERHEAD_BYTES = 512;
+    public static final long OVERHEAD_BYTES = 512;
 
     /** A plain put or delete. */
     public Change(long revision, ByteString key, @Nullable Versioned value) {
@@ -60,7 +60,7 @@ public record Change(
     }
 
     /** Whether a later change of the same transaction is under this prefix of the key. */
-    boolean isFollowedUnder(ByteString prefix) {
+    public boolean isFollowedUnder(ByteString prefix) {
         return prefix.size() < reach;
     }
 
@@ -75,12 +75,12 @@ public record Change(
     }
 
     /** Returns the size of the key and the value. */
-    long contentBytes() {
+    public long contentBytes() {
         return (long) key.size() + (value == null ? 0 : value.value().size());
     }
 
     /** The hash of the change; {@code valueHash} is that of its value, or 0. */
-    long hash(long valueHash) {
+    public long hash(long valueHash) {
         Digest digest = Digest.of(DOMAIN).add(revision).add(key).add(valueHash);
         // A plain change has the hash that earlier releases give it.
         return cause == Cause.WRITTEN && endsTransaction()

@@ -15,7 +15,7 @@ import io.reactorraft.coordination.internal.store.proto.SettingsChange;
 import java.util.Collection;
 
 /**
- * Builds the commands of the {@link KeyValueStore}. Limits are checked here, before a command is proposed, because a
+ * Builds the commands of the server's store. Limits are checked here, before a command is proposed, because a
  * command that is in the log will be applied.
  */
 public final class Commands {
@@ -67,7 +67,7 @@ public final class Commands {
                 .build();
     }
 
-    /** Adds an {@link IdempotencyKey} to the change, so that it is applied once however often it is proposed. */
+    /** Adds an idempotency key to the change, so that it is applied once however often it is proposed. */
     public static Command once(ByteString idempotencyKey, Command change) {
         return change.toBuilder().setIdempotencyKey(idempotencyKey).build();
     }
@@ -97,21 +97,19 @@ public final class Commands {
                 .build();
     }
 
-    /**
-     * Changes the store's settings. {@link StoreSettings#refusal} says in advance whether the change would be refused.
-     */
+    /** Changes the store's settings. */
     public static Command set(SettingsChange change) {
         return Command.newBuilder().setSettings(change).build();
     }
 
-    /** Makes every replica record its hash, which {@link KeyValueStore#hashReport} then returns. */
+    /** Makes every replica record its hash. */
     public static Command requestHashes() {
         return Command.newBuilder()
                 .setHashRequest(HashRequest.getDefaultInstance())
                 .build();
     }
 
-    static Command hashReport(String member, long index, long hash) {
+    public static Command hashReport(String member, long index, long hash) {
         return Command.newBuilder()
                 .setHashReport(HashReport.newBuilder()
                         .setMember(member)

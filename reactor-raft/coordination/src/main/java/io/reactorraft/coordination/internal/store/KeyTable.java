@@ -118,7 +118,7 @@ public final class KeyTable {
     }
 
     /** Makes a change that has its revision. */
-    void apply(Change change) {
+    public void apply(Change change) {
         Versioned value = change.value();
         if (value == null) {
             // The key may share its array with the deleted value, which the journal must not keep alive.

@@ -141,10 +141,6 @@ public final class SortedTree {
         return TreeDifference.between(earlier, this, prefix);
     }
 
-    Iterator<Node> ascending() {
-        return ascendingFrom(new byte[0]);
-    }
-
     /** Returns the entries from this key on, inclusive, in the order of their keys. */
     Iterator<Node> ascendingFrom(byte[] key) {
         return new Ascending(root, key);

@@ -15,7 +15,7 @@ public final class StoreView {
     private final long revision;
     private final SortedTree tree;
 
-    StoreView(long revision, SortedTree tree) {
+    public StoreView(long revision, SortedTree tree) {
         this.revision = revision;
         this.tree = tree;
     }

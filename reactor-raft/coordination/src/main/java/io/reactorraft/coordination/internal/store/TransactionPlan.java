@@ -13,7 +13,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Judges one transaction, and works out its edits. It changes nothing, so a refusal leaves nothing to undo. Used once. */
-final class TransactionPlan {
+public final class TransactionPlan {
     private final KeyTransaction transaction;
     private final SortedTree tree;
     private final Lifetimes lifetimes;
@@ -73,7 +73,7 @@ final class TransactionPlan {
                 : Result.newBuilder().setDeleted(deleted).build();
     }
 
-    static Result.Builder conditionFailed(@Nullable Versioned current) {
+    public static Result.Builder conditionFailed(@Nullable Versioned current) {
         return Result.newBuilder()
                 .setOutcome(Outcome.CONDITION_FAILED)
                 .setRevision(current == null ? 0 : current.revision());
@@ -96,7 +96,7 @@ final class TransactionPlan {
         };
     }
 
-    static boolean holds(Condition condition, @Nullable Versioned current) {
+    public static boolean holds(Condition condition, @Nullable Versioned current) {
         return switch (condition.getKind()) {
             case NONE -> true;
             case ABSENT -> current == null;

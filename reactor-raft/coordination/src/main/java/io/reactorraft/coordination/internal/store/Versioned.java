@@ -37,12 +37,12 @@ public record Versioned(
     }
 
     /** The hash of the value alone. Reads all of it. */
-    long valueHash() {
+    public long valueHash() {
         return Digest.of(VALUE_DOMAIN).add(value).value();
     }
 
     /** The hash of an entry, whose value has this hash. */
-    static long hash(ByteString key, long revision, long valueHash) {
+    public static long hash(ByteString key, long revision, long valueHash) {
         return Digest.of(ENTRY_DOMAIN).add(key).add(revision).add(valueHash).value();
     }
 }

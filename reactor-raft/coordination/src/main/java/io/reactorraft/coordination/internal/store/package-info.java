@@ -1,29 +1,25 @@
 /**
- * The key-value store that the server replicates: a deterministic state machine over an immutable sorted tree. Begin
- * with {@code KeyValueStore}. {@code Watches} reports its changes.
+ * Keys with values and lifetimes in an immutable sorted tree, as the shared map, the tables, the client and the server's
+ * store use them. Begin with {@code KeyTable}.
  *
- * <p><b>Not for applications.</b> The public types serve {@code raft-server} and the shared map, and may change with
- * any release. Applications use {@link io.reactorraft.coordination.SharedMap}.
+ * <p><b>Not for applications.</b> The public types may change with any release. Applications use
+ * {@link io.reactorraft.coordination.SharedMap}.
  *
- * <p>This package knows nothing of HTTP. Commands, results and snapshots are the messages of {@code kv.proto}; nothing
- * mirrors them.
+ * <p>Commands, results and snapshots are the messages of {@code kv.proto}; nothing mirrors them.
  *
  * <p>The tree shares all unchanged parts between revisions, so a read of an old revision and the capture of a snapshot
- * copy nothing. The shared map keeps its entries in a {@code KeyTable}, too.
- *
- * <p>Old revisions are in {@code History}. {@code IdempotencyTable} and {@code Writers} deduplicate retries, and
- * {@code Lifetimes} finds expired keys.
+ * copy nothing. {@code Lifetimes} finds expired keys.
  *
  * <h2>Transactions and lifetimes</h2>
  *
  * <ul>
- * <li>In the store, transactions, expiry and compaction are new commands, and not fields of a put. Otherwise an earlier
+ * <li>In the server's store, transactions, expiry and compaction are new commands, and not fields of a put. Otherwise an earlier
  *     release ignores the field, and its replica differs.
  * <li>The new commands of a map come with a heartbeat of session 0, and have an effect only under version 5. Otherwise
  *     an earlier release halts in a group that has begun anew with earlier rules.
  * <li>{@code TransactionPlan} judges conditions, limits and growth before anything changes. Otherwise a refusal leaves
  *     half a transaction.
- * <li>Each change keeps its own revision, and {@code History} shows a transaction only once it is whole. Otherwise a
+ * <li>Each change keeps its own revision, and a journal shows a transaction only once it is whole. Otherwise a
  *     watch that resumes inside a transaction loses events.
  * <li>The command {@code Expire} names no keys. The time of its entry decides which are due. Otherwise a late command
  *     deletes a key that was renewed.

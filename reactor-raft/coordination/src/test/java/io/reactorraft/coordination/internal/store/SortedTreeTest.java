@@ -89,7 +89,7 @@ class SortedTreeTest {
 
     @Test
     void aWalkEnds() {
-        Iterator<SortedTree.Node> walk = SortedTree.empty().ascending();
+        Iterator<SortedTree.Node> walk = SortedTree.empty().ascendingFrom(new byte[0]);
         assertThat(walk.hasNext()).isFalse();
         assertThatExceptionOfType(NoSuchElementException.class).isThrownBy(walk::next);
     }
@@ -116,7 +116,7 @@ class SortedTreeTest {
 
     private static List<String> entries(SortedTree tree) {
         List<String> entries = new ArrayList<>();
-        tree.ascending()
+        tree.ascendingFrom(new byte[0])
                 .forEachRemaining(
                         node -> entries.add(Arrays.toString(node.key().toByteArray()) + "=" + number(node.value())));
         return entries;

@@ -17,7 +17,7 @@ class TreeDifferenceTest {
         List<ByteString> keys = IntStream.range(0, 200)
                 .mapToObj(Integer::toString)
                 .sorted()
-                .map(StoreFixture::bytes)
+                .map(ByteString::copyFromUtf8)
                 .toList();
         List<SortedTree> trees = new ArrayList<>(List.of(SortedTree.empty()));
         for (int turn = 0; turn < 2_000; turn++) {

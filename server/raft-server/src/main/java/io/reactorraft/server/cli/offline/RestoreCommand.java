@@ -2,7 +2,6 @@ package io.reactorraft.server.cli.offline;
 
 import io.reactorraft.Member;
 import io.reactorraft.RaftNode;
-import io.reactorraft.coordination.internal.store.KeyValueStore;
 import io.reactorraft.coordination.internal.store.proto.BackupHeader;
 import io.reactorraft.server.backup.BackupReader;
 import io.reactorraft.server.backup.Compression;
@@ -14,6 +13,7 @@ import io.reactorraft.server.cli.console.Unfinished;
 import io.reactorraft.server.cli.options.FlagValues;
 import io.reactorraft.server.cli.serve.MemberFile;
 import io.reactorraft.server.cli.serve.ServeSettings;
+import io.reactorraft.server.store.KeyValueStore;
 import io.reactorraft.server.text.SettingText;
 import java.io.EOFException;
 import java.io.IOException;

@@ -1,8 +1,8 @@
 package io.reactorraft.server.cli.remote;
 
-import io.reactorraft.coordination.internal.store.IdempotencyKey;
 import io.reactorraft.server.cli.console.ExitCode;
 import io.reactorraft.server.cli.console.RequestFailedException;
+import io.reactorraft.server.store.IdempotencyKey;
 import java.security.SecureRandom;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;

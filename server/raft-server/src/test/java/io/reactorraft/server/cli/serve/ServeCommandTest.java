@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.Ending;
 import io.reactorraft.RaftException;
-import io.reactorraft.coordination.internal.store.KeyValueStore;
 import io.reactorraft.server.cli.console.Results;
 import io.reactorraft.server.cli.console.RootCommand;
 import io.reactorraft.server.member.FakeNode;
 import io.reactorraft.server.member.FakeServers;
+import io.reactorraft.server.store.KeyValueStore;
 import io.reactorraft.spi.StartRefusedException;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -1,0 +1,440 @@
+package io.reactorraft.server.store;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.MessageLite;
+import com.google.protobuf.Parser;
+import io.reactorraft.Codec;
+import io.reactorraft.Committed;
+import io.reactorraft.StateMachine;
+import io.reactorraft.coordination.internal.serving.ServedState;
+import io.reactorraft.coordination.internal.store.KeyTable;
+import io.reactorraft.coordination.internal.store.Owners;
+import io.reactorraft.coordination.internal.store.SortedTree;
+import io.reactorraft.coordination.internal.store.StoreView;
+import io.reactorraft.coordination.internal.store.TransactionPlan;
+import io.reactorraft.coordination.internal.store.Versioned;
+import io.reactorraft.coordination.internal.store.proto.Command;
+import io.reactorraft.coordination.internal.store.proto.HashReports;
+import io.reactorraft.coordination.internal.store.proto.KeyTransaction;
+import io.reactorraft.coordination.internal.store.proto.Result;
+import io.reactorraft.coordination.internal.store.proto.Result.Outcome;
+import io.reactorraft.coordination.internal.store.proto.Settings;
+import io.reactorraft.coordination.internal.store.proto.SettingsChange;
+import io.reactorraft.coordination.internal.store.proto.SnapshotHeader;
+import io.reactorraft.coordination.internal.store.proto.StoredWriter;
+import io.reactorraft.spi.internal.BuiltInMachine;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+
+/**
+ * The state machine of the server's key-value store: keys with values, and a revision that counts the changes. A failed
+ * condition or a full store is an ordinary result, because the outcome must be the same on every replica.
+ *
+ * <p>Like every {@link StateMachine}, the store belongs to the node's apply thread, unless a method says "Any thread".
+ * So call {@link #view} through {@link io.reactorraft.RaftNode#read}. The view is immutable, and may be passed to other
+ * threads.
+ */
+public final class KeyValueStore implements StateMachine<Command, Result>, BuiltInMachine {
+
+    private static final Codec<Command> COMMANDS = codec(Command.parser());
+    private static final Codec<Result> RESULTS = codec(Result.parser());
+
+    private final History history = new History();
+    private final KeyTable keys = new KeyTable(history);
+    private final IdempotencyTable idempotency = new IdempotencyTable();
+    private final Writers writers = new Writers();
+    private final Hashes hashes = new Hashes();
+    private final LongSupplier hashOfParts;
+    private final AtomicLong expiredKeys = new AtomicLong();
+    private final AtomicLong keysEndedWithSession = new AtomicLong();
+    private volatile Settings settings = StoreSettings.AT_FIRST;
+    private volatile Runnable listener = () -> {};
+    private volatile Owners owners = Owners.NONE;
+
+    /** A store that is all of its group's state. */
+    public KeyValueStore() {
+        this(() -> 0);
+    }
+
+    /**
+     * A store beside other parts of the state.
+     *
+     * @param hashOfParts is asked on the apply thread, and compared between replicas with {@link #hash}; 0 adds nothing
+     */
+    public KeyValueStore(LongSupplier hashOfParts) {
+        this.hashOfParts = hashOfParts;
+    }
+
+    /**
+     * Sets the listener that is called on the apply thread when the {@link #history} has advanced. The listener must be
+     * quick. Set it before the node starts.
+     */
+    void onChange(Runnable told) {
+        listener = told;
+    }
+
+    /** Lets transactions depend on these locks, and ends keys with these sessions. Call it before the node starts. */
+    public void dependOn(ServedState locks) {
+        consult(locks.owners());
+        locks.onSessionEnd(this::endSession);
+    }
+
+    void consult(Owners beside) {
+        owners = beside;
+    }
+
+    /** Deletes the keys of the session, in the entry that ends the session. */
+    void endSession(long session) {
+        int before = keyCount();
+        keys.endSession(session);
+        keysEndedWithSession.addAndGet(before - keyCount());
+        changed();
+    }
+
+    /** Returns the earliest deadline of a key, in the time of the log, or {@link KeyTable#NO_DEADLINE}. Any thread. */
+    public long firstDeadlineMillis() {
+        return keys.firstDeadlineMillis();
+    }
+
+    /** The changes that are kept, to be followed on any thread. */
+    History history() {
+        return history;
+    }
+
+    /** Returns the store at its latest revision. */
+    public StoreView view() {
+        return new StoreView(history.last(), keys.tree());
+    }
+
+    /**
+     * Returns the store at this revision. A revision inside a transaction means the end of the transaction. Throws a
+     * {@link RevisionException} if the revision is compacted or does not exist yet.
+     */
+    public StoreView view(long revision) {
+        long end = history.endOfTransaction(revision);
+        return new StoreView(end, history.treeAt(end));
+    }
+
+    /** Returns the replicated settings. Any thread. */
+    public Settings settings() {
+        return settings;
+    }
+
+    /** How many changes the store has seen. Any thread. */
+    public long revision() {
+        return history.last();
+    }
+
+    /** The oldest revision that can be read; watches resume behind it. Any thread. */
+    public long compactedRevision() {
+        return history.compacted();
+    }
+
+    /** Returns the bytes that count against the quota. Any thread. */
+    public long bytes() {
+        return keys.bytes();
+    }
+
+    /** How many keys have a value. Any thread. */
+    public int keyCount() {
+        return keys.tree().size();
+    }
+
+    /** How many keys have a time to live or a session. Any thread. */
+    public int expiringKeyCount() {
+        return keys.lifetimeCount();
+    }
+
+    /** How many keys this replica has deleted after their time to live. It is no part of the replicated state. Any thread. */
+    public long expiredKeys() {
+        return expiredKeys.get();
+    }
+
+    /** As {@link #expiredKeys}, for keys that were deleted at the end of their session. Any thread. */
+    public long keysEndedWithSession() {
+        return keysEndedWithSession.get();
+    }
+
+    /** How many results are remembered for retries. Any thread; a moment old. */
+    public int remembered() {
+        return idempotency.size();
+    }
+
+    /** How many results can be remembered; beyond it new idempotency keys are refused. Any thread. */
+    public long mostRemembered() {
+        return StoreSettings.maxRemembered(settings);
+    }
+
+    /** How many clients number their changes. Any thread. */
+    public int writers() {
+        return writers.size();
+    }
+
+    /** Returns the members whose state was found to differ, or null if there are none. Any thread. */
+    public @Nullable Divergence divergence() {
+        return hashes.divergence();
+    }
+
+    /**
+     * Returns the command that reports this replica's hash, or null if no hash was requested since the start or the
+     * last restore.
+     */
+    public @Nullable Command hashReport(String member) {
+        return hashes.report(member);
+    }
+
+    /** The hash of all that a snapshot holds; equal on replicas that applied the same entries. */
+    public long hash() {
+        return hashWithoutWriters() + writers.hash();
+    }
+
+    private long hashWithoutWriters() {
+        return history.hash()
+                + keys.lifetimeHash()
+                + idempotency.hash()
+                + hashes.hash()
+                + Snapshots.hash(history.last(), history.compacted(), settings);
+    }
+
+    @Override
+    public Codec<Command> commandCodec() {
+        return COMMANDS;
+    }
+
+    @Override
+    public Codec<Result> resultCodec() {
+        return RESULTS;
+    }
+
+    @Override
+    public Result apply(Committed<Command> entry) {
+        long now = entry.time().toEpochMilli();
+        idempotency.forget(now, settings.getIdempotencyWindowMillis());
+        Command command = entry.command();
+        return switch (command.getChangeCase()) {
+            case PUT, DELETE, TRANSACTION ->
+                command.getIdempotencyKey().isEmpty() ? change(entry, command) : once(entry, now);
+            case NUMBERED -> writers.once(command.getNumbered(), change -> change(entry, change));
+            case OPEN_WRITER -> {
+                writers.open(command.getOpenWriter());
+                yield done(entry).build();
+            }
+            case CLOSE_WRITER -> {
+                writers.close(command.getCloseWriter());
+                yield done(entry).build();
+            }
+            case EXPIRE -> {
+                int deleted = keys.expire(now);
+                expiredKeys.addAndGet(deleted);
+                changed();
+                yield done(entry).setDeleted(deleted).build();
+            }
+            case COMPACT -> {
+                history.compact(command.getCompact().getRevision());
+                yield done(entry).setRevision(history.compacted()).build();
+            }
+            case SETTINGS -> set(entry, command.getSettings());
+            case HASH_REQUEST -> {
+                hashes.requested(entry.index(), hash() + hashOfParts.getAsLong());
+                yield done(entry).build();
+            }
+            case HASH_REPORT -> {
+                hashes.reported(command.getHashReport());
+                yield done(entry).build();
+            }
+            // Halt instead of rejecting: a replica that knows the command would apply it, and the two would differ.
+            default ->
+                throw new IllegalStateException("the entry at index " + entry.index()
+                        + " is a command that this version does not know: run the version of the other members");
+        };
+    }
+
+    @Override
+    public void timeSetBack(Instant time) {
+        keys.timeSetBack(time.toEpochMilli());
+        setBackIdempotencyKeys(time);
+    }
+
+    /** No result is remembered for longer than the window from this time on, and idempotency keys that are made later are taken. */
+    public void setBackIdempotencyKeys(Instant time) {
+        idempotency.setBack(time.toEpochMilli(), settings.getIdempotencyWindowMillis());
+    }
+
+    /**
+     * Applies a change that has an idempotency key. A retry gets its first result, and its conditions are not checked
+     * again.
+     */
+    private Result once(Committed<Command> entry, long now) {
+        Result answer = idempotency.answer(
+                entry.command(), now, settings.getIdempotencyWindowMillis(), StoreSettings.maxRemembered(settings));
+        if (answer != null) {
+            return answer;
+        }
+        Result result = change(entry, entry.command());
+        if (result.getOutcome() != Outcome.OVER_QUOTA) { // a full store changed nothing, and a retry may succeed
+            idempotency.remember(entry.command(), result, now);
+        }
+        return result;
+    }
+
+    private Result change(Committed<Command> entry, Command command) {
+        if (command.hasTransaction()) {
+            return transact(entry, command.getTransaction());
+        }
+        ByteString key = command.hasPut()
+                ? command.getPut().getKey()
+                : command.getDelete().getKey();
+        Versioned current = keys.tree().get(key.toByteArray());
+        if (!TransactionPlan.holds(command.getCondition(), current)) {
+            return TransactionPlan.conditionFailed(current).build();
+        }
+        if (command.hasPut()) {
+            ByteString value = command.getPut().getValue();
+            long growth = keys.tree().growth(key.toByteArray(), value);
+            if (growth > 0 && bytes() + growth > settings.getQuotaBytes()) {
+                return Result.newBuilder().setOutcome(Outcome.OVER_QUOTA).build();
+            }
+            keys.set(key, value);
+            changed();
+            return done(entry).build();
+        }
+        if (current != null) {
+            keys.set(key, null);
+            changed();
+        }
+        return done(entry).setDeleted(current == null ? 0 : 1).build();
+    }
+
+    private Result transact(Committed<Command> entry, KeyTransaction transaction) {
+        Result result = keys.transact(
+                transaction, owners, settings.getQuotaBytes(), entry.time().toEpochMilli());
+        if (result.getOutcome() != Outcome.DONE) {
+            return result;
+        }
+        changed();
+        return done(entry).setDeleted(result.getDeleted()).build();
+    }
+
+    private void changed() {
+        trim();
+        listener.run();
+    }
+
+    private void trim() {
+        history.trim(settings.getHistory(), StoreSettings.maxHistoryBytes(settings));
+    }
+
+    private Result set(Committed<Command> entry, SettingsChange change) {
+        if (change.getVersion() > StoreSettings.HIGHEST_VERSION) {
+            throw new IllegalStateException("the entry at index " + entry.index() + " has the store follow version "
+                    + change.getVersion() + ", which this one does not know: run the version of the other members");
+        }
+        StoreSettings.Refusal refusal = StoreSettings.refusal(settings, change);
+        if (refusal != null) {
+            return Result.newBuilder()
+                    .setOutcome(Outcome.SETTING_REFUSED)
+                    .setField(refusal.field())
+                    .setDetail(refusal.detail())
+                    .build();
+        }
+        settings = StoreSettings.changed(settings, change);
+        trim();
+        return done(entry).build();
+    }
+
+    private Result.Builder done(Committed<Command> entry) {
+        return Result.newBuilder()
+                .setRevision(history.last())
+                .setTerm(entry.term())
+                .setIndex(entry.index());
+    }
+
+    @Override
+    public Flux<ByteBuffer> snapshot() {
+        return snapshot(writers.capture(), hash());
+    }
+
+    /** A snapshot without the writers. They end with their cluster. */
+    public Flux<ByteBuffer> backup() {
+        return snapshot(List.of(), hashWithoutWriters());
+    }
+
+    private Flux<ByteBuffer> snapshot(List<StoredWriter> stored, long hash) {
+
+        SnapshotHeader header = SnapshotHeader.newBuilder()
+                .setFormat(Snapshots.FORMAT)
+                .setRevision(history.last())
+                .setCompacted(history.compacted())
+                .setEntries(history.oldest().size())
+                .setChanges(history.size())
+                .setRemembered(idempotency.size())
+                .setForgottenUntilMillis(idempotency.forgottenUntilMillis())
+                .setSettings(settings)
+                .setHashReports(hashes.reports())
+                .setWriters(stored.size())
+                .setLifetimes(keys.lifetimeCount())
+                .setHash(hash)
+                .build();
+        return Snapshots.write(
+                history.oldest(), history.capture(), idempotency.remembered(), stored, keys.captureLifetimes(), header);
+    }
+
+    @Override
+    public boolean needsOneThread() {
+        return false;
+    }
+
+    /**
+     * Replaces the state. The old state is discarded first, so that two states are never in memory. After a damaged
+     * snapshot, the store must not be used.
+     */
+    @Override
+    public Mono<Void> restore(Flux<ByteBuffer> snapshot) {
+        return Mono.defer(() -> {
+            history().loadBegins();
+            keys.clear();
+            history.reset(0, SortedTree.empty(), 0);
+            idempotency.reset(-1);
+            writers.clear();
+            Snapshots.Loader loader = new Snapshots.Loader(keys, history, idempotency, writers);
+            return snapshot.doOnNext(loader::add).then(Mono.fromRunnable(() -> {
+                settings = loader.whole().getSettings();
+                hashes.restore(loader.whole().getHashReports());
+                loader.requireHash(hash());
+                history().loadEnded();
+                listener.run();
+            }));
+        });
+    }
+
+    /**
+     * Prepares a restored backup for a new cluster. Clients may have seen revisions that the backup lacks. To avoid
+     * reusing those, the revision advances by the given amount, and all earlier revisions count as compacted. Call this
+     * before a node uses the store.
+     */
+    public void leap(long revisions) {
+        keys.endAllSessions(); // a backup has no sessions, so nothing else would ever end their keys
+        history.compact(history.last());
+        history.skip(revisions);
+        hashes.restore(HashReports.getDefaultInstance());
+    }
+
+    private static <M extends MessageLite> Codec<M> codec(Parser<M> parser) {
+        return Codec.of(message -> ByteBuffer.wrap(message.toByteArray()), bytes -> {
+            try {
+                return parser.parseFrom(bytes);
+            } catch (InvalidProtocolBufferException damaged) {
+                throw new UncheckedIOException(
+                        "a command or result that cannot be read: " + damaged.getMessage(), damaged);
+            }
+        });
+    }
+}

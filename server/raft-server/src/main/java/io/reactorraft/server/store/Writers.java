@@ -1,0 +1,158 @@
+package io.reactorraft.server.store;
+
+import io.reactorraft.coordination.internal.store.Commands;
+import io.reactorraft.coordination.internal.store.Digest;
+import io.reactorraft.coordination.internal.store.proto.Command;
+import io.reactorraft.coordination.internal.store.proto.Numbered;
+import io.reactorraft.coordination.internal.store.proto.NumberedResult;
+import io.reactorraft.coordination.internal.store.proto.Result;
+import io.reactorraft.coordination.internal.store.proto.Result.Outcome;
+import io.reactorraft.coordination.internal.store.proto.StoredWriter;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Function;
+
+/**
+ * The clients that number their changes, so that each change is made once (thesis §6.3). A result is kept only until its writer has
+ * settled the number. So the memory depends on the changes under way, and not on their rate.
+ *
+ * <p>Time plays no part. Beyond a limit, the least recently used writer ends. All changes of an ended writer are refused, so none is made
+ * twice. The limits are rules: replicas must agree on them.
+ *
+ * <p>Apply thread only, but for {@link #size}; a function of the log alone.
+ */
+final class Writers {
+
+    /** The limit on open writers, which is higher than the number of connections that a member accepts. */
+    static final int MAX_WRITERS = 20_000;
+
+    /** The limit on the results of all writers together. A result takes about 200 bytes. */
+    static final int MAX_RESULTS = 100_000;
+
+    private static final int WRITER_DOMAIN = 8;
+
+    private final LinkedHashMap<Long, Writer> writers = new LinkedHashMap<>(); // the least recently used first
+    private int results;
+    private volatile int size;
+
+    /** {@code settled < number <= settled + WRITER_WINDOW} holds for the number of each result. */
+    private static final class Writer {
+        private final TreeMap<Long, NumberedResult> results = new TreeMap<>();
+        private long settled;
+    }
+
+    /** How many writers are open. Any thread. */
+    int size() {
+        return size;
+    }
+
+    void open(long id) {
+        writers.putIfAbsent(id, new Writer());
+        keepLimits();
+    }
+
+    void close(long id) {
+        Writer closed = writers.remove(id);
+        results -= closed == null ? 0 : closed.results.size();
+        size = writers.size();
+    }
+
+    /** Makes the change, unless it was made before or has to be refused. */
+    Result once(Numbered numbered, Function<Command, Result> change) {
+        Writer writer = writers.remove(numbered.getWriter());
+        if (writer == null) {
+            return refused(Outcome.WRITER_ENDED);
+        }
+        writers.put(numbered.getWriter(), writer);
+        settle(writer, numbered.getSettled());
+        long number = numbered.getNumber();
+        if (number <= writer.settled) {
+            return refused(Outcome.NUMBER_SETTLED);
+        }
+        if (number - writer.settled > Commands.WRITER_WINDOW) {
+            return refused(Outcome.NUMBER_AHEAD);
+        }
+        long fingerprint = IdempotencyTable.fingerprint(numbered.getChange());
+        NumberedResult known = writer.results.get(number);
+        if (known != null) {
+            return known.getFingerprint() == fingerprint ? known.getResult() : refused(Outcome.NUMBER_REUSED);
+        }
+        // OVER_QUOTA is remembered too: a late copy must not be applied after the writer has seen the refusal.
+        Result result = change.apply(numbered.getChange());
+        writer.results.put(
+                number,
+                NumberedResult.newBuilder()
+                        .setNumber(number)
+                        .setFingerprint(fingerprint)
+                        .setResult(result)
+                        .build());
+        results++;
+        keepLimits();
+        return result;
+    }
+
+    private void settle(Writer writer, long settled) {
+        writer.settled = Math.max(writer.settled, settled);
+        while (!writer.results.isEmpty() && writer.results.firstKey() <= writer.settled) {
+            writer.results.pollFirstEntry();
+            results--;
+        }
+    }
+
+    /** The latest writer stays, since its window is smaller than the limit of results. */
+    private void keepLimits() {
+        while (writers.size() > MAX_WRITERS || results > MAX_RESULTS) {
+            close(writers.keySet().iterator().next());
+        }
+        size = writers.size();
+    }
+
+    private static Result refused(Outcome why) {
+        return Result.newBuilder().setOutcome(why).build();
+    }
+
+    /** All writers, the least recently used first. */
+    List<StoredWriter> capture() {
+        List<StoredWriter> all = new ArrayList<>(writers.size());
+        writers.forEach((id, writer) -> all.add(StoredWriter.newBuilder()
+                .setId(id)
+                .setSettled(writer.settled)
+                .addAllResults(writer.results.values())
+                .build()));
+        return all;
+    }
+
+    /** Adds a writer of a snapshot, behind all others. */
+    void add(StoredWriter stored) {
+        Writer writer = new Writer();
+        writer.settled = stored.getSettled();
+        stored.getResultsList().forEach(result -> writer.results.put(result.getNumber(), result));
+        writers.put(stored.getId(), writer);
+        results += writer.results.size();
+        size = writers.size();
+    }
+
+    void clear() {
+        writers.clear();
+        results = 0;
+        size = 0;
+    }
+
+    /** It is 0 without writers, so a replica agrees with those of earlier releases. */
+    long hash() {
+        if (writers.isEmpty()) {
+            return 0;
+        }
+        Digest digest = Digest.of(WRITER_DOMAIN);
+        for (Map.Entry<Long, Writer> each : writers.entrySet()) {
+            Writer writer = each.getValue();
+            digest.add(each.getKey()).add(writer.settled).add(writer.results.size());
+            writer.results.forEach((number, known) ->
+                    IdempotencyTable.add(digest.add(number).add(known.getFingerprint()), known.getResult()));
+        }
+        return digest.value();
+    }
+}
