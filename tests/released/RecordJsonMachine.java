@@ -23,7 +23,7 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * The part of {@code record} that runs a {@code JsonMachine} with its default codecs, on the classes of the release. The class path decides
+ * The part of {@code record-json} that runs a {@code JsonMachine} with its default codecs, on the classes of the release. The class path decides
  * which Jackson writes. Each type of command is in the snapshot, and in the log behind the snapshot.
  *
  * <p>The arguments are the data directory, and the file for the text of the last state.

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A state machine with the types that applications commonly have. The text of its state shows every value, and does not depend on JSON.
  *
- * <p>{@code tests/released/record} runs this class on the libraries of a release, so recorded data has its types. Do not change them.
+ * <p>{@code tests/released/record-json} runs this class on the libraries of a release, so recorded data has its types. Do not change them.
  */
 final class RecordedWarehouse extends JsonMachine<RecordedWarehouse.Stock, RecordedWarehouse.Command, Integer> {
     enum Unit {
