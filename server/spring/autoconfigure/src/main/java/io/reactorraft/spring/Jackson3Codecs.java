@@ -24,16 +24,16 @@ public final class Jackson3Codecs implements JsonCodecs {
 
     /** Creates the starter's default codecs, whose format does not depend on any application setting. */
     public Jackson3Codecs() {
-        this(Jackson3Format.source(null, true));
+        this(Jackson3Format.source(null));
     }
 
     /** Creates codecs that use a copy of this mapper. Do not change its settings while a log or snapshot contains its output. */
     public Jackson3Codecs(JsonMapper mapper) {
-        this(new StoredFormat.Source(new Jackson3Mapping(mapper), List::of, true, false));
+        this(new StoredFormat.Source(new Jackson3Mapping(mapper), List::of, false));
     }
 
     private Jackson3Codecs(StoredFormat.Source source) {
-        this.format = new StoredFormat(source, null, false);
+        this.format = new StoredFormat(source, false);
     }
 
     /**
@@ -41,7 +41,7 @@ public final class Jackson3Codecs implements JsonCodecs {
      */
     public static Jackson3Codecs withNamesOf(JsonMapper application) {
         return new Jackson3Codecs(
-                Jackson3Format.source(application.serializationConfig().getPropertyNamingStrategy(), false));
+                Jackson3Format.source(application.serializationConfig().getPropertyNamingStrategy()));
     }
 
     StoredFormat.Source source() {

@@ -1,7 +1,6 @@
 package io.reactorraft.spring;
 
 import com.fasterxml.jackson.annotation.JsonFormat;
-import io.reactorraft.spring.internal.json.Jackson3Dates;
 import io.reactorraft.spring.internal.json.JsonMapping;
 import io.reactorraft.spring.internal.json.ReadLimits;
 import io.reactorraft.spring.internal.json.StoredJson;
@@ -37,19 +36,16 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.module.SimpleModule;
 import tools.jackson.databind.ser.std.ToStringSerializer;
 
-/**
- * Configures Jackson 3 for the JSON format of values in the log. {@link Jackson2Format} writes the same bytes, and
- * reads them alike.
- */
+/** The default format. It has the bytes that Jackson 2 wrote for earlier releases, and reads them alike. */
 final class Jackson3Format {
     private static final JsonFormat.Value TEXT = JsonFormat.Value.forShape(JsonFormat.Shape.STRING);
 
     private Jackson3Format() {}
 
     /** Returns the starter's own mappers. If the naming strategy is null, properties keep their Java names. */
-    static StoredFormat.Source source(@Nullable PropertyNamingStrategy names, boolean isChosen) {
+    static StoredFormat.Source source(@Nullable PropertyNamingStrategy names) {
         return new StoredFormat.Source(
-                new Jackson3Mapping(mapper(names)), SingletonSupplier.of(() -> fallbacks(names)), isChosen, true);
+                new Jackson3Mapping(mapper(names)), SingletonSupplier.of(() -> fallbacks(names)), true);
     }
 
     /**
@@ -106,8 +102,7 @@ final class Jackson3Format {
     }
 
     private static JsonMapper mapper(JsonMapper.Builder builder, @Nullable PropertyNamingStrategy names) {
-        return Jackson3Dates.applyTo(builder)
-                .enable(MapperFeature.SORT_PROPERTIES_ALPHABETICALLY)
+        return builder.enable(MapperFeature.SORT_PROPERTIES_ALPHABETICALLY)
                 .disable(MapperFeature.SORT_CREATOR_PROPERTIES_FIRST)
                 .enable(MapperFeature.DETECT_PARAMETER_NAMES)
                 .enable(MapperFeature.FIX_FIELD_NAME_UPPER_CASE_PREFIX)

@@ -43,7 +43,7 @@ final class Jackson3Mapping implements JsonMapping {
             copy.enable(DateTimeFeature.WRITE_DATES_WITH_ZONE_ID)
                     .disable(DateTimeFeature.WRITE_DATES_WITH_CONTEXT_TIME_ZONE)
                     .disable(DateTimeFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE)
-                    // The rest is as in Jackson 2, so that an entry means the same after an upgrade of Spring Boot.
+                    // The rest is as in Jackson 2, so that an entry that Jackson 2 wrote keeps its meaning.
                     .constructorDetector(constructors.withAllowImplicitWithDefaultConstructor(false))
                     .changeDefaultVisibility(visible -> visible.withCreatorVisibility(JsonAutoDetect.Visibility.ANY));
         }

@@ -81,6 +81,11 @@ record Jackson3Types(JsonMapper mapper) implements JsonTypes {
         return introspect(type).getClassInfo().getAnnotation(annotation);
     }
 
+    @Override
+    public boolean hasMixIn(Class<?> type) {
+        return mapper.deserializationConfig().findMixInClassFor(type) != null;
+    }
+
     private BeanDescription introspect(Type type) {
         return mapper._deserializationContext().introspectBeanDescription(resolve(type));
     }

@@ -12,7 +12,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * The codec of one type, for both versions of Jackson.
+ * The codec of one type.
  *
  * <p><b>Threads.</b> Any.
  */
@@ -93,15 +93,11 @@ final class JsonCodec<T> implements EvolvingCodec<T>, ExactCodec<T> {
     @Override
     public Function<ByteBuffer, List<String>> unreadableParts(String description) {
         JsonSchema other = JsonSchema.parse(description, mapping, use == Use.STRICT);
+        if (other == null) {
+            return _ -> List.of();
+        }
         JsonSchema own = schema();
-        return command -> {
-            JsonMark mark = JsonMark.of(command);
-            if (other == null) {
-                return mark == JsonMark.INCOMPATIBLE
-                        ? List.of("a value that release 0.7 of Reactor Raft would change, such as the offset of a time")
-                        : List.of();
-            }
-            return other.misfits(trip.exact().binding().readTree(mark.removeFrom(command)), own);
-        };
+        return command -> other.misfits(
+                trip.exact().binding().readTree(JsonMark.of(command).removeFrom(command)), own);
     }
 }

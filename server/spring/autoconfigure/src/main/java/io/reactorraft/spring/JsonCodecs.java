@@ -4,9 +4,8 @@ import io.reactorraft.Codec;
 import org.springframework.core.ParameterizedTypeReference;
 
 /**
- * Creates codecs that encode values as JSON. Jackson 2 and 3 produce the same format. Of the JSON settings of the
- * application's web API, only the property naming strategy applies, and values written with other names remain
- * readable.
+ * Creates codecs that encode values as JSON, with Jackson 3. Of the JSON settings of the application's web API, only the
+ * property naming strategy applies, and values written with other names remain readable.
  *
  * <p>The codecs are {@link io.reactorraft.codec.ExactCodec}s. They write a value only if its decoded copy is the same, and they refuse to
  * decode a property that the class does not read, unless its value is null, zero, false or empty. Creating a codec fails with an
@@ -16,7 +15,7 @@ import org.springframework.core.ParameterizedTypeReference;
  * rejected. Other values, such as a state, are read regardless of their length. If you supply your own mapper, its
  * limits apply, and no value that exceeds them is written.
  *
- * <p>To use another format, define a {@code Jackson3Codecs} or {@code Jackson2Codecs} bean with your own mapper.
+ * <p>To use another format, define a {@link Jackson3Codecs} bean with your own mapper.
  *
  * <p>The log keeps old commands, so a class must be able to read what its earlier versions wrote, for example with a
  * {@link JsonMigration}. The codecs are {@link io.reactorraft.codec.EvolvingCodec}s, so during a rollout, a command
@@ -28,10 +27,8 @@ import org.springframework.core.ParameterizedTypeReference;
  * <p>Results and the values of a shared map are read even if that drops data, so that an instance can read what a newer
  * release wrote.
  *
- * <p>With the starter's settings, all supported versions of Jackson write identical JSON, with one exception. Jackson 3
- * includes the time of day when it writes a {@code java.sql.Date}.
- *
- * <p>Spring Boot 3 uses Jackson 2, and Spring Boot 4 uses Jackson 3. Both read what the other wrote.
+ * <p>The starter's settings also read what earlier releases wrote with Jackson 2. The JSON is identical, except that
+ * Jackson 3 includes the time of day when it writes a {@code java.sql.Date}.
  */
 public interface JsonCodecs {
 
@@ -49,7 +46,7 @@ public interface JsonCodecs {
      * or collection property with {@code @JsonInclude(NON_DEFAULT)}.
      *
      * @throws UnsupportedOperationException if {@link #of(Class)} returns a codec that was not created by
-     *     {@link Jackson2Codecs} or {@link Jackson3Codecs}
+     *     {@link Jackson3Codecs}
      */
     default <T> Codec<T> strict(Class<T> type) {
         return asStrict(of(type));
@@ -65,6 +62,6 @@ public interface JsonCodecs {
             return json.strict();
         }
         throw new UnsupportedOperationException(getClass().getName()
-                + " has no strict codecs. Override its methods strict(...), or use Jackson2Codecs or Jackson3Codecs.");
+                + " has no strict codecs. Override its methods strict(...), or use Jackson3Codecs.");
     }
 }

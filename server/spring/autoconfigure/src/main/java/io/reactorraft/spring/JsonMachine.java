@@ -48,7 +48,7 @@ import org.springframework.util.function.SingletonSupplier;
  *   <li>Times keep their zone and offset.
  *   <li>The persistent collections of PCollections share almost all of their memory with their previous version. Start
  *       with {@code HashTreePMap.empty()} in a property of type {@code PMap}, for example, and change it with
- *       {@code plus} and {@code minus}. That needs the dependency {@code org.pcollections:pcollections:5.0.0}. A
+ *       {@code plus} and {@code minus}. That needs the dependency {@code org.pcollections:pcollections:6.0.0}. A
  *       {@code PMap} has the same JSON as a {@code Map}, so you can change the type in a running application.
  * </ul>
  *
@@ -64,8 +64,8 @@ import org.springframework.util.function.SingletonSupplier;
  *   <li>A {@code JsonFormat} pattern drops a part of a time. Remove the pattern. Or truncate the values, and confirm
  *       that with {@code JsonDeserialize}.
  *   <li>An interface is not sealed. Seal it, or give it {@code JsonTypeInfo} and {@code JsonSubTypes}.
- *   <li>A class has an annotation that only the other version of Jackson knows. Add the annotation of your version, or
- *       pass a {@link Jackson2Codecs} or {@link Jackson3Codecs} to the constructor.
+ *   <li>A class has an annotation from {@code com.fasterxml.jackson.databind}, which only Jackson 2 knows. Add the one
+ *       from {@code tools.jackson.databind}.
  *   <li>A command exceeds Jackson's limits for strings, names or numbers. Send less. The state may exceed these limits.
  * </ul>
  *
@@ -134,29 +134,17 @@ public abstract class JsonMachine<S, C, R> extends PureMachine<S, C, R> {
         return (Codec<T>) codecs.of(resolved(argument, getClass()).getType(), use);
     }
 
-    /** Spring's version chooses the Jackson, so that a library which brings the other one changes nothing. */
     private static StoredFormat defaults() {
-        ClassLoader loader = JsonMachine.class.getClassLoader();
-        boolean has2 = ClassUtils.isPresent("com.fasterxml.jackson.databind.ObjectMapper", loader);
-        boolean has3 = ClassUtils.isPresent("tools.jackson.databind.json.JsonMapper", loader);
-        boolean isSpring7 = ClassUtils.isPresent("org.springframework.core.Nullness", loader);
-        if (has3 && (isSpring7 || !has2)) {
-            return new StoredFormat(Jackson3Format.source(null, false), null, true);
+        if (!ClassUtils.isPresent("tools.jackson.databind.json.JsonMapper", JsonMachine.class.getClassLoader())) {
+            throw new IllegalStateException("A JsonMachine or a table needs Jackson 3, which is not on the class path."
+                    + " Add spring-boot-starter-jackson. It also reads what earlier releases wrote with Jackson 2.");
         }
-        if (has2) { // release 0.7 took Jackson 3 wherever it found it
-            return new StoredFormat(
-                    Jackson2Format.source(null, false), has3 ? Jackson3Format.source(null, false) : null, true);
-        }
-        throw new IllegalStateException(
-                "A JsonMachine or a table needs Jackson, which is not on the class path. Add spring-boot-starter-json.");
+        return new StoredFormat(Jackson3Format.source(null), true);
     }
 
     /** A state machine has mappers of its own, because their type ids must not change the format of other codecs. */
     static @Nullable StoredFormat formatOf(JsonCodecs json) {
-        if (json instanceof Jackson3Codecs codecs) {
-            return new StoredFormat(codecs.source(), null, true);
-        }
-        return json instanceof Jackson2Codecs codecs ? new StoredFormat(codecs.source(), null, true) : null;
+        return json instanceof Jackson3Codecs codecs ? new StoredFormat(codecs.source(), true) : null;
     }
 
     private static Codecs codecsOf(JsonCodecs json) {

@@ -21,14 +21,13 @@ public final class JsonRows {
     /**
      * Uses the format of the given codecs, for example to include the modules of your own mapper.
      *
-     * @param json a {@link Jackson2Codecs} or a {@link Jackson3Codecs}
+     * @param json a {@link Jackson3Codecs}
      */
     public static Function<Class<?>, Codec<?>> codecs(JsonCodecs json) {
         StoredFormat format = JsonMachine.formatOf(json);
         if (format == null) {
-            throw new IllegalArgumentException(
-                    "tables need Jackson2Codecs or Jackson3Codecs, which know the shapes of classes, got "
-                            + json.getClass().getName());
+            throw new IllegalArgumentException("tables need Jackson3Codecs, which know the shapes of classes, got "
+                    + json.getClass().getName());
         }
         return format::rowCodec;
     }

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.annotation.JacksonInject;
 import com.fasterxml.jackson.annotation.JsonAnyGetter;
 import com.fasterxml.jackson.annotation.JsonAnySetter;
 import com.fasterxml.jackson.annotation.JsonGetter;
-import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonKey;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
@@ -38,7 +37,7 @@ import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.annotation.AnnotationUtils;
 import org.springframework.util.ReflectionUtils;
 
-/** Says by reflection what belongs to the stored value of a class, and what does not. Both versions of Jackson share it. */
+/** Says by reflection what belongs to the stored value of a class, and what does not. */
 final class StoredClasses {
     private static final Pattern GETTER = Pattern.compile("(get|is).+");
 
@@ -246,15 +245,6 @@ final class StoredClasses {
                 && Modifier.isFinal(field.getModifiers())
                 && !type.isRecord()
                 && parameterNames(type).noneMatch(field.getName()::equalsIgnoreCase);
-    }
-
-    /** The fields that share their property with an ignored helper, such as {@code isActive()}. Release 0.7 does not read them. */
-    static List<Field> shadowed(Class<?> type) {
-        return fields(type).stream()
-                .filter(field -> HELPERS.get(type).stream()
-                        .anyMatch(getter ->
-                                getter.isAnnotationPresent(JsonIgnore.class) && isNamed(field, propertyOf(getter))))
-                .toList();
     }
 
     /** The one instance of a Kotlin {@code object}; null for any other class. */

@@ -13,8 +13,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
@@ -27,10 +25,9 @@ final class StoredFormat {
      * A mapper as the application or the starter has configured it.
      *
      * @param fallbacks for JSON that exceeds Jackson's default limits, or was written with another property naming strategy
-     * @param isChosen whether the application has named this version of Jackson, so that it cannot change with a dependency
      * @param isOwn whether it is the starter's mapper
      */
-    record Source(JsonMapping mapping, Supplier<List<JsonMapping>> fallbacks, boolean isChosen, boolean isOwn) {}
+    record Source(JsonMapping mapping, Supplier<List<JsonMapping>> fallbacks, boolean isOwn) {}
 
     private record Mappers(JsonMapping main, Supplier<List<JsonMapping>> fallbacks) {
         <T> JsonReader<T> reader(Type type) {
@@ -43,23 +40,16 @@ final class StoredFormat {
 
     private final Source source;
     private final Mappers exact;
-    private final List<Mappers> former;
+    private final Mappers former;
     private final ValueLayouts layouts;
 
     /** All codecs of a type share its description, which is made at its first use. */
     private final Map<Type, Supplier<JsonShape>> shapes = new ConcurrentHashMap<>();
 
-    /**
-     * Creates the format.
-     *
-     * @param other the other Jackson, if release 0.7 may have used that one on this class path
-     */
-    StoredFormat(Source source, @Nullable Source other, boolean ofMachine) {
+    StoredFormat(Source source, boolean ofMachine) {
         this.source = source;
         this.exact = mappers(source, new Dialect(ofMachine, true));
-        this.former = Stream.concat(Stream.of(source), Stream.ofNullable(other))
-                .map(each -> mappers(each, new Dialect(ofMachine, false)))
-                .toList();
+        this.former = mappers(source, new Dialect(ofMachine, false));
         this.layouts = new ValueLayouts(exact.main());
     }
 
@@ -100,11 +90,11 @@ final class StoredFormat {
     private <T> RoundTrip<T> trip(Type type, boolean isState) {
         JsonTypes types = exact.main().types();
         Type resolved = types.resolve(type);
-        new TypeCheck(types, isState, source.isChosen()).requireReadable(resolved);
+        new TypeCheck(types, isState).requireReadable(resolved);
         return new RoundTrip<>(
                 types.classOf(resolved).getSimpleName(),
                 exact.reader(type),
-                former.stream().map(each -> each.<T>reader(type)).toList(),
+                former.reader(type),
                 layouts,
                 source.isOwn() && SCALARS.contains(types.classOf(resolved)));
     }

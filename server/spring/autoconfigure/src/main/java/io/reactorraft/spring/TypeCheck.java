@@ -8,7 +8,6 @@ import io.reactorraft.spring.internal.json.JsonTypes;
 import io.reactorraft.spring.internal.json.JsonTypes.Part;
 import io.reactorraft.spring.internal.json.JsonTypes.Reading;
 import java.io.Serializable;
-import java.lang.annotation.Annotation;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Type;
@@ -25,20 +24,17 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.springframework.util.ClassUtils;
 
 /** Finds a declared type whose values cannot come back from JSON, so that the start fails instead of a later command or snapshot. */
 final class TypeCheck {
     private static final Set<Class<?>> UNTYPED = Set.of(Object.class, Serializable.class, Number.class);
-    private static final Pattern OF_ONE_JACKSON =
-            Pattern.compile("(com\\.fasterxml|tools)\\.jackson\\.databind\\.annotation");
+    private static final String JACKSON_2 = "com.fasterxml.jackson.databind.";
     private static final ZonedDateTime SAMPLE = ZonedDateTime.parse("2001-02-03T04:05:06Z");
 
     private final JsonTypes types;
     private final boolean isState;
-    private final boolean isJacksonChosen;
     private final Set<Type> met = new HashSet<>();
 
     /**
@@ -46,10 +42,9 @@ final class TypeCheck {
      *
      * @param isState a state has stricter rules, because nobody can be refused any more when a value turns out to be unfit
      */
-    TypeCheck(JsonTypes types, boolean isState, boolean isJacksonChosen) {
+    TypeCheck(JsonTypes types, boolean isState) {
         this.types = types;
         this.isState = isState;
-        this.isJacksonChosen = isJacksonChosen;
     }
 
     /** Throws an {@link IllegalArgumentException} with the path and a cure. */
@@ -97,7 +92,10 @@ final class TypeCheck {
 
     private void checkClass(Type type, Class<?> raw, String path) {
         boolean isOfApplication = !JsonTypes.isOfPlatform(raw);
-        if (isOfApplication && !isJacksonChosen) {
+        if (raw.getName().startsWith(JACKSON_2)) {
+            throw refusal(path, "is a " + raw.getName() + " of Jackson 2. Use the class from tools.jackson.databind");
+        }
+        if (isOfApplication && !types.hasMixIn(raw)) {
             Stream.concat(Stream.of(raw), StoredClasses.members(raw))
                     .forEach(each -> checkAnnotations(each, raw, path));
         }
@@ -211,26 +209,20 @@ final class TypeCheck {
         }
     }
 
-    /** Each Jackson ignores the other's annotations, so it would read what the other wrote as another value. */
-    private void checkAnnotations(AnnotatedElement element, Class<?> owner, String path) {
-        String own = types.ownAnnotations().get(0).getPackageName();
-        Set<String> names = new HashSet<>();
-        Set<String> ofThisJackson = new HashSet<>();
-        for (Annotation annotation : element.getAnnotations()) {
-            Class<?> type = annotation.annotationType();
-            if (OF_ONE_JACKSON.matcher(type.getPackageName()).matches()) {
-                (type.getPackageName().equals(own) ? ofThisJackson : names).add(type.getSimpleName());
+    /** Jackson 3 ignores these annotations of Jackson 2, so it would read what Jackson 2 wrote as another value. */
+    private static void checkAnnotations(AnnotatedElement element, Class<?> owner, String path) {
+        List<String> names = Stream.of(element.getAnnotations())
+                .map(annotation -> annotation.annotationType().getName())
+                .toList();
+        for (String name : names) {
+            String ported = name.replace(JACKSON_2, "tools.jackson.databind.");
+            if (!names.contains(ported)) {
+                throw refusal(
+                        path,
+                        "has @" + name.substring(name.lastIndexOf('.') + 1) + " of Jackson 2 in " + owner.getName()
+                                + ", which Jackson 3 ignores. Add @" + ported
+                                + ". If you cannot change the class, give it a mix-in in a mapper of your own");
             }
-        }
-        names.removeAll(ofThisJackson);
-        if (!names.isEmpty()) {
-            int other = own.startsWith("tools") ? 2 : 3;
-            throw refusal(
-                    path,
-                    "has @" + names.iterator().next() + " of Jackson " + other + " in " + owner.getName()
-                            + ", which the Jackson of this Spring Boot ignores. Add the annotation from " + own
-                            + ", or keep Jackson " + other + ": pass new Jackson" + other
-                            + "Codecs() to your JsonMachine, or define it as the JsonCodecs bean");
         }
     }
 

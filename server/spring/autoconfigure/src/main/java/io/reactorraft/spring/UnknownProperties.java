@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.util.ReflectionUtils;
 
-/** Decides about a stored property that its class does not read. Both versions of Jackson share it. */
+/** Decides about a stored property that its class does not read. */
 final class UnknownProperties {
     private UnknownProperties() {}
 

@@ -1,14 +1,8 @@
 package io.reactorraft.spring;
 
 import io.reactorraft.spring.internal.json.Containers;
-import io.reactorraft.spring.internal.json.Dialect;
 import java.lang.reflect.Field;
 import java.math.BigDecimal;
-import java.time.Duration;
-import java.time.Instant;
-import java.time.LocalDate;
-import java.time.OffsetDateTime;
-import java.time.ZonedDateTime;
 import java.time.temporal.Temporal;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -29,7 +23,6 @@ import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
-import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.ReflectionUtils;
 
@@ -43,9 +36,7 @@ final class ValueComparison {
          */
         MESSAGE,
         /** Only some members load a snapshot, so its containers must behave like those of the others. */
-        STATE,
-        /** Two copies of one command must iterate alike. */
-        COPIES
+        STATE
     }
 
     /** The path has no keys of maps, and the text no values, because both are shown in alarms and to callers. */
@@ -59,60 +50,20 @@ final class ValueComparison {
             "comes back as another value. Remove its @JsonIgnore, or make it a record component, or annotate it with"
                     + " @JsonProperty. If it is no part of the data, make it transient or annotate it with @NotStored";
 
-    private static final Set<Class<?>> SIMPLE = Set.of(
-            Boolean.class,
-            Integer.class,
-            Long.class,
-            Double.class,
-            BigDecimal.class,
-            UUID.class,
-            Instant.class,
-            LocalDate.class,
-            Duration.class);
-
     private final ValueLayouts layouts;
     private final Rule rule;
 
     /** The copy that each object is being compared with. A cycle passes through an object that is no record. */
     private @Nullable IdentityHashMap<Object, Object> open;
 
-    private boolean hasOffsets;
-    private boolean isPlain = true;
-    private boolean isShadowed;
-
     ValueComparison(ValueLayouts layouts, Rule rule) {
         this.layouts = layouts;
         this.rule = rule;
     }
 
-    /** Whether the value has a time with a zone or an offset. */
-    boolean hasOffsets() {
-        return hasOffsets;
-    }
-
-    /** Whether a {@linkplain StoredClasses#shadowed field that release 0.7 does not read} has data. */
-    boolean isShadowed() {
-        return isShadowed;
-    }
-
-    /** Whether the value has only records, lists and simple values, which each {@link Dialect} reads alike. */
-    boolean isPlain() {
-        return isPlain;
-    }
-
-    private static boolean isPlain(@Nullable Object value) {
-        return value == null
-                || value instanceof String
-                || value instanceof Record
-                || value instanceof Enum<?>
-                || value instanceof List<?>
-                || SIMPLE.contains(value.getClass());
-    }
-
     @SuppressWarnings("ReferenceEquality")
     @Nullable
     Difference between(@Nullable Object value, @Nullable Object copy) {
-        isPlain = isPlain && isPlain(value);
         if (value == copy) {
             return null;
         }
@@ -134,12 +85,7 @@ final class ValueComparison {
                 differs(
                         "is a " + value.getClass().getName()
                                 + ", whose state Jackson cannot see. Store plain values instead, or annotate it with @NotStored");
-            case OBJECT -> {
-                isShadowed |= !layout.shadowed().isEmpty()
-                        && layout.shadowed().stream()
-                                .anyMatch(field -> ValueHash.of(ReflectionUtils.getField(field, value), layouts) != 0);
-                yield isSameClass ? ofObjects(value, copy, layout.fields()) : otherClass(value, copy);
-            }
+            case OBJECT -> isSameClass ? ofObjects(value, copy, layout.fields()) : otherClass(value, copy);
             case SEQUENCE, SET, MAP -> {
                 Difference inElements = ofContainers(value, layout.kind(), copy);
                 if (inElements != null || layout.fields().isEmpty()) {
@@ -159,7 +105,6 @@ final class ValueComparison {
         if (value.getClass() != copy.getClass()) {
             return otherClass(value, copy);
         }
-        hasOffsets |= value instanceof ZonedDateTime || value instanceof OffsetDateTime;
         if (Objects.deepEquals(value, copy)
                 || (rule == Rule.MESSAGE && value instanceof BigDecimal one && one.compareTo((BigDecimal) copy) == 0)) {
             return null;
@@ -224,9 +169,7 @@ final class ValueComparison {
         if (!isSameOrdering(comparator(value), comparator(copy))) {
             return differs("loses its comparator. Use the natural order, or sort it again in the constructor");
         }
-        boolean keepsOrder = rule == Rule.COPIES
-                || copyKind == ValueLayouts.Kind.SEQUENCE
-                || (rule == Rule.STATE && isOrdered(value));
+        boolean keepsOrder = copyKind == ValueLayouts.Kind.SEQUENCE || (rule == Rule.STATE && isOrdered(value));
         return value instanceof Map<?, ?> map
                 ? ofElements(map.entrySet(), ((Map<?, ?>) copy).entrySet(), true, keepsOrder)
                 : ofElements(ValueLayouts.elements(value), ValueLayouts.elements(copy), false, keepsOrder);
@@ -313,14 +256,12 @@ final class ValueComparison {
     }
 
     private static @Nullable Comparator<?> comparator(Object container) {
-        Comparator<?> given = null;
-        if (container instanceof SortedMap<?, ?> map) {
-            given = map.comparator();
-        } else if (container instanceof SortedSet<?> set) {
-            given = set.comparator();
-        } else if (container instanceof PriorityQueue<?> queue) {
-            given = queue.comparator();
-        }
+        Comparator<?> given = switch (container) {
+            case SortedMap<?, ?> map -> map.comparator();
+            case SortedSet<?> set -> set.comparator();
+            case PriorityQueue<?> queue -> queue.comparator();
+            default -> null;
+        };
         boolean isNatural = given != null && given.getClass().getSimpleName().startsWith("NaturalOrder");
         return isNatural ? null : given;
     }

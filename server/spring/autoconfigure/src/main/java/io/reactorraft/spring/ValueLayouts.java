@@ -46,9 +46,8 @@ final class ValueLayouts {
      * The parts of a class.
      *
      * @param fields a container has some if the application has extended a class such as {@code ArrayList}
-     * @param shadowed see {@link StoredClasses#shadowed}
      */
-    record Layout(Kind kind, List<Field> fields, List<Field> shadowed) {}
+    record Layout(Kind kind, List<Field> fields) {}
 
     private final Map<Class<?>, Layout> layouts = new ConcurrentHashMap<>();
     private final JsonMapping mapping;
@@ -65,9 +64,9 @@ final class ValueLayouts {
     private Layout find(Class<?> type) {
         Kind kind = kindOf(type);
         return switch (kind) {
-            case VALUE, TEXT, OPAQUE -> new Layout(kind, List.of(), List.of());
-            case OBJECT -> new Layout(kind, StoredClasses.fields(type), StoredClasses.shadowed(type));
-            case SEQUENCE, SET, MAP -> new Layout(kind, fieldsBesideElements(type), List.of());
+            case VALUE, TEXT, OPAQUE -> new Layout(kind, List.of());
+            case OBJECT -> new Layout(kind, StoredClasses.fields(type));
+            case SEQUENCE, SET, MAP -> new Layout(kind, fieldsBesideElements(type));
         };
     }
 
@@ -126,18 +125,13 @@ final class ValueLayouts {
 
     /** The elements of a {@link Kind#SEQUENCE} or {@link Kind#SET}. */
     static Collection<?> elements(Object value) {
-        if (value instanceof Collection<?> collection) {
-            return collection;
-        }
-        if (value instanceof Optional<?> optional) {
-            return optional.isEmpty() ? List.of() : List.of(optional.get());
-        }
-        if (value instanceof AtomicReference<?> reference) {
-            return Collections.singletonList(reference.get());
-        }
-        return value instanceof Map.Entry<?, ?> entry
-                ? Arrays.asList(entry.getKey(), entry.getValue())
-                : Arrays.asList((Object[]) value);
+        return switch (value) {
+            case Collection<?> collection -> collection;
+            case Optional<?> optional -> optional.isEmpty() ? List.of() : List.of(optional.get());
+            case AtomicReference<?> reference -> Collections.singletonList(reference.get());
+            case Map.Entry<?, ?> entry -> Arrays.asList(entry.getKey(), entry.getValue());
+            default -> Arrays.asList((Object[]) value);
+        };
     }
 
     /** The JSON of a leaf; null if it has none, as for a lock. */

@@ -9,18 +9,9 @@ import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonManagedReference;
 import com.fasterxml.jackson.annotation.JsonProperty;
-import com.fasterxml.jackson.databind.DeserializationContext;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.KeyDeserializer;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
-import com.fasterxml.jackson.databind.annotation.JsonSerialize;
-import com.fasterxml.jackson.databind.node.LongNode;
-import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
 import io.reactorraft.Codec;
 import io.reactorraft.codec.ExactCodec;
 import io.reactorraft.spring.JsonMachineTest.Keeping;
-import io.reactorraft.spring.internal.json.JsonMark;
 import java.time.DayOfWeek;
 import java.time.ZonedDateTime;
 import java.util.AbstractList;
@@ -37,16 +28,23 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 import org.pcollections.PMap;
 import org.pcollections.TreePMap;
+import tools.jackson.databind.DeserializationContext;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.KeyDeserializer;
+import tools.jackson.databind.annotation.JsonDeserialize;
+import tools.jackson.databind.annotation.JsonSerialize;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.LongNode;
+import tools.jackson.databind.ser.std.ToStringSerializer;
 
 /** The rarer ways to use Jackson come back exactly in a state machine, or are refused. */
 @SuppressWarnings({"serial", "NullableOptional"})
 class BeanStylesTest {
-    private static final String BOTH = "io.reactorraft.spring.JsonCodecsTest#both";
     private static final ZonedDateTime IN_PARIS = ZonedDateTime.parse("2027-06-01T00:30+02:00[Europe/Paris]");
+
+    private final JsonCodecs json = new Jackson3Codecs();
 
     static class WithoutSetter {
         private final Set<String> members = new LinkedHashSet<>();
@@ -56,9 +54,8 @@ class BeanStylesTest {
         }
     }
 
-    @ParameterizedTest
-    @MethodSource(BOTH)
-    void aSetIsFilledThroughItsGetter(JsonCodecs json) {
+    @Test
+    void aSetIsFilledThroughItsGetter() {
         Codec<WithoutSetter> codec = new Keeping<>(new WithoutSetter(), json) {}.stateCodec();
         WithoutSetter ofRelease07 = codec.decode(UTF_8.encode("{\"tags\":[\"a\"]}"));
 
@@ -77,9 +74,8 @@ class BeanStylesTest {
         public @Nullable Parent parent;
     }
 
-    @ParameterizedTest
-    @MethodSource(BOTH)
-    void aBackReferenceIsSet(JsonCodecs json) {
+    @Test
+    void aBackReferenceIsSet() {
         Parent parent = new Parent();
         Child child = new Child();
         child.parent = parent;
@@ -122,9 +118,8 @@ class BeanStylesTest {
         }
     }
 
-    @ParameterizedTest
-    @MethodSource(BOTH)
-    void aPropertyThatIsOnlyWrittenIsPassedOver(JsonCodecs json) {
+    @Test
+    void aPropertyThatIsOnlyWrittenIsPassedOver() {
         assertThat(restored(new Keeping<Event>(new Booked(IN_PARIS), json) {})).isEqualTo(new Booked(IN_PARIS));
         assertThat(restored(new Keeping<>(new Doubled(2), json) {}).twice).isEqualTo(4);
     }
@@ -154,9 +149,8 @@ class BeanStylesTest {
 
     record Note(@Nullable Optional<String> text) {}
 
-    @ParameterizedTest
-    @MethodSource(BOTH)
-    void whatTheElementsOrGettersDoNotShowIsRefused(JsonCodecs json) {
+    @Test
+    void whatTheElementsOrGettersDoNotShowIsRefused() {
         Basket basket = new Basket();
         basket.owner = "ann";
         Registry registry = new Registry();
@@ -177,9 +171,8 @@ class BeanStylesTest {
 
     record Tags(Set<String> names, Set<DayOfWeek> days) {}
 
-    @ParameterizedTest
-    @MethodSource(BOTH)
-    void aSortedSetAndASetOfEnumsKeepTheirOrder(JsonCodecs json) {
+    @Test
+    void aSortedSetAndASetOfEnumsKeepTheirOrder() {
         Tags tags = new Tags(new TreeSet<>(List.of("pear", "apple", "fig", "kiwi")), EnumSet.allOf(DayOfWeek.class));
         Codec<Tags> codec = json.of(Tags.class);
 
@@ -194,13 +187,13 @@ class BeanStylesTest {
         }
     }
 
-    @ParameterizedTest
-    @MethodSource(BOTH)
-    void aComponentThatRelease07WouldIgnoreIsKeptFromIt(JsonCodecs json) {
+    @Test
+    void aComponentWithAnIgnoredGetterIsKeptUnderEachExactMark() {
         Codec<Switch> codec = json.strict(Switch.class);
 
-        assertThat(JsonMark.of(codec.encodeCommand(new Switch(true)))).isEqualTo(JsonMark.INCOMPATIBLE);
-        assertThat(JsonMark.of(codec.encodeCommand(new Switch(false)))).isEqualTo(JsonMark.COMPATIBLE);
+        assertThat(codec.encodeCommand(new Switch(true))).isEqualTo(UTF_8.encode("{\"active\":true} \n"));
+        assertThat(codec.decode(UTF_8.encode("{\"active\":true} \n"))).isEqualTo(new Switch(true));
+        assertThat(codec.decode(UTF_8.encode("%exact\n{\"active\":true}"))).isEqualTo(new Switch(true));
     }
 
     @JsonSerialize(using = ToStringSerializer.class)
@@ -233,7 +226,7 @@ class BeanStylesTest {
         User user = new User("1");
         user.email = "ann@mail";
 
-        assertRefused(() -> new Jackson2Codecs().of(User.class).encode(user), "User.email");
+        assertRefused(() -> json.of(User.class).encode(user), "User.email");
     }
 
     record Cell(int number) {
@@ -256,14 +249,16 @@ class BeanStylesTest {
     void aKeyWithAReaderOfItsOwnIsWrittenAsText() {
         Grid grid = new Grid(Map.of(new Cell(5), "x"));
 
-        assertThat(restored(new Keeping<>(grid, new Jackson2Codecs()) {})).isEqualTo(grid);
+        assertThat(restored(new Keeping<>(grid, json) {})).isEqualTo(grid);
+        assertThat(json.strict(Grid.class).encodeCommand(grid))
+                .isEqualTo(UTF_8.encode("{\"cells\":{\"cell-5\":\"x\"}}"));
     }
 
     record Documents(Map<String, JsonNode> byName) {}
 
     @Test
     void aTreeKeepsItsHashAlsoWithASubclassOfTheMapper() {
-        var codec = (ExactCodec<Documents>) new Jackson2Codecs(new ObjectMapper() {}).of(Documents.class);
+        var codec = (ExactCodec<Documents>) new Jackson3Codecs(new JsonMapper() {}).of(Documents.class);
         Documents documents = new Documents(Map.of("a", LongNode.valueOf(5)));
 
         assertThat(codec.hash(codec.decode(codec.encode(documents)))).isEqualTo(codec.hash(documents));

@@ -27,15 +27,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Flux;
 import reactor.test.StepVerifier;
 
 /** Reading drops no data in silence, and the application can rename, remove and migrate properties. */
 class ChangedClassesTest {
-    private static final String BOTH = "io.reactorraft.spring.JsonCodecsTest#both";
     private static final String STORED = "{'name':'beta','percent':25}";
+
+    private final JsonCodecs json = new Jackson3Codecs();
 
     record Renamed(String name, int rollout) {}
 
@@ -61,9 +61,8 @@ class ChangedClassesTest {
 
     record Flags(Map<String, List<Renamed>> byTenant) {}
 
-    @ParameterizedTest
-    @MethodSource(BOTH)
-    void aPropertyThatTheClassDoesNotReadIsRefused(JsonCodecs json) {
+    @Test
+    void aPropertyThatTheClassDoesNotReadIsRefused() {
         for (Class<?> type : List.of(Renamed.class, ForTheWeb.class, Hiding.class, HidingByName.class)) {
             for (String mark : List.of("", " \n")) {
                 assertThatIllegalArgumentException()
@@ -124,9 +123,8 @@ class ChangedClassesTest {
         }
     }
 
-    @ParameterizedTest
-    @MethodSource(BOTH)
-    void aPropertyThatJacksonDoesNotReportIsRefused(JsonCodecs json) {
+    @Test
+    void aPropertyThatJacksonDoesNotReportIsRefused() {
         for (Class<?> type : List.of(
                 Unwrapping.class,
                 Discarding.class,
@@ -165,9 +163,8 @@ class ChangedClassesTest {
         public Address home = new Address();
     }
 
-    @ParameterizedTest
-    @MethodSource(BOTH)
-    void unwrappedPartsAndAnySettersReadWhatBelongsToThem(JsonCodecs json) {
+    @Test
+    void unwrappedPartsAndAnySettersReadWhatBelongsToThem() {
         Codec<Customer> codec = json.of(Customer.class);
         Customer customer =
                 read(codec, "{'name':'Ann','percent':25,'home_city':'Graz','home_fax':'1','home_label':'in Graz'}");
@@ -180,9 +177,8 @@ class ChangedClassesTest {
     }
 
     /** It depends on the version of Jackson whether a part with a prefix has aliases. */
-    @ParameterizedTest
-    @MethodSource(BOTH)
-    void anAliasInAnUnwrappedPartIsReadOrRefused(JsonCodecs json) {
+    @Test
+    void anAliasInAnUnwrappedPartIsReadOrRefused() {
         assertThat(read(json.of(Customer.class), "{'title':'Ann'}").named.name).isEqualTo("Ann");
         for (String name : List.of("home_town", "town")) {
             try {
@@ -201,9 +197,8 @@ class ChangedClassesTest {
         }
     }
 
-    @ParameterizedTest
-    @MethodSource(BOTH)
-    void aComputedPropertyMayChangeWhileAnotherIsAdded(JsonCodecs json) {
+    @Test
+    void aComputedPropertyMayChangeWhileAnotherIsAdded() {
         for (String total : List.of("6", "7")) {
             assertThat(read(json.of(Order.class), "{'count':2,'cents':3,'total':" + total + "} \n"))
                     .isEqualTo(new Order(2, 3, null));
@@ -240,9 +235,8 @@ class ChangedClassesTest {
         }
     }
 
-    @ParameterizedTest
-    @MethodSource(BOTH)
-    void aComputedPropertyWhoseSourceIsNotStoredIsNoLoss(JsonCodecs json) {
+    @Test
+    void aComputedPropertyWhoseSourceIsNotStoredIsNoLoss() {
         assertThat(read(json.of(Lease.class), "{'until':7,'valid':true,'free':true}").until)
                 .isEqualTo(7);
         assertThat(read(json.of(Folder.class), "{'name':'a','pages':[{'path':'a'}]} \n")
@@ -257,9 +251,8 @@ class ChangedClassesTest {
             @JsonIncludeProperties("name") List<Narrowed> including,
             @JsonIgnoreProperties("percent") @Nullable Named without) {}
 
-    @ParameterizedTest
-    @MethodSource(BOTH)
-    void anAnnotationOnAPropertyDropsOnlyWhatTheClassBelowHasRemoved(JsonCodecs json) {
+    @Test
+    void anAnnotationOnAPropertyDropsOnlyWhatTheClassBelowHasRemoved() {
         Codec<HidingBelow> codec = json.of(HidingBelow.class);
         Narrowed flag = new Narrowed("beta", 25);
 
@@ -275,9 +268,8 @@ class ChangedClassesTest {
     record HidingInSubtype(
             @JsonIgnoreProperties("percent") @Nullable Rule rule) {}
 
-    @ParameterizedTest
-    @MethodSource(BOTH)
-    void anAnnotationOnAPropertyDropsNoFieldOfASubtype(JsonCodecs json) {
+    @Test
+    void anAnnotationOnAPropertyDropsNoFieldOfASubtype() {
         Codec<HidingInSubtype> codec = new Keeping<>(new HidingInSubtype(null), json) {}.commandCodec();
 
         assertThat(read(codec, "{'rule':{'@type':'Gradual','percent':25}}").rule())
@@ -287,17 +279,15 @@ class ChangedClassesTest {
     @JsonFormat(shape = JsonFormat.Shape.ARRAY)
     record Point(int x, int y) {}
 
-    @ParameterizedTest
-    @MethodSource(BOTH)
-    void anObjectInTheShapeOfAnArrayKeepsItsLastElement(JsonCodecs json) {
+    @Test
+    void anObjectInTheShapeOfAnArrayKeepsItsLastElement() {
         assertThat(read(json.of(Point.class), "[1,2]")).isEqualTo(new Point(1, 2));
         assertThatIllegalArgumentException().isThrownBy(() -> read(json.of(Point.class), "[1,2,3]"));
     }
 
     /** It depends on the version of Jackson whether a constructor takes an ignored component. */
-    @ParameterizedTest
-    @MethodSource(BOTH)
-    void aComponentThatIsNewlyHiddenIsReadOrRefused(JsonCodecs json) {
+    @Test
+    void aComponentThatIsNewlyHiddenIsReadOrRefused() {
         try {
             assertThat(read(json.of(HidingComponent.class), STORED).percent()).isEqualTo(25);
         } catch (IllegalArgumentException refusal) {
@@ -305,17 +295,15 @@ class ChangedClassesTest {
         }
     }
 
-    @ParameterizedTest
-    @MethodSource(BOTH)
-    void aFractionIsNotCutOff(JsonCodecs json) {
+    @Test
+    void aFractionIsNotCutOff() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> read(json.of(Narrowed.class), "{'name':'beta','percent':2.5}"))
                 .withMessageContaining("percent");
     }
 
-    @ParameterizedTest
-    @MethodSource(BOTH)
-    void aPropertyWithoutDataIsPassedOver(JsonCodecs json) {
+    @Test
+    void aPropertyWithoutDataIsPassedOver() {
         assertThat(read(
                         json.of(Renamed.class),
                         "{'a':null,'b':0,'c':0.00,'d':false,'e':'','f':[],'g':{},'name':'beta'}"))
@@ -325,9 +313,8 @@ class ChangedClassesTest {
         }
     }
 
-    @ParameterizedTest
-    @MethodSource(BOTH)
-    void aRefusedSnapshotLeavesTheStateAsItWas(JsonCodecs json) {
+    @Test
+    void aRefusedSnapshotLeavesTheStateAsItWas() {
         var machine = new Keeping<>(new Renamed("first", 1), json) {};
 
         StepVerifier.create(machine.restore(Flux.just(bytes(STORED))))
@@ -336,9 +323,8 @@ class ChangedClassesTest {
     }
 
     /** The state is whole, and only this caller's class has no place for the property. */
-    @ParameterizedTest
-    @MethodSource(BOTH)
-    void theResultOfANewerReleaseIsRead(JsonCodecs json) {
+    @Test
+    void theResultOfANewerReleaseIsRead() {
         assertThat(json.of(Renamed.class).decodeResult(bytes(STORED))).isEqualTo(new Renamed("beta", 0));
     }
 
@@ -357,9 +343,8 @@ class ChangedClassesTest {
         }
     }
 
-    @ParameterizedTest
-    @MethodSource(BOTH)
-    void aPropertyIsRenamedRemovedOrMigrated(JsonCodecs json) {
+    @Test
+    void aPropertyIsRenamedRemovedOrMigrated() {
         assertThat(read(json.of(KeepsItsName.class), STORED)).isEqualTo(new KeepsItsName("beta", 25));
         assertThat(json.of(KeepsItsName.class).encode(new KeepsItsName("beta", 25)))
                 .isEqualTo(bytes(STORED));
@@ -378,9 +363,8 @@ class ChangedClassesTest {
         }
     }
 
-    @ParameterizedTest
-    @MethodSource(BOTH)
-    void aMigrationWorksBehindATypeIdAndKeepsWhatItDoesNotTouch(JsonCodecs json) {
+    @Test
+    void aMigrationWorksBehindATypeIdAndKeepsWhatItDoesNotTouch() {
         Pay pay = new Pay(
                 new BigDecimal("12.50"), Long.MAX_VALUE, ZonedDateTime.parse("2027-03-01T00:00+01:00[Europe/Berlin]"));
         Codec<Command> codec = new Keeping<Command>(pay, json) {}.commandCodec();
@@ -399,22 +383,21 @@ class ChangedClassesTest {
         }
     }
 
-    @ParameterizedTest
-    @MethodSource(BOTH)
-    void whatRelease07WroteIsReadAsThen(JsonCodecs json) {
+    @Test
+    void whatRelease07WroteIsReadAsThen() {
         assertThat(read(json.of(Arrival.class), "{'at':'2027-06-01T19:30:00-07:00','long':true,'nights':2}"))
                 .isEqualTo(new Arrival(OffsetDateTime.parse("2027-06-02T02:30Z"), 2));
     }
 
-    @ParameterizedTest
-    @MethodSource(BOTH)
-    void aCommandThatRelease07WouldReadDifferentlyIsNoJsonToIt(JsonCodecs json) {
+    @Test
+    void aMarkedCommandKeepsItsOffset() {
         Codec<Arrival> codec = json.strict(Arrival.class);
+        Arrival arrival = new Arrival(OffsetDateTime.parse("2027-06-01T19:30-07:00"), 1);
+        String plain = "{'at':'2027-06-01T19:30:00-07:00','nights':1}";
 
-        assertThat(codec.encodeCommand(new Arrival(OffsetDateTime.parse("2027-06-01T19:30Z"), 1)))
-                .isEqualTo(bytes("{'at':'2027-06-01T19:30:00Z','nights':1} \n"));
-        assertThat(codec.encodeCommand(new Arrival(OffsetDateTime.parse("2027-06-01T19:30-07:00"), 1)))
-                .isEqualTo(bytes("%exact\n{'at':'2027-06-01T19:30:00-07:00','nights':1}"));
+        assertThat(codec.encodeCommand(arrival)).isEqualTo(bytes(plain + " \n"));
+        assertThat(read(codec, plain + " \n")).isEqualTo(arrival);
+        assertThat(read(codec, "%exact\n" + plain)).isEqualTo(arrival);
     }
 
     private static <T> T read(Codec<T> codec, String json) {

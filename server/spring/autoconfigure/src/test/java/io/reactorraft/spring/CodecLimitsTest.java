@@ -4,11 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.protobuf.DescriptorProtos.DescriptorProto;
 import io.reactorraft.Codec;
 import io.reactorraft.codec.ProtobufCodec;
-import io.reactorraft.spring.boot.Boot;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -17,16 +15,16 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
+import tools.jackson.core.StreamReadConstraints;
 import tools.jackson.databind.json.JsonMapper;
 
 /** A codec reads whatever it writes, although Jackson and Protobuf write values that their parsers refuse by default. */
 @Tag("slow")
 class CodecLimitsTest {
-
     private static final State LONG_NAME = new State("", BigInteger.ONE, Map.of("k".repeat(50_001), 1));
     private static final State LONG_NUMBER = new State("", BigInteger.TEN.pow(1_001), Map.of());
+
+    private final JsonCodecs json = new Jackson3Codecs();
 
     record State(String text, BigInteger number, Map<String, Integer> counts) {}
 
@@ -44,46 +42,32 @@ class CodecLimitsTest {
         }
     }
 
-    static List<JsonCodecs> starters() {
-        return List.of(new Jackson2Codecs(), new Jackson3Codecs());
+    private static int maxStringLength() {
+        return StreamReadConstraints.defaults().getMaxStringLength();
     }
 
-    static List<JsonCodecs> applications() {
-        return List.of(new Jackson2Codecs(new ObjectMapper()), new Jackson3Codecs(new JsonMapper()));
-    }
-
-    /** 20 million in the oldest versions of Jackson, and 100 million in the newest. */
-    private static int maxStringLength(JsonCodecs json) {
-        return json instanceof Jackson2Codecs
-                ? com.fasterxml.jackson.core.StreamReadConstraints.defaults().getMaxStringLength()
-                : tools.jackson.core.StreamReadConstraints.defaults().getMaxStringLength();
-    }
-
-    @ParameterizedTest
-    @MethodSource("starters")
-    void aStateBeyondJacksonsLimitsIsRead(JsonCodecs json) {
-        State longText = new State("x".repeat(maxStringLength(json) + 1), BigInteger.ONE, Map.of());
+    @Test
+    void aStateBeyondJacksonsLimitsIsRead() {
+        State longText = new State("x".repeat(maxStringLength() + 1), BigInteger.ONE, Map.of());
         for (State state : List.of(LONG_NUMBER, longText)) {
             Codec<State> codec = json.of(State.class);
             assertThat(codec.decode(codec.encode(state)).equals(state)).isTrue();
         }
 
-        Codec<State> codec = json.of(State.class); // Jackson limits names from 2.16 on
+        Codec<State> codec = json.of(State.class);
         assertThat(codec.decode(codec.encode(LONG_NAME)).equals(LONG_NAME)).isTrue();
     }
 
-    @ParameterizedTest
-    @MethodSource("starters")
-    void aCommandBeyondJacksonsLimitsIsRefused(JsonCodecs json) {
+    @Test
+    void aCommandBeyondJacksonsLimitsIsRefused() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> json.of(State.class).encodeCommand(LONG_NUMBER))
                 .withMessageContaining("exceeds the maximum");
     }
 
-    /** Jackson 2 writes twice as deep as Jackson 3 reads by default. */
-    @ParameterizedTest
-    @MethodSource("starters")
-    void bothVersionsReadTheSameDepth(JsonCodecs json) {
+    /** Jackson 2 wrote twice as deep as Jackson 3 reads by default. */
+    @Test
+    void theDepthOfJackson2IsRead() {
         Codec<Object> codec = json.of(Object.class);
 
         assertThat(codec.decode(links(1_000)) instanceof Map).isTrue();
@@ -92,9 +76,8 @@ class CodecLimitsTest {
                 .withMessageContaining("nesting depth");
     }
 
-    @ParameterizedTest
-    @MethodSource("starters")
-    void aValueThatOverflowsTheStackOfItsReaderIsNotWritten(JsonCodecs json) {
+    @Test
+    void aValueThatOverflowsTheStackOfItsReaderIsNotWritten() {
         Link deep = new Link(null);
 
         assertThatIllegalArgumentException()
@@ -106,28 +89,23 @@ class CodecLimitsTest {
         return StandardCharsets.UTF_8.encode("{\"next\":".repeat(depth) + "null" + "}".repeat(depth));
     }
 
-    @ParameterizedTest
-    @MethodSource("applications")
-    void aMapperOfTheApplicationWritesNothingThatItsLimitsRefuse(JsonCodecs json) {
+    @Test
+    void aMapperOfTheApplicationWritesNothingThatItsLimitsRefuse() {
+        JsonCodecs own = new Jackson3Codecs(new JsonMapper());
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> json.of(State.class).encode(LONG_NUMBER))
+                .isThrownBy(() -> own.of(State.class).encode(LONG_NUMBER))
                 .withMessageContaining("(1002) exceeds the maximum");
     }
 
-    /** Only newer versions of Jackson hold Base64 to the limit of strings. */
-    @ParameterizedTest
-    @MethodSource("applications")
-    void longBinaryDataIsWrittenOnlyIfTheMapperReadsIt(JsonCodecs json) {
-        Codec<byte[]> codec = json.of(byte[].class);
-        byte[] data = new byte[maxStringLength(json) / 4 * 3 + 100_000];
+    /** Jackson holds Base64 to the limit of strings. */
+    @Test
+    void longBinaryDataIsWrittenOnlyIfTheMapperReadsIt() {
+        Codec<byte[]> codec = new Jackson3Codecs(new JsonMapper()).of(byte[].class);
+        byte[] data = new byte[maxStringLength() / 4 * 3 + 100_000];
 
-        if (Boot.either(false, true)) {
-            assertThatIllegalArgumentException()
-                    .isThrownBy(() -> codec.encode(data))
-                    .withMessageContaining("exceeds the maximum");
-        } else {
-            assertThat(codec.decode(codec.encode(data)).length).isEqualTo(data.length);
-        }
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> codec.encode(data))
+                .withMessageContaining("exceeds the maximum");
     }
 
     @Test

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Each random value comes back exactly, on both Jacksons, or is refused. {@code -Dtest.seed} tries other types. */
+/** Each random value comes back exactly, or is refused. {@code -Dtest.seed} tries other types. */
 @Tag("slow")
 class GeneratedTypesTest {
     private static final long SEED = Long.getLong("test.seed", 1);
@@ -28,9 +28,7 @@ class GeneratedTypesTest {
     @Test
     void eachValueIsExactOrRefused(@TempDir Path folder) throws Exception {
         GeneratedTypes generated = new GeneratedTypes(SEED, CLASSES);
-        List<StoredFormat> formats = List.of(
-                new StoredFormat(Jackson2Format.source(null, true), null, true),
-                new StoredFormat(Jackson3Format.source(null, true), null, true));
+        StoredFormat format = new StoredFormat(Jackson3Format.source(null), true);
         List<String> faults = new ArrayList<>();
         int refused = 0;
         try (URLClassLoader loader = compile(generated.source(), folder)) {
@@ -38,27 +36,21 @@ class GeneratedTypesTest {
                 Object value =
                         loader.loadClass("Types").getMethod("value" + number).invoke(null);
                 String declaration = declaration(generated, number);
-                for (StoredFormat writer : formats) {
-                    for (JsonCodec.Use use : JsonCodec.Use.values()) {
-                        ByteBuffer json;
-                        try {
-                            json = write(writer.codec(value.getClass(), use), use, value);
-                        } catch (IllegalArgumentException refusal) {
-                            refused++;
-                            if (generated.isOrdinary(number)
-                                    || !String.valueOf(refusal.getMessage()).startsWith("T" + number)) {
-                                faults.add(use + " " + refusal.getMessage() + ": " + declaration);
-                            }
-                            continue;
+                for (JsonCodec.Use use : JsonCodec.Use.values()) {
+                    ByteBuffer json;
+                    try {
+                        json = write(format.codec(value.getClass(), use), use, value);
+                    } catch (IllegalArgumentException refusal) {
+                        refused++;
+                        if (generated.isOrdinary(number)
+                                || !String.valueOf(refusal.getMessage()).startsWith("T" + number)) {
+                            faults.add(use + " " + refusal.getMessage() + ": " + declaration);
                         }
-                        for (StoredFormat reader : formats) {
-                            String fault = readBack(
-                                    reader, use, json, value, reader.equals(writer) || generated.isOrdinary(number));
-                            if (fault != null) {
-                                faults.add(use + " from " + formats.indexOf(writer) + " to " + formats.indexOf(reader)
-                                        + " " + fault + ": " + declaration);
-                            }
-                        }
+                        continue;
+                    }
+                    String fault = readBack(format.codec(value.getClass(), use), json, value);
+                    if (fault != null) {
+                        faults.add(use + " " + fault + ": " + declaration);
                     }
                 }
             }
@@ -71,17 +63,14 @@ class GeneratedTypesTest {
         return use == JsonCodec.Use.STRICT ? codec.encodeCommand(value) : codec.encode(value);
     }
 
-    /** The other Jackson may refuse an unusual value, or drop an empty property of it. It must not read other data. */
-    private static @Nullable String readBack(
-            StoredFormat reader, JsonCodec.Use use, ByteBuffer json, Object value, boolean mustRead) {
+    private static @Nullable String readBack(JsonCodec<Object> codec, ByteBuffer json, Object value) {
         try {
-            JsonCodec<Object> codec = reader.codec(value.getClass(), use);
             Object copy = codec.decode(json.duplicate());
-            return (value.equals(copy) || !mustRead) && codec.hash(value) == codec.hash(copy)
+            return value.equals(copy) && codec.hash(value) == codec.hash(copy)
                     ? null
                     : "reads " + copy + " for " + UTF_8.decode(json.duplicate());
         } catch (IllegalArgumentException refusal) {
-            return mustRead ? refusal.getMessage() : null;
+            return refusal.getMessage();
         }
     }
 

@@ -1,6 +1,5 @@
 package io.reactorraft.spring;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.reactorraft.Codec;
 import io.reactorraft.Committed;
 import io.reactorraft.RaftNode;
@@ -27,7 +26,7 @@ import reactor.core.publisher.Mono;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Measures what the checks of the JSON codecs cost. It uses only documented names, so that it also runs on the jars of release 0.7. The page
+ * Measures what the checks of the JSON codecs cost. It uses only documented names, so that it also runs on the jars of earlier releases. The page
  * on performance has the commands.
  */
 final class JsonBenchmark {
@@ -35,7 +34,6 @@ final class JsonBenchmark {
     private static final int TURNS = 5;
     private static final Duration WARM_UP = Duration.ofSeconds(40);
 
-    /** The default on Spring Boot 4. On this class path with both Jacksons, the releases would choose different ones. */
     private static final JsonCodecs JSON = new Jackson3Codecs();
 
     record Account(String owner, long balance) {}
@@ -66,26 +64,16 @@ final class JsonBenchmark {
     private static void snapshots(Map<String, Account> accounts) throws Exception {
         Persistent persistent = new Persistent(HashTreePMap.from(accounts));
         Plain plain = new Plain(Map.copyOf(accounts));
-        ObjectMapper two = new ObjectMapper();
-        JsonMapper three = new JsonMapper();
-        for (JsonCodecs json : List.of(new Jackson2Codecs(), new Jackson3Codecs())) {
-            boolean isTwo = json instanceof Jackson2Codecs;
-            compare(
-                    json,
-                    plain,
-                    () -> isTwo ? two.writeValueAsBytes(plain) : three.writeValueAsBytes(plain),
-                    new JsonMachineTest.Keeping<Plain>(plain, json) {});
-            compare(
-                    json,
-                    persistent,
-                    () -> isTwo ? two.writeValueAsBytes(persistent) : three.writeValueAsBytes(persistent),
-                    new JsonMachineTest.Keeping<Persistent>(persistent, json) {});
-        }
+        JsonMapper mapper = new JsonMapper();
+        compare(plain, () -> mapper.writeValueAsBytes(plain), new JsonMachineTest.Keeping<Plain>(plain, JSON) {});
+        compare(
+                persistent,
+                () -> mapper.writeValueAsBytes(persistent),
+                new JsonMachineTest.Keeping<Persistent>(persistent, JSON) {});
     }
 
     /** Takes turns, so that both sides meet the same machine, and prints the medians. */
-    private static void compare(JsonCodecs json, Object state, Callable<byte[]> plain, StateMachine<?, ?> machine)
-            throws Exception {
+    private static void compare(Object state, Callable<byte[]> plain, StateMachine<?, ?> machine) throws Exception {
         long[] written = new long[41];
         long[] checked = new long[written.length];
         for (int turn = 0; turn < written.length; turn++) {
@@ -96,8 +84,7 @@ final class JsonBenchmark {
             checked[turn] = System.nanoTime() - began - written[turn];
         }
         System.out.printf(
-                "%s, %s: plain writing %.1f ms, snapshot %.1f ms, ratio %.1f%n",
-                json.getClass().getSimpleName(),
+                "%s: plain writing %.1f ms, snapshot %.1f ms, ratio %.1f%n",
                 state.getClass().getSimpleName(),
                 median(written) / 1e6,
                 median(checked) / 1e6,

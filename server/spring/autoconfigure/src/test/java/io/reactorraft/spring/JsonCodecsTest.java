@@ -5,9 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.PropertyNamingStrategies;
 import io.reactorraft.Codec;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -21,12 +18,13 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.api.Test;
+import tools.jackson.databind.PropertyNamingStrategies;
 import tools.jackson.databind.json.JsonMapper;
 
-/** What the log holds as JSON. All tests run with Jackson 2 and 3. */
+/** What the log holds as JSON. */
 class JsonCodecsTest {
+    private final JsonCodecs json = new Jackson3Codecs();
 
     enum Status {
         PAID,
@@ -97,10 +95,6 @@ class JsonCodecsTest {
     @JsonIgnoreProperties(ignoreUnknown = true)
     record Tolerant(Integer unitCount) {}
 
-    static List<JsonCodecs> both() {
-        return List.of(new Jackson2Codecs(), new Jackson3Codecs());
-    }
-
     private static String text(ByteBuffer json) {
         return StandardCharsets.UTF_8.decode(json).toString();
     }
@@ -109,9 +103,8 @@ class JsonCodecsTest {
         return codec.decode(ByteBuffer.wrap(json.getBytes(StandardCharsets.UTF_8)));
     }
 
-    @ParameterizedTest
-    @MethodSource("both")
-    void bothJacksonVersionsWriteTheSameBytes(JsonCodecs json) {
+    @Test
+    void theBytesAreThoseThatJackson2Wrote() {
         Order order = new Order("a/1", 2, Status.PAID, Map.of(Status.OPEN, 1));
         assertThat(text(json.of(Order.class).encode(order)))
                 .isEqualTo("{\"counts\":{\"OPEN\":1},\"id\":\"a/1\",\"status\":\"PAID\",\"units\":2}");
@@ -139,9 +132,8 @@ class JsonCodecsTest {
     }
 
     /** The first release wrote with the mapper of Spring Boot, and these are its bytes, from 3.5 and from 4.2. */
-    @ParameterizedTest
-    @MethodSource("both")
-    void bothJacksonVersionsReadWhatTheDefaultMappersOfSpringBootWrote(JsonCodecs json) {
+    @Test
+    void whatTheDefaultMappersOfSpringBootWroteIsRead() {
         Order order = new Order("a", 2, Status.PAID, Map.of(Status.OPEN, 1));
         Codec<Order> orders = json.of(Order.class);
         assertThat(read(orders, "{\"id\":\"a\",\"units\":2,\"status\":\"PAID\",\"counts\":{\"OPEN\":1}}"))
@@ -158,35 +150,22 @@ class JsonCodecsTest {
         assertThat(read(json.of(Position.class), "{\"xPlace\":4}").getXPlace()).isEqualTo(4);
     }
 
-    /** An application of the first release, whose web API names properties in this way, and its next release. */
-    record Upgrade(JsonCodecs before, JsonCodecs after) {}
-
-    static List<Upgrade> upgrades() {
-        ObjectMapper two = new ObjectMapper()
-                .setPropertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE)
-                .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
-        JsonMapper three = JsonMapper.builder()
-                .propertyNamingStrategy(tools.jackson.databind.PropertyNamingStrategies.KEBAB_CASE)
+    /** The first release wrote with the application's mapper. */
+    @Test
+    void membersOfBothReleasesReadEachOthersNames() {
+        JsonMapper mapper = JsonMapper.builder()
+                .propertyNamingStrategy(PropertyNamingStrategies.KEBAB_CASE)
                 .build();
-        return List.of(
-                new Upgrade(new Jackson2Codecs(two), Jackson2Codecs.withNamesOf(two)),
-                new Upgrade(new Jackson3Codecs(three), Jackson3Codecs.withNamesOf(three)));
-    }
-
-    @ParameterizedTest
-    @MethodSource("upgrades")
-    void membersOfBothReleasesReadEachOthersNames(Upgrade upgrade) {
         Tolerant command = new Tolerant(2);
-        Codec<Tolerant> before = upgrade.before.of(Tolerant.class);
-        Codec<Tolerant> after = upgrade.after.of(Tolerant.class);
+        Codec<Tolerant> before = new Jackson3Codecs(mapper).of(Tolerant.class);
+        Codec<Tolerant> after = Jackson3Codecs.withNamesOf(mapper).of(Tolerant.class);
         assertThat(before.decode(after.encodeCommand(command))).isEqualTo(command);
         assertThat(after.decode(before.encode(command))).isEqualTo(command);
     }
 
     /** The setting of the web API may change while the log stays. */
-    @ParameterizedTest
-    @MethodSource("both")
-    void allNamesOfAPropertyAreRead(JsonCodecs json) {
+    @Test
+    void allNamesOfAPropertyAreRead() {
         for (String name : List.of("unitCount", "unit_count", "UNIT_COUNT", "UnitCount", "unitcount", "unit-count")) {
             assertThat(read(json.of(Tolerant.class), "{\"" + name + "\":2}"))
                     .as(name)
@@ -195,9 +174,8 @@ class JsonCodecsTest {
     }
 
     /** The state would lose these values in silence. */
-    @ParameterizedTest
-    @MethodSource("both")
-    void aNameThatOnlyAMapperOfTheApplicationKnowsIsRefused(JsonCodecs json) {
+    @Test
+    void aNameThatOnlyAMapperOfTheApplicationKnowsIsRefused() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> read(json.of(Tolerant.class), "{\"Unit Count\":2}"))
                 .withMessageContaining("has 'Unit Count' where the class has 'unitCount'")

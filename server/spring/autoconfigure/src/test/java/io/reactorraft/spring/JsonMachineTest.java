@@ -23,14 +23,13 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 import reactor.core.publisher.Flux;
 
-/** The codecs of a state machine follow from its types, and both versions of Jackson write the same. */
+/** The codecs of a state machine follow from its types. */
 class JsonMachineTest {
+    private final JsonCodecs json = new Jackson3Codecs();
+
     sealed interface Request {}
 
     record Bid(String name, Instant at) implements Request {}
@@ -64,10 +63,6 @@ class JsonMachineTest {
         }
     }
 
-    static Stream<JsonCodecs> codecs() {
-        return Stream.of(new Jackson2Codecs(), new Jackson3Codecs());
-    }
-
     private static <T> String written(Codec<T> codec, T value) {
         ByteBuffer bytes = codec.encodeCommand(value);
         assertThat(codec.decode(bytes.asReadOnlyBuffer())).isEqualTo(value);
@@ -75,9 +70,8 @@ class JsonMachineTest {
     }
 
     /** Logs and snapshots keep these bytes. */
-    @ParameterizedTest
-    @MethodSource("codecs")
-    void aSealedTypeIsWrittenWithTheNameOfItsClass(JsonCodecs json) {
+    @Test
+    void aSealedTypeIsWrittenWithTheNameOfItsClass() {
         Keeping<Request> machine = new Keeping<>(new Close(), json) {};
         String bid = "'at':'1970-01-01T00:00:00Z','name':'a'}";
 
@@ -91,9 +85,8 @@ class JsonMachineTest {
                         + "],'byNumber':{'1':{'@type':'Ban','name':'b'}},'last':{'@type':'Bid'," + bid + "}");
     }
 
-    @ParameterizedTest
-    @MethodSource("codecs")
-    void aCommandOfANewerReleaseIsNoticed(JsonCodecs json) {
+    @Test
+    void aCommandOfANewerReleaseIsNoticed() {
         var commands = new Keeping<Request>(BID, json) {}.commandCodec();
 
         assertThatIllegalArgumentException()
@@ -101,9 +94,8 @@ class JsonMachineTest {
                 .withMessageContaining("Reopen");
     }
 
-    @ParameterizedTest
-    @MethodSource("codecs")
-    void theReleasedFormatStaysWithoutTypeIds(JsonCodecs json) {
+    @Test
+    void theReleasedFormatStaysWithoutTypeIds() {
         assertThat(new Keeping<Request>(BID, json) {}.state()).isEqualTo(BID);
         assertThat(UTF_8.decode(json.of(Bid.class).encode(BID)).toString()).doesNotContain("@type");
     }
@@ -114,9 +106,8 @@ class JsonMachineTest {
         record Stop() implements Annotated {}
     }
 
-    @ParameterizedTest
-    @MethodSource("codecs")
-    void annotationsComeFirst(JsonCodecs json) {
+    @Test
+    void annotationsComeFirst() {
         var commands = new Keeping<Annotated>(new Annotated.Stop(), json) {}.commandCodec();
         assertThat(written(commands, new Annotated.Stop())).isEqualTo("{'kind':'stop'}");
     }
@@ -129,9 +120,8 @@ class JsonMachineTest {
         record Go() implements Twins {}
     }
 
-    @ParameterizedTest
-    @MethodSource("codecs")
-    void twoClassesOfOneNameFailTheStart(JsonCodecs json) {
+    @Test
+    void twoClassesOfOneNameFailTheStart() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> new Keeping<Twins>(new Twins.Go(), json) {})
                 .withMessageContaining("both have the name 'Go' in JSON");
@@ -162,9 +152,8 @@ class JsonMachineTest {
 
     record Bids(NavigableMap<Integer, String> byAmount, Map<Integer, String> inOrder) {}
 
-    @ParameterizedTest
-    @MethodSource("codecs")
-    void aStateThatWouldBehaveOtherwiseAfterARestoreIsRefused(JsonCodecs json) {
+    @Test
+    void aStateThatWouldBehaveOtherwiseAfterARestoreIsRefused() {
         NavigableMap<Integer, String> reversed = new TreeMap<>(Comparator.reverseOrder());
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> new Keeping<>(new Bids(reversed, Map.of()), json) {})
@@ -184,9 +173,8 @@ class JsonMachineTest {
         }
     }
 
-    @ParameterizedTest
-    @MethodSource("codecs")
-    void aSnapshotOfAnotherReleaseMayLackProperties(JsonCodecs json) {
+    @Test
+    void aSnapshotOfAnotherReleaseMayLackProperties() {
         var machine = new Keeping<>(new Lot("", 1, List.of("a")), json) {};
         machine.restore(Flux.just(UTF_8.encode("{\"name\":\"vase\",\"later\":0}")))
                 .block();
@@ -199,9 +187,8 @@ class JsonMachineTest {
             Map<String, Integer> seats,
             @NotStored String cache) {}
 
-    @ParameterizedTest
-    @MethodSource("codecs")
-    void aRestoreKeepsTheOrderOfASetAndAnyTextAsAKey(JsonCodecs json) {
+    @Test
+    void aRestoreKeepsTheOrderOfASetAndAnyTextAsAKey() {
         List<String> names = List.of("kim", "amy", "zoe", "bob");
         Map<String, Integer> seats =
                 Map.of("half an emoji \ud83d", 1, "\ude00", 2, "x".repeat(60_000), 3, "\\" + "ud83d", 4);

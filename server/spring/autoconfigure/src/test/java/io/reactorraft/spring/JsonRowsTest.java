@@ -24,13 +24,10 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /** Rows stay whole while their class changes, or the release that would lose something is refused. */
 class JsonRowsTest {
-
-    private static final String BOTH = "io.reactorraft.spring.JsonCodecsTest#both";
+    private final JsonCodecs json = new Jackson3Codecs();
 
     record Flag(String name, int percent) {}
 
@@ -66,56 +63,47 @@ class JsonRowsTest {
     }
 
     @SuppressWarnings("unchecked")
-    private static <T> RowCodec<T> codec(JsonCodecs json, Class<T> type) {
+    private <T> RowCodec<T> codec(Class<T> type) {
         return (RowCodec<T>) JsonRows.codecs(json).apply(type);
     }
 
-    private static List<String> losses(JsonCodecs json, Class<?> earlier, Class<?> later) {
-        return codec(json, later).lossesFrom(codec(json, earlier).shape());
+    private List<String> losses(Class<?> earlier, Class<?> later) {
+        return codec(later).lossesFrom(codec(earlier).shape());
     }
 
     /** An instance of the earlier release changes a row that the later release wrote, which then reads it again. */
-    private static <E, L> L rewritten(
-            JsonCodecs json, Class<E> earlier, Class<L> later, L row, UnaryOperator<E> change) {
-        RowCodec<L> writer = codec(json, later);
-        RowCodec.LaterRows<E> rows = codec(json, earlier).later(writer.shape());
+    private <E, L> L rewritten(Class<E> earlier, Class<L> later, L row, UnaryOperator<E> change) {
+        RowCodec<L> writer = codec(later);
+        RowCodec.LaterRows<E> rows = codec(earlier).later(writer.shape());
         return writer.decode(rows.rewrite(writer.encode(row), change.apply(rows.decode(writer.encode(row)))));
     }
 
-    @ParameterizedTest
-    @MethodSource(BOTH)
-    void additionsAndDeclaredChangesAreAccepted(JsonCodecs json) {
+    @Test
+    void additionsAndDeclaredChangesAreAccepted() {
         for (Class<?> later :
                 List.of(WithOwner.class, KeptName.class, Widened.class, Aliased.class, Removed.class, Migrated.class)) {
-            assertThat(losses(json, Flag.class, later))
-                    .as(later.getSimpleName())
-                    .isEmpty();
+            assertThat(losses(Flag.class, later)).as(later.getSimpleName()).isEmpty();
         }
-        assertThat(codec(json, KeptName.class).shape())
-                .isEqualTo(codec(json, Flag.class).shape());
-        assertThat(codec(json, Migrated.class).decode(codec(json, Flag.class).encode(new Flag("beta", 25))))
+        assertThat(codec(KeptName.class).shape()).isEqualTo(codec(Flag.class).shape());
+        assertThat(codec(Migrated.class).decode(codec(Flag.class).encode(new Flag("beta", 25))))
                 .isEqualTo(new Migrated("beta", 0.25));
     }
 
-    @ParameterizedTest
-    @MethodSource(BOTH)
-    void anUndeclaredChangeIsNamedWithItsCure(JsonCodecs json) {
-        assertThat(losses(json, Flag.class, Renamed.class))
+    @Test
+    void anUndeclaredChangeIsNamedWithItsCure() {
+        assertThat(losses(Flag.class, Renamed.class))
                 .singleElement()
                 .asString()
                 .contains("Renamed.percent is removed or renamed", "@JsonProperty(\"percent\")");
         for (Class<?> later : List.of(Retyped.class, Boxed.class)) {
-            assertThat(losses(json, Flag.class, later))
-                    .singleElement()
-                    .asString()
-                    .contains("percent has another type");
+            assertThat(losses(Flag.class, later)).singleElement().asString().contains("percent has another type");
         }
-        assertThat(losses(json, Widened.class, Flag.class)).hasSize(1);
-        assertThat(losses(json, Flag.class, Required.class))
+        assertThat(losses(Widened.class, Flag.class)).hasSize(1);
+        assertThat(losses(Flag.class, Required.class))
                 .singleElement()
                 .asString()
                 .contains("owner is new and required");
-        assertThat(losses(json, Order2.class, Order.class))
+        assertThat(losses(Order2.class, Order.class))
                 .map(loss -> loss.substring(0, loss.indexOf(':')))
                 .containsExactlyInAnyOrder(
                         "Order.size no longer has the constant LARGE",
@@ -124,32 +112,24 @@ class JsonRowsTest {
                         "Order.lines[].note is removed or renamed");
     }
 
-    @ParameterizedTest
-    @MethodSource(BOTH)
-    void anEarlierReleaseKeepsWhatItDoesNotKnow(JsonCodecs json) {
-        assertThat(rewritten(
-                        json,
-                        Flag.class,
-                        WithOwner.class,
-                        new WithOwner("beta", 1, "ada"),
-                        flag -> new Flag("beta", 2)))
+    @Test
+    void anEarlierReleaseKeepsWhatItDoesNotKnow() {
+        assertThat(rewritten(Flag.class, WithOwner.class, new WithOwner("beta", 1, "ada"), flag -> new Flag("beta", 2)))
                 .isEqualTo(new WithOwner("beta", 2, "ada"));
     }
 
-    @ParameterizedTest
-    @MethodSource(BOTH)
-    void anEarlierReleaseNeverComputesOnAZeroOrACutNumber(JsonCodecs json) {
+    @Test
+    void anEarlierReleaseNeverComputesOnAZeroOrACutNumber() {
         assertThatIllegalStateException()
-                .isThrownBy(() -> rewritten(json, Flag.class, Aliased.class, new Aliased("beta", 5), flag -> flag))
+                .isThrownBy(() -> rewritten(Flag.class, Aliased.class, new Aliased("beta", 5), flag -> flag))
                 .withMessageContaining("percent is removed or renamed");
         assertThatIllegalStateException()
-                .isThrownBy(() -> rewritten(json, Flag.class, Removed.class, new Removed("beta"), flag -> flag));
+                .isThrownBy(() -> rewritten(Flag.class, Removed.class, new Removed("beta"), flag -> flag));
         assertThatIllegalStateException()
-                .isThrownBy(() -> rewritten(json, Flag.class, Migrated.class, new Migrated("beta", 1), flag -> flag));
+                .isThrownBy(() -> rewritten(Flag.class, Migrated.class, new Migrated("beta", 1), flag -> flag));
         assertThatIllegalStateException()
-                .isThrownBy(
-                        () -> rewritten(json, Flag.class, Widened.class, new Widened("beta", 1L << 40), flag -> flag));
-        assertThat(rewritten(json, Flag.class, Widened.class, new Widened("beta", 5), flag -> new Flag("beta", 6)))
+                .isThrownBy(() -> rewritten(Flag.class, Widened.class, new Widened("beta", 1L << 40), flag -> flag));
+        assertThat(rewritten(Flag.class, Widened.class, new Widened("beta", 5), flag -> new Flag("beta", 6)))
                 .isEqualTo(new Widened("beta", 6));
     }
 
@@ -193,15 +173,13 @@ class JsonRowsTest {
     private static final Order2 ORDER =
             new Order2(Size2.SMALL, new Payment2.Card(4, "bank"), List.of(TEA, JAM), Map.of("a", TEA, "b", JAM));
 
-    private static Order2 rewritten(JsonCodecs json, Order2 row, UnaryOperator<Order> change) {
-        return rewritten(json, Order.class, Order2.class, row, change);
+    private Order2 rewritten(Order2 row, UnaryOperator<Order> change) {
+        return rewritten(Order.class, Order2.class, row, change);
     }
 
-    @ParameterizedTest
-    @MethodSource(BOTH)
-    void unknownPropertiesAreKeptInSubtypesMapsAndUnchangedElements(JsonCodecs json) {
+    @Test
+    void unknownPropertiesAreKeptInSubtypesMapsAndUnchangedElements() {
         assertThat(rewritten(
-                        json,
                         ORDER,
                         order -> new Order(
                                 Size.SMALL,
@@ -213,83 +191,75 @@ class JsonRowsTest {
                         new Payment2.Card(5, "bank"),
                         List.of(JAM, new Line2("egg", null), TEA),
                         Map.of("a", new Line2("tin", "green"), "b", JAM)));
-        assertThat(rewritten(json, ORDER, order -> order.with(new Line("jam"))).lines())
+        assertThat(rewritten(ORDER, order -> order.with(new Line("jam"))).lines())
                 .containsExactly(JAM);
     }
 
-    @ParameterizedTest
-    @MethodSource(BOTH)
-    void whatCannotBeKeptFailsAndQuotesNoData(JsonCodecs json) {
+    @Test
+    void whatCannotBeKeptFailsAndQuotesNoData() {
         assertThatIllegalStateException()
-                .isThrownBy(() -> rewritten(json, ORDER, order -> order.with(new Line("tea"), new Line("ham"))))
+                .isThrownBy(() -> rewritten(ORDER, order -> order.with(new Line("tea"), new Line("ham"))))
                 .withMessage(
                         "Order.lines[] is changed or moved, and would lose properties that a later release has added");
         assertThatIllegalStateException()
                 .isThrownBy(() -> rewritten(
-                        json, ORDER, order -> new Order(Size.SMALL, new Payment.Cash(), order.lines, order.parcels)))
+                        ORDER, order -> new Order(Size.SMALL, new Payment.Cash(), order.lines, order.parcels)))
                 .withMessageStartingWith("Order.payment is changed or moved");
         Order2 packed = new Order2(Size2.SMALL, new Payment2.Cash(), List.of(TEA), Map.of());
         assertThatIllegalStateException()
                 .isThrownBy(() -> rewritten(
-                        json,
                         packed,
                         order -> new Order(Size.SMALL, order.payment, List.of(), Map.of("a", order.lines.getFirst()))));
         Order2 alike = new Order2(Size2.SMALL, new Payment2.Cash(), List.of(TEA, new Line2("tea", "black")), Map.of());
+        assertThatIllegalStateException().isThrownBy(() -> rewritten(alike, order -> order.with(new Line("tea"))));
         assertThatIllegalStateException()
-                .isThrownBy(() -> rewritten(json, alike, order -> order.with(new Line("tea"))));
-        assertThatIllegalStateException()
-                .isThrownBy(() -> rewritten(
-                        json, new Order2(Size2.LARGE, new Payment2.Voucher(), List.of(), Map.of()), order -> order))
+                .isThrownBy(() ->
+                        rewritten(new Order2(Size2.LARGE, new Payment2.Voucher(), List.of(), Map.of()), order -> order))
                 .withMessageContainingAll("size.LARGE", "payment.Voucher");
     }
 
     record Tagged(Set<String> tags, Map<String, Integer> counts) {}
 
-    @ParameterizedTest
-    @MethodSource(BOTH)
-    void aRequestIsTheSameInEveryProcessAndAfterAnAddition(JsonCodecs json) {
-        RowCodec<Tagged> tagged = codec(json, Tagged.class);
+    @Test
+    void aRequestIsTheSameInEveryProcessAndAfterAnAddition() {
+        RowCodec<Tagged> tagged = codec(Tagged.class);
         SequencedSet<String> tags = new LinkedHashSet<>(List.of("a", "b"));
         SequencedMap<String, Integer> counts = new LinkedHashMap<>(Map.of("a", 1, "b", 2));
         assertThat(tagged.encodeCanonical(new Tagged(tags, counts)))
                 .isEqualTo(tagged.encodeCanonical(new Tagged(tags.reversed(), counts.reversed())))
                 .isNotEqualTo(tagged.encodeCanonical(new Tagged(Set.of("a"), counts)));
-        assertThat(codec(json, Flag.class).encodeCanonical(new Flag("Aa", 1)))
-                .isEqualTo(codec(json, WithOwner.class).encodeCanonical(new WithOwner("Aa", 1, null)))
-                .isNotEqualTo(codec(json, Flag.class).encodeCanonical(new Flag("BB", 1)));
+        assertThat(codec(Flag.class).encodeCanonical(new Flag("Aa", 1)))
+                .isEqualTo(codec(WithOwner.class).encodeCanonical(new WithOwner("Aa", 1, null)))
+                .isNotEqualTo(codec(Flag.class).encodeCanonical(new Flag("BB", 1)));
     }
 
     record Patch(@Nullable Boolean enabled, List<String> steps, Map<String, Boolean> options, Set<String> tags) {}
 
-    @ParameterizedTest
-    @MethodSource(BOTH)
-    void differentRequestsStayDifferent(JsonCodecs json) {
+    @Test
+    void differentRequestsStayDifferent() {
         assertThat(Stream.of(
                                 new Patch(null, List.of("a", "b"), Map.of(), Set.of()),
                                 new Patch(false, List.of("a", "b"), Map.of(), Set.of()),
                                 new Patch(null, List.of("b", "a"), Map.of(), Set.of()),
                                 new Patch(null, List.of("a", "b"), Map.of("x", false), Set.of()))
-                        .map(codec(json, Patch.class)::encodeCanonical))
+                        .map(codec(Patch.class)::encodeCanonical))
                 .doesNotHaveDuplicates();
     }
 
-    @ParameterizedTest
-    @MethodSource(BOTH)
-    void aRememberedResultSurvivesAnAdditionButIsNeverZeroAfterARename(JsonCodecs json) {
-        assertThat(codec(json, Flag.class)
-                        .decodeResult(codec(json, WithOwner.class).encode(new WithOwner("beta", 5, "ada"))))
+    @Test
+    void aRememberedResultSurvivesAnAdditionButIsNeverZeroAfterARename() {
+        assertThat(codec(Flag.class).decodeResult(codec(WithOwner.class).encode(new WithOwner("beta", 5, "ada"))))
                 .isEqualTo(new Flag("beta", 5));
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> codec(json, Renamed.class)
-                        .decodeResult(codec(json, Flag.class).encode(new Flag("beta", 5))))
+                .isThrownBy(() ->
+                        codec(Renamed.class).decodeResult(codec(Flag.class).encode(new Flag("beta", 5))))
                 .withMessageContaining("'percent'");
     }
 
-    @ParameterizedTest
-    @MethodSource(BOTH)
-    void anErrorDoesNotQuoteTheRow(JsonCodecs json) {
+    @Test
+    void anErrorDoesNotQuoteTheRow() {
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> codec(json, Flag.class).decode(Codec.utf8().encode("{\"percent\":\"secret\"}")))
+                .isThrownBy(() -> codec(Flag.class).decode(Codec.utf8().encode("{\"percent\":\"secret\"}")))
                 .withMessageStartingWith("Flag.percent cannot be read")
                 .withMessageNotContaining("secret")
                 .withNoCause();

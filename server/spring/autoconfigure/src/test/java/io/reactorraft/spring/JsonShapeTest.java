@@ -17,7 +17,6 @@ import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.JsonTypeName;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.fasterxml.jackson.annotation.JsonValue;
-import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
 import io.reactorraft.Codec;
 import io.reactorraft.codec.EvolvingCodec;
 import io.reactorraft.codec.ExactCodec;
@@ -36,13 +35,12 @@ import java.util.UUID;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 import org.springframework.core.ParameterizedTypeReference;
+import tools.jackson.databind.annotation.JsonDeserialize;
 
 /** A codec tells from the description of another release which parts of a command that release cannot read. */
 class JsonShapeTest {
-    private static final String BOTH = "io.reactorraft.spring.JsonCodecsTest#both";
+    private final JsonCodecs json = new Jackson3Codecs();
 
     /** The commands of the old release. */
     sealed interface Old {
@@ -97,9 +95,8 @@ class JsonShapeTest {
                 List.of(new New.Item(1, New.Size.SMALL, Optional.of(item), null)), Map.of(), List.of(), null);
     }
 
-    @ParameterizedTest
-    @MethodSource(BOTH)
-    void exactlyWhatTheOldReleaseCannotDecodeIsNamed(JsonCodecs json) {
+    @Test
+    void exactlyWhatTheOldReleaseCannotDecodeIsNamed() {
         Codec<Old> old = new Keeping<Old>(new Old.Close(), json) {}.commandCodec();
         Codec<New> next = new Keeping<New>(new New.Refund(), json) {}.commandCodec();
         LocalDateTime midnight = LocalDateTime.parse("2027-06-01T00:00");
@@ -132,9 +129,8 @@ class JsonShapeTest {
 
     record Flagged(String id, boolean gift, List<String> notes) {}
 
-    @ParameterizedTest
-    @MethodSource(BOTH)
-    void onlyAStrictCodecCountsAPropertyWithoutData(JsonCodecs json) {
+    @Test
+    void onlyAStrictCodecCountsAPropertyWithoutData() {
         Flagged unused = new Flagged("a", false, List.of());
 
         assertThat(unreadable(json.strict(Flagged.class), unused, json.of(Before.class)))
@@ -176,9 +172,8 @@ class JsonShapeTest {
     record Requiring(
             String id, @JsonProperty(required = true) int units) {}
 
-    @ParameterizedTest
-    @MethodSource(BOTH)
-    void theAnnotationsOfTheOtherReleaseCount(JsonCodecs json) {
+    @Test
+    void theAnnotationsOfTheOtherReleaseCount() {
         Codec<Flagged> codec = json.strict(Flagged.class);
         Flagged command = new Flagged("a", true, List.of("n"));
 
@@ -215,9 +210,8 @@ class JsonShapeTest {
             })
             List<Means> payments) {}
 
-    @ParameterizedTest
-    @MethodSource(BOTH)
-    void aSubtypeThatWouldBecomeTheDefaultIsNamed(JsonCodecs json) {
+    @Test
+    void aSubtypeThatWouldBecomeTheDefaultIsNamed() {
         assertThat(unreadable(
                         json.of(NewOrder.class),
                         new NewOrder(List.of(new Coins(1), new Card(2))),
@@ -241,9 +235,8 @@ class JsonShapeTest {
         }
     }
 
-    @ParameterizedTest
-    @MethodSource(BOTH)
-    void aNewMigrationTakesTheOldFormAndAnOldOneNoNewProperty(JsonCodecs json) {
+    @Test
+    void aNewMigrationTakesTheOldFormAndAnOldOneNoNewProperty() {
         assertThat(unreadable(json.of(Before.class), new Before("a"), json.of(Migrating.class)))
                 .isEmpty();
         assertThat(unreadable(json.of(Migrating.class), new Migrating(List.of("a")), json.of(Before.class)))
@@ -286,7 +279,6 @@ class JsonShapeTest {
 
     @Test
     void commonAnnotationsHideNothing() {
-        JsonCodecs json = new Jackson2Codecs();
         Storing gift = new Storing("a", true);
         NewForms command = new NewForms(
                 New.Size.HUGE, List.of(gift), new NewWrapper(New.Size.HUGE), new Space(1, 2, 3), null, gift);
@@ -310,9 +302,8 @@ class JsonShapeTest {
     record Named(
             Point at, @JsonFormat(pattern = "dd.MM.yyyy") LocalDate day, String name) {}
 
-    @ParameterizedTest
-    @MethodSource(BOTH)
-    void aCreatorIsFollowedAndAFormatOfItsOwnRaisesNoFalseObjection(JsonCodecs json) {
+    @Test
+    void aCreatorIsFollowedAndAFormatOfItsOwnRaisesNoFalseObjection() {
         assertThat(unreadable(json.of(New.Size.class), New.Size.HUGE, json.of(Sized.class)))
                 .containsExactly("HUGE");
         assertThat(unreadable(json.of(New.Size.class), New.Size.LARGE, json.of(Sized.class)))
@@ -322,25 +313,19 @@ class JsonShapeTest {
                 .isEmpty();
     }
 
-    @ParameterizedTest
-    @MethodSource(BOTH)
-    void aMemberWithoutADescriptionGetsWhatRelease07ReadsAlike(JsonCodecs json) {
+    @Test
+    void aMemberWithoutADescriptionRaisesNoObjection() {
         var times = (EvolvingCodec<OffsetDateTime>) json.strict(OffsetDateTime.class);
 
-        assertThat(times.unreadableParts("").apply(times.encodeCommand(OffsetDateTime.parse("2027-06-01T19:30Z"))))
-                .isEmpty();
         assertThat(times.unreadableParts("").apply(times.encodeCommand(OffsetDateTime.parse("2027-06-01T19:30-07:00"))))
-                .singleElement()
-                .asString()
-                .contains("release 0.7");
+                .isEmpty();
         assertThat(unreadable(times, OffsetDateTime.parse("2027-06-01T19:30-07:00"), times))
                 .isEmpty();
     }
 
     /** The log stores it. */
-    @ParameterizedTest
-    @MethodSource(BOTH)
-    void theDescriptionKeepsItsFormInEachJackson(JsonCodecs json) {
+    @Test
+    void theDescriptionKeepsItsForm() {
         assertThat(((EvolvingCodec<?>) json.of(OldOrder.class)).describe().replace('"', '\''))
                 .isEqualTo("json 1\n[{'properties':{'payments':1}},{'list':2},{'id':'type','subtypes':{'cash':3}},"
                         + "{'primitive':['cents'],'properties':{'cents':4}},{'leaf':'java.lang.Integer'}]");
@@ -360,20 +345,16 @@ class JsonShapeTest {
     record Level4<T>(
             List<List<T>> a, Set<List<T>> b, List<Set<T>> c, Set<Set<T>> d, Map<String, T> e, Map<Long, T> f) {}
 
-    @ParameterizedTest
-    @MethodSource(BOTH)
-    void aTypeWithoutEndIsDescribedUpToALimit(JsonCodecs json) {
-        JsonTypes types = (json instanceof Jackson2Codecs two ? two.source() : ((Jackson3Codecs) json).source())
-                .mapping()
-                .types();
+    @Test
+    void aTypeWithoutEndIsDescribedUpToALimit() {
+        JsonTypes types = new Jackson3Codecs().source().mapping().types();
 
         assertThat(JsonShape.of(Endless.class, types, Enum::name).nodes()).containsExactly(Map.of());
         assertThat(JsonShape.of(Level1.class, types, Enum::name).nodes()).hasSize(JsonShape.MAX_TYPES);
     }
 
-    @ParameterizedTest
-    @MethodSource(BOTH)
-    void hashesAreComparedOnlyBetweenTheSameClasses(JsonCodecs json) {
+    @Test
+    void hashesAreComparedOnlyBetweenTheSameClasses() {
         assertThat(Stream.of(
                                 Before.class,
                                 ForTheWeb.class,
@@ -383,7 +364,7 @@ class JsonShapeTest {
                                 OldOrder.class)
                         .map(type -> ((ExactCodec<?>) json.of(type)).hashShape()))
                 .doesNotHaveDuplicates()
-                .contains(((ExactCodec<?>) new Jackson2Codecs().of(Old.Buy.class)).hashShape());
+                .contains(((ExactCodec<?>) new Jackson3Codecs().of(Old.Buy.class)).hashShape());
     }
 
     @Test
@@ -391,13 +372,13 @@ class JsonShapeTest {
         JsonCodecs own = new JsonCodecs() {
             @Override
             public <T> Codec<T> of(Class<T> type) {
-                Codec<T> codec = new Jackson2Codecs().of(type);
+                Codec<T> codec = new Jackson3Codecs().of(type);
                 return Codec.of(codec::encode, codec::decode);
             }
 
             @Override
             public <T> Codec<T> of(ParameterizedTypeReference<T> type) {
-                return new Jackson2Codecs().of(type);
+                return new Jackson3Codecs().of(type);
             }
         };
 

@@ -31,8 +31,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.api.Test;
 import org.pcollections.PSet;
 import org.springframework.core.ParameterizedTypeReference;
 import org.springframework.core.ResolvableType;
@@ -40,8 +39,9 @@ import org.springframework.core.ResolvableType;
 /** A property whose type was changed is read whole, or refused. */
 @SuppressWarnings("ArrayRecordComponent") // applications have such records
 class NarrowedTypesTest {
-    private static final String BOTH = "io.reactorraft.spring.JsonCodecsTest#both";
     private static final ZonedDateTime TIME = ZonedDateTime.parse("2027-06-01T19:30:15.123456789+02:00[Europe/Berlin]");
+
+    private final JsonCodecs json = new Jackson3Codecs();
 
     record Box<T>(T value) {}
 
@@ -69,17 +69,16 @@ class NarrowedTypesTest {
             Date.from(TIME.toInstant()));
 
     /** A type that reads the JSON of another must give that value back, or its own JSON must be refused in turn. */
-    @ParameterizedTest
-    @MethodSource(BOTH)
-    void noChangeBetweenNumbersOrBetweenTimesLosesData(JsonCodecs json) {
+    @Test
+    void noChangeBetweenNumbersOrBetweenTimesLosesData() {
         List<String> losses = new ArrayList<>();
         int read = 0;
         for (Object before : SAMPLES) {
             for (Object other : SAMPLES) {
-                Object after = convert(json, before, other.getClass());
+                Object after = convert(before, other.getClass());
                 if (after != null && isNumber(before) == isNumber(other)) {
                     read++;
-                    Object back = convert(json, after, before.getClass());
+                    Object back = convert(after, before.getClass());
                     if (back != null && !before.equals(back)) {
                         losses.add(before + " as " + other.getClass().getSimpleName() + " is " + after);
                     }
@@ -95,16 +94,16 @@ class NarrowedTypesTest {
     }
 
     /** Null if it is refused. */
-    private static @Nullable Object convert(JsonCodecs json, Object value, Class<?> type) {
-        ByteBuffer stored = boxes(json, value.getClass()).encodeCommand(new Box<>(value));
+    private @Nullable Object convert(Object value, Class<?> type) {
+        ByteBuffer stored = boxes(value.getClass()).encodeCommand(new Box<>(value));
         try {
-            return boxes(json, type).decode(stored).value();
+            return boxes(type).decode(stored).value();
         } catch (IllegalArgumentException refused) {
             return null;
         }
     }
 
-    private static Codec<Box<Object>> boxes(JsonCodecs json, Class<?> type) {
+    private Codec<Box<Object>> boxes(Class<?> type) {
         return json.strict(ParameterizedTypeReference.forType(
                 ResolvableType.forClassWithGenerics(Box.class, type).getType()));
     }
@@ -125,9 +124,8 @@ class NarrowedTypesTest {
             Map<Long, String> names)
             implements Shape {}
 
-    @ParameterizedTest
-    @MethodSource(BOTH)
-    void whatDoesNotFitIsRefusedWithItsPath(JsonCodecs json) {
+    @Test
+    void whatDoesNotFitIsRefusedWithItsPath() {
         Codec<Shape> codec = new Keeping<Shape>(new Empty(), json) {}.commandCodec();
         for (String property : List.of(
                 "'ratio':0.123456789012",
@@ -152,9 +150,8 @@ class NarrowedTypesTest {
         }
     }
 
-    @ParameterizedTest
-    @MethodSource(BOTH)
-    void whatFitsIsRead(JsonCodecs json) {
+    @Test
+    void whatFitsIsRead() {
         Narrow read = json.of(Narrow.class)
                 .decode(bytes(
                         "{'ratio':0.10000000149011612,'weights':[2,19.99000000,'NaN'],'day':'2027-06-01T00:00:00',"
@@ -183,9 +180,8 @@ class NarrowedTypesTest {
         public Set<String> merged = new LinkedHashSet<>();
     }
 
-    @ParameterizedTest
-    @MethodSource(BOTH)
-    void keysAndLooseTypesAreNotCutEither(JsonCodecs json) {
+    @Test
+    void keysAndLooseTypesAreNotCutEither() {
         Codec<Loose> codec = json.of(Loose.class);
         String digits = "0.1234567890123456789012345";
         for (String property : List.of(
@@ -215,9 +211,8 @@ class NarrowedTypesTest {
 
     record Visits(Set<Visit> all, Map<String, Object> notes) {}
 
-    @ParameterizedTest
-    @MethodSource(BOTH)
-    void whatRelease07MergedOrRoundedIsReplayedAsThen(JsonCodecs json) {
+    @Test
+    void whatRelease07MergedOrRoundedIsReplayedAsThen() {
         assertThat(json.of(Visits.class)
                         .decode(bytes("{'all':[{'at':'2027-06-01T19:30:00+02:00'},{'at':'2027-06-01T17:30:00Z'}],"
                                 + "'notes':{'a':0.1000000000000000000000001}}")))
@@ -227,9 +222,8 @@ class NarrowedTypesTest {
     record WithoutNulls(
             @JsonSetter(contentNulls = Nulls.SKIP) Set<String> tags) {}
 
-    @ParameterizedTest
-    @MethodSource(BOTH)
-    void aSetMayLeaveOutNulls(JsonCodecs json) {
+    @Test
+    void aSetMayLeaveOutNulls() {
         assertThat(json.of(WithoutNulls.class)
                         .decode(bytes("{'tags':['a',null]}"))
                         .tags())
@@ -238,9 +232,8 @@ class NarrowedTypesTest {
 
     record Measured(float[] floats, double[] doubles) {}
 
-    @ParameterizedTest
-    @MethodSource(BOTH)
-    void everyBinaryNumberIsReadAsWritten(JsonCodecs json) {
+    @Test
+    void everyBinaryNumberIsReadAsWritten() {
         Random random = new Random(1);
         Measured all = new Measured(new float[20_000], new double[20_000]);
         for (int i = 0; i < all.floats().length; i++) {
@@ -256,9 +249,8 @@ class NarrowedTypesTest {
     }
 
     /** JDK 17 prints the first, and JDK 19 the second. */
-    @ParameterizedTest
-    @MethodSource(BOTH)
-    void theDigitsOfAnotherJdkAreRead(JsonCodecs json) {
+    @Test
+    void theDigitsOfAnotherJdkAreRead() {
         assertThat(json.of(double[].class).decode(bytes("[1.9999999999999998E23,2.0E23]")))
                 .containsOnly(Double.parseDouble("2e23"));
     }
@@ -267,16 +259,14 @@ class NarrowedTypesTest {
             @JsonFormat(pattern = "yyyy-MM-dd'T'HH:mm:ss.SSSSSSSSSXXX", timezone = "Europe/Berlin")
             Instant at) {}
 
-    @ParameterizedTest
-    @MethodSource(BOTH)
-    void anInstantMayHaveTheOffsetOfItsPattern(JsonCodecs json) {
+    @Test
+    void anInstantMayHaveTheOffsetOfItsPattern() {
         assertThat(json.of(Zoned.class).decode(bytes("{'at':'2027-06-01T19:30:15.123456789+02:00'} \n")))
                 .isEqualTo(new Zoned(TIME.toInstant()));
     }
 
-    @ParameterizedTest
-    @MethodSource(BOTH)
-    void theResultOfANewerReleaseIsCutToFit(JsonCodecs json) {
+    @Test
+    void theResultOfANewerReleaseIsCutToFit() {
         assertThat(json.of(Narrow.class)
                         .decodeResult(bytes("{'tags':['a','a']}"))
                         .tags())

@@ -28,8 +28,7 @@ import java.util.UUID;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.api.Test;
 import org.pcollections.HashTreePMap;
 import org.pcollections.HashTreePSet;
 import org.pcollections.OrderedPMap;
@@ -38,12 +37,14 @@ import org.pcollections.PSet;
 import org.pcollections.PVector;
 import org.pcollections.TreePMap;
 import org.pcollections.TreePVector;
+import tools.jackson.databind.annotation.JsonDeserialize;
+import tools.jackson.databind.annotation.JsonPOJOBuilder;
 
 /** A command, a result or a state is written only if it comes back. */
 @SuppressWarnings({"UnusedVariable", "DoNotCallSuggester"
 }) // the fields are there to be lost, and the getters to be left alone
 class RoundTripTest {
-    private static final String BOTH = "io.reactorraft.spring.JsonCodecsTest#both";
+    private final JsonCodecs json = new Jackson3Codecs();
 
     static class Private {
         private @Nullable String seat;
@@ -96,9 +97,8 @@ class RoundTripTest {
 
     record Loose(Map<String, Object> values) {}
 
-    @ParameterizedTest
-    @MethodSource(BOTH)
-    void aValueThatWouldChangeIsRefusedWithItsPath(JsonCodecs json) {
+    @Test
+    void aValueThatWouldChangeIsRefusedWithItsPath() {
         WriteOnly writeOnly = new WriteOnly();
         writeOnly.password = "p";
         Defaulted zero = new Defaulted();
@@ -107,20 +107,19 @@ class RoundTripTest {
         cyclic.parent = cyclic;
         Batch batch = new Batch(Map.of("h", List.of(new Private(), Private.of("A1"))));
 
-        assertRefused(json, Private.class, Private.of("A1"), "Private.seat comes back as another value");
-        assertRefused(json, Batch.class, batch, "Batch.byHall[][1].seat");
-        assertRefused(json, ApiKey.class, new ApiKey("ci", "secret"), "ApiKey.hash", "@JsonIgnore", "@NotStored");
-        assertRefused(json, WriteOnly.class, writeOnly, "WriteOnly.password");
-        assertRefused(json, Base.class, new Sub(), "Base");
-        assertRefused(json, Defaulted.class, zero, "Defaulted.units");
-        assertRefused(json, Cyclic.class, cyclic, "Cyclic.parent");
-        assertRefused(json, Entity.class, new Entity(1, "n"), "Entity.note");
-        assertRefused(json, Loose.class, new Loose(Map.of("a", 5L)), "Loose.values[] is a java.lang.Long");
+        assertRefused(Private.class, Private.of("A1"), "Private.seat comes back as another value");
+        assertRefused(Batch.class, batch, "Batch.byHall[][1].seat");
+        assertRefused(ApiKey.class, new ApiKey("ci", "secret"), "ApiKey.hash", "@JsonIgnore", "@NotStored");
+        assertRefused(WriteOnly.class, writeOnly, "WriteOnly.password");
+        assertRefused(Base.class, new Sub(), "Base");
+        assertRefused(Defaulted.class, zero, "Defaulted.units");
+        assertRefused(Cyclic.class, cyclic, "Cyclic.parent");
+        assertRefused(Entity.class, new Entity(1, "n"), "Entity.note");
+        assertRefused(Loose.class, new Loose(Map.of("a", 5L)), "Loose.values[] is a java.lang.Long");
     }
 
-    @ParameterizedTest
-    @MethodSource(BOTH)
-    void aLossIsFoundAtTheEndOfALargeValue(JsonCodecs json) {
+    @Test
+    void aLossIsFoundAtTheEndOfALargeValue() {
         List<Private> seats =
                 new ArrayList<>(Stream.generate(Private::new).limit(400_000).toList());
         seats.add(Private.of("A1"));
@@ -131,9 +130,8 @@ class RoundTripTest {
     }
 
     /** The message reaches alarms and the callers of other commands. */
-    @ParameterizedTest
-    @MethodSource(BOTH)
-    void aRefusalShowsNeitherKeysNorValues(JsonCodecs json) {
+    @Test
+    void aRefusalShowsNeitherKeysNorValues() {
         assertThatExceptionOfType(LossyValueException.class)
                 .isThrownBy(() -> json.of(Batch.class).encode(new Batch(Map.of("ann@mail", List.of(Private.of("A1"))))))
                 .withMessageNotContainingAny("ann@mail", "A1");
@@ -144,10 +142,9 @@ class RoundTripTest {
         private @Nullable URL hidden;
     }
 
-    @ParameterizedTest
-    @MethodSource(BOTH)
+    @Test
     @SuppressWarnings("deprecation") // the shortest way to give a URL a handler
-    void theHostOfAUrlIsNotResolved(JsonCodecs json) throws MalformedURLException {
+    void theHostOfAUrlIsNotResolved() throws MalformedURLException {
         Linked command = new Linked();
         command.link = new URL(null, "http://localhost/a", new URLStreamHandler() {
             @Override
@@ -160,10 +157,10 @@ class RoundTripTest {
                 throw new AssertionError("resolved");
             }
         });
-        assertThat(copy(json, Linked.class, command).link).hasToString("http://localhost/a");
+        assertThat(copy(Linked.class, command).link).hasToString("http://localhost/a");
 
         command.hidden = command.link;
-        assertRefused(json, Linked.class, command, "Linked.hidden");
+        assertRefused(Linked.class, command, "Linked.hidden");
     }
 
     static class Cached {
@@ -195,16 +192,15 @@ class RoundTripTest {
         }
     }
 
-    @ParameterizedTest
-    @MethodSource(BOTH)
-    void whatIsComputedAgainOrDeclaredAsNotStoredIsNoLoss(JsonCodecs json) {
+    @Test
+    void whatIsComputedAgainOrDeclaredAsNotStoredIsNoLoss() {
         Cached cached = new Cached();
         cached.setName("ada");
         cached.temporary = 1;
         cached.text = "name ada";
 
-        assertThat(copy(json, Cached.class, cached).getName()).isEqualTo("ada");
-        assertThat(copy(json, Indexed.class, new Indexed(List.of("a"), Set.of(), "cached")))
+        assertThat(copy(Cached.class, cached).getName()).isEqualTo("ada");
+        assertThat(copy(Indexed.class, new Indexed(List.of("a"), Set.of(), "cached")))
                 .hasToString("Indexed[names=[a], index=[a], cache=null]");
     }
 
@@ -230,9 +226,8 @@ class RoundTripTest {
 
     record Times(ZonedDateTime zoned, OffsetDateTime offset, OffsetTime time) {}
 
-    @ParameterizedTest
-    @MethodSource(BOTH)
-    void helperGettersTypedIdsAndZonedTimesComeBack(JsonCodecs json) {
+    @Test
+    void helperGettersTypedIdsAndZonedTimesComeBack() {
         GuestId ann = new GuestId("ann");
         RoomId room = new RoomId(new UUID(1, 2));
         Times times = new Times(
@@ -240,34 +235,32 @@ class RoundTripTest {
                 OffsetDateTime.parse("2027-06-01T19:30-07:00"),
                 OffsetTime.parse("19:30-07:00"));
 
-        assertComesBack(json, Member.class, new Member("ann@mail", List.of()));
-        assertComesBack(json, Ids.class, new Ids(Map.of(ann, room), Map.of(room, ann)));
-        assertComesBack(json, Times.class, times);
+        assertComesBack(Member.class, new Member("ann@mail", List.of()));
+        assertComesBack(Ids.class, new Ids(Map.of(ann, room), Map.of(room, ann)));
+        assertComesBack(Times.class, times);
     }
 
     /** The codecs do not check these, so this test does. */
-    @ParameterizedTest
-    @MethodSource(BOTH)
-    void scalarsComeBack(JsonCodecs json) {
+    @Test
+    void scalarsComeBack() {
         for (String text : List.of("", " \n", "%exact\n", "\0\"\\", "half \ud83d", "\ud83d\ude00")) {
-            assertComesBack(json, String.class, text);
+            assertComesBack(String.class, text);
         }
-        assertComesBack(json, Long.class, Long.MIN_VALUE);
-        assertComesBack(json, Integer.class, Integer.MAX_VALUE);
-        assertComesBack(json, Boolean.class, false);
+        assertComesBack(Long.class, Long.MIN_VALUE);
+        assertComesBack(Integer.class, Integer.MAX_VALUE);
+        assertComesBack(Boolean.class, false);
     }
 
     record Days(Set<DayOfWeek> closed, Set<DayOfWeek> byWish, Map<DayOfWeek, Integer> queue) {}
 
-    @ParameterizedTest
-    @MethodSource(BOTH)
-    void collectionsOfEnumsKeepTheirClassAndOrder(JsonCodecs json) {
+    @Test
+    void collectionsOfEnumsKeepTheirClassAndOrder() {
         Map<DayOfWeek, Integer> queue = new LinkedHashMap<>();
         queue.put(DayOfWeek.FRIDAY, 1);
         queue.put(DayOfWeek.MONDAY, 2);
         Days days = new Days(EnumSet.noneOf(DayOfWeek.class), new LinkedHashSet<>(queue.keySet()), queue);
 
-        Days copy = copy(json, Days.class, days);
+        Days copy = copy(Days.class, days);
 
         assertThat(copy.closed()).isInstanceOf(EnumSet.class);
         assertThat(copy).hasToString(days.toString());
@@ -279,16 +272,15 @@ class RoundTripTest {
             OrderedPMap<String, Integer> inOrder,
             TreePMap<Integer, String> sorted) {}
 
-    @ParameterizedTest
-    @MethodSource(BOTH)
-    void persistentCollectionsComeBack(JsonCodecs json) {
+    @Test
+    void persistentCollectionsComeBack() {
         Persistent value = new Persistent(
                 HashTreePMap.singleton(new GuestId("ann"), TreePVector.from(List.of("b", "a"))),
                 HashTreePSet.from(List.of(3, 1)),
                 OrderedPMap.singleton("z", 1).plus("a", 2),
                 TreePMap.singleton(10, "x").plus(9, "y"));
 
-        assertThat(copy(json, Persistent.class, value)).isEqualTo(value).hasToString(value.toString());
+        assertThat(copy(Persistent.class, value)).isEqualTo(value).hasToString(value.toString());
     }
 
     /** The classes below have the form that Lombok generates. */
@@ -335,8 +327,7 @@ class RoundTripTest {
         }
     }
 
-    @com.fasterxml.jackson.databind.annotation.JsonDeserialize(builder = Built.BuiltBuilder.class)
-    @tools.jackson.databind.annotation.JsonDeserialize(builder = Built.BuiltBuilder.class)
+    @JsonDeserialize(builder = Built.BuiltBuilder.class)
     static final class Built {
         private final List<String> tags;
 
@@ -348,8 +339,7 @@ class RoundTripTest {
             return tags;
         }
 
-        @com.fasterxml.jackson.databind.annotation.JsonPOJOBuilder(withPrefix = "")
-        @tools.jackson.databind.annotation.JsonPOJOBuilder(withPrefix = "")
+        @JsonPOJOBuilder(withPrefix = "")
         public static class BuiltBuilder {
             private List<String> tags = List.of();
 
@@ -364,22 +354,21 @@ class RoundTripTest {
         }
     }
 
-    @ParameterizedTest
-    @MethodSource(BOTH)
-    void classesInTheStyleOfLombokComeBack(JsonCodecs json) {
+    @Test
+    void classesInTheStyleOfLombokComeBack() {
         Data data = new Data();
         data.setOpen(true);
         data.setUName("ann");
 
-        assertThat(copy(json, Data.class, data))
+        assertThat(copy(Data.class, data))
                 .matches(copy -> copy.isOpen() && copy.getUName().equals("ann"));
-        assertThat(copy(json, Value.class, new Value("a", 2)))
+        assertThat(copy(Value.class, new Value("a", 2)))
                 .usingRecursiveComparison()
                 .isEqualTo(new Value("a", 2));
-        assertThat(copy(json, Built.class, new Built(List.of("a"))).getTags()).containsExactly("a");
+        assertThat(copy(Built.class, new Built(List.of("a"))).getTags()).containsExactly("a");
     }
 
-    private static <T> void assertRefused(JsonCodecs json, Class<T> type, T value, String... texts) {
+    private <T> void assertRefused(Class<T> type, T value, String... texts) {
         List<Function<T, ByteBuffer>> writers =
                 List.of(json.of(type)::encode, json.of(type)::encodeCommand, json.strict(type)::encodeCommand);
         for (Function<T, ByteBuffer> writer : writers) {
@@ -389,12 +378,12 @@ class RoundTripTest {
         }
     }
 
-    private static <T> void assertComesBack(JsonCodecs json, Class<T> type, T value) {
-        assertThat(copy(json, type, value)).isEqualTo(value);
+    private <T> void assertComesBack(Class<T> type, T value) {
+        assertThat(copy(type, value)).isEqualTo(value);
         assertThat(json.of(type).decode(json.of(type).encodeCommand(value))).isEqualTo(value);
     }
 
-    private static <T> T copy(JsonCodecs json, Class<T> type, T value) {
+    private <T> T copy(Class<T> type, T value) {
         return json.of(type).decode(json.of(type).encode(value));
     }
 }

@@ -18,12 +18,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
+import tools.jackson.databind.annotation.JsonDeserialize;
+import tools.jackson.databind.json.JsonMapper;
 
 /** A type that cannot come back fails the start, although the first state holds no value of it. */
 class TypeCheckTest {
-    private static final String BOTH = "io.reactorraft.spring.JsonCodecsTest#both";
+    private final JsonCodecs json = new Jackson3Codecs();
 
     record Seat(int row, int number) {}
 
@@ -41,8 +41,7 @@ class TypeCheckTest {
     record Notes(Map<String, Object> byName) {}
 
     record PlainNotes(
-            @com.fasterxml.jackson.databind.annotation.JsonDeserialize
-            @tools.jackson.databind.annotation.JsonDeserialize
+            @com.fasterxml.jackson.databind.annotation.JsonDeserialize @JsonDeserialize
             Map<String, Object> byName) {}
 
     record Slot(
@@ -79,9 +78,8 @@ class TypeCheckTest {
 
     record Ledger(List<Conflicting> lines) {}
 
-    @ParameterizedTest
-    @MethodSource(BOTH)
-    void theMessageHasThePathAndACure(JsonCodecs json) {
+    @Test
+    void theMessageHasThePathAndACure() {
         assertRefused(
                 () -> new Keeping<>(new BySeat(List.of()), json) {}, "BySeat.halls[] has keys of", "a record with one");
         assertRefused(
@@ -102,9 +100,8 @@ class TypeCheckTest {
                 "Multiple fields");
     }
 
-    @ParameterizedTest
-    @MethodSource(BOTH)
-    void theTypesOfCommandsAndResultsAreCheckedToo(JsonCodecs json) {
+    @Test
+    void theTypesOfCommandsAndResultsAreCheckedToo() {
         assertRefused(
                 () -> new JsonMachine<String, String, BySeat>("", json) {
                     @Override
@@ -116,9 +113,8 @@ class TypeCheckTest {
         assertRefused(() -> json.strict(Drawing.class), "Drawing.shapes[]");
     }
 
-    @ParameterizedTest
-    @MethodSource(BOTH)
-    void oneAnnotationAllowsUntypedValuesAndEachIsStillChecked(JsonCodecs json) {
+    @Test
+    void oneAnnotationAllowsUntypedValuesAndEachIsStillChecked() {
         Codec<PlainNotes> codec = new Keeping<>(new PlainNotes(Map.of()), json) {}.stateCodec();
         PlainNotes plain = new PlainNotes(Map.of("a", List.of(1, "text")));
 
@@ -130,18 +126,27 @@ class TypeCheckTest {
             @com.fasterxml.jackson.databind.annotation.JsonDeserialize(as = ArrayList.class)
             List<String> names) {}
 
-    record OfJackson3(
-            @tools.jackson.databind.annotation.JsonDeserialize(as = ArrayList.class)
-            List<String> names) {}
+    record Ported(@JsonDeserialize(as = ArrayList.class) List<String> names) {}
+
+    record WithTree(com.fasterxml.jackson.databind.node.ObjectNode tree) {}
 
     @Test
-    void anAnnotationOfTheOtherJacksonIsRefusedUnlessTheApplicationHasChosen() {
-        JsonCodecs two = Jackson2Codecs.withNamesOf(new com.fasterxml.jackson.databind.ObjectMapper());
-        JsonCodecs three = Jackson3Codecs.withNamesOf(new tools.jackson.databind.json.JsonMapper());
+    void whatOnlyJackson2KnowsIsRefusedWithAnyMapper() {
+        for (JsonCodecs codecs : List.of(json, new Jackson3Codecs(new JsonMapper()))) {
+            assertRefused(
+                    () -> codecs.of(OfJackson2.class),
+                    "@JsonDeserialize of Jackson 2",
+                    "Add @tools.jackson.databind.annotation.JsonDeserialize");
+            assertRefused(() -> codecs.of(WithTree.class), "WithTree.tree", "ObjectNode of Jackson 2");
+        }
+    }
 
-        assertRefused(() -> two.of(OfJackson3.class), "@JsonDeserialize of Jackson 3", "new Jackson3Codecs()");
-        assertRefused(() -> three.of(OfJackson2.class), "@JsonDeserialize of Jackson 2", "new Jackson2Codecs()");
-        assertThat(new Jackson3Codecs().of(OfJackson2.class).encode(new OfJackson2(List.of())))
+    @Test
+    void aMixInPortsAClassThatCannotBeChanged() {
+        JsonMapper mapper =
+                JsonMapper.builder().addMixIn(OfJackson2.class, Ported.class).build();
+
+        assertThat(new Jackson3Codecs(mapper).of(OfJackson2.class).encode(new OfJackson2(List.of())))
                 .isEqualTo(UTF_8.encode("{\"names\":[]}"));
     }
 

@@ -18,7 +18,7 @@ import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Members that have the same state get the same hash, whatever their history and their Jackson are. */
+/** Members that have the same state get the same hash, whatever their history is. */
 class ValueHashTest {
     record Lot(
             String name,
@@ -47,7 +47,6 @@ class ValueHashTest {
                 "cached");
 
         assertThat(hash(same)).isEqualTo(hash(LOT));
-        assertThat(codec(new Jackson2Codecs(), Lot.class).hash(LOT)).isEqualTo(hash(LOT));
     }
 
     @Test
@@ -80,9 +79,7 @@ class ValueHashTest {
                 new int[] {1},
                 Optional.of("n"));
 
-        assertThat(JsonCodecsTest.both())
-                .allSatisfy(json ->
-                        assertThat(codec(json, Leaves.class).hash(leaves)).isEqualTo(-7168482783861685520L));
+        assertThat(codec(new Jackson3Codecs(), Leaves.class).hash(leaves)).isEqualTo(-7168482783861685520L);
     }
 
     @Test

@@ -5,14 +5,14 @@ import java.nio.charset.StandardCharsets;
 
 /** Tells from stored JSON in which {@link Dialect} it must be read. A replay must give each entry the meaning that it had at first. */
 public enum JsonMark {
-    /** As release 0.7 wrote it. */
+    /** Plain JSON, in the old dialect. */
     NONE("", ""),
 
-    /** Exact. Release 0.7 passes over the white space, and reads the same value. */
-    COMPATIBLE("", " \n"),
+    /** Exact. Any other JSON parser passes over the white space. */
+    SUFFIX("", " \n"),
 
-    /** Exact. Release 0.7 would read another value, so the mark makes it fail. Such a command waits until no member runs it. */
-    INCOMPATIBLE("%exact\n", "");
+    /** Exact. Only release 0.8 wrote it. */
+    PREFIX("%exact\n", "");
 
     private final String prefix;
     private final String suffix;
@@ -23,10 +23,10 @@ public enum JsonMark {
     }
 
     public static JsonMark of(ByteBuffer stored) {
-        if (has(stored, stored.position(), INCOMPATIBLE.prefix)) {
-            return INCOMPATIBLE;
+        if (has(stored, stored.position(), PREFIX.prefix)) {
+            return PREFIX;
         }
-        return has(stored, stored.limit() - COMPATIBLE.suffix.length(), COMPATIBLE.suffix) ? COMPATIBLE : NONE;
+        return has(stored, stored.limit() - SUFFIX.suffix.length(), SUFFIX.suffix) ? SUFFIX : NONE;
     }
 
     private static boolean has(ByteBuffer stored, int index, String text) {

@@ -52,6 +52,8 @@ public interface JsonTypes {
     @Nullable
     Annotation annotation(Type type, Class<? extends Annotation> annotation);
 
+    boolean hasMixIn(Class<?> type);
+
     Reading reading(Type type);
 
     /** The properties that the class declares. Unlike {@link #reading}, this works even if one of them cannot be read. */

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 
-/** Says which sealed types get a type id without an annotation, and what the ids are. Both versions of Jackson share it. */
+/** Says which sealed types get a type id without an annotation, and what the ids are. */
 public final class SealedTypes {
     public static final String PROPERTY = "@type";
 

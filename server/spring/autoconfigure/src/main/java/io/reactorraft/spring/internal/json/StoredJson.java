@@ -10,7 +10,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Helps to read JSON that was written with other settings. It works on names and values, so both versions of Jackson share it. */
+/** Helps to read JSON that was written with other settings. */
 public final class StoredJson {
     private static final Pattern FOR_TYPES =
             Pattern.compile("(com\\.fasterxml|tools)\\.jackson\\.(datatype|module\\.(paramnames|kotlin))\\..*");
