@@ -57,46 +57,18 @@ class ClientOfReleasedServersTest {
                     List<ClientLoad> loads = List.of(old, present);
                     assertAllWork(members, client, loads);
 
-                    exchange(servers, "n1", QuickStart.jar());
-                    assertAllWork(members, client, loads);
-                    exchange(servers, "n1", released.server());
-                    assertAllWork(members, client, loads);
                     for (String id : members.ids()) {
                         exchange(servers, id, QuickStart.jar());
                         assertAllWork(members, client, loads);
                     }
+                    exchange(servers, "n1", released.server());
+                    assertAllWork(members, client, loads);
 
                     assertThat(old.version()).isNotEqualTo(present.version());
                     old.stopAndAssertNothingIsLost();
                     present.stopAndAssertNothingIsLost();
+                    members.assertNoStateHasDiffered();
                 }
-            } finally {
-                client.close().block(SOON);
-            }
-        }
-    }
-
-    /** A leader of the release changes the rules only on request, so the client has to ask: for version 3, and then for version 5. */
-    @Test
-    void retriesAndTransactionsWorkWithReleasedServersAtVersion2() throws IOException {
-        List<String> server = released.server();
-        try (RecordedCluster cluster = RecordedCluster.atRules(2, directory)) {
-            MemberProcesses members = cluster.members();
-            cluster.start(members.ids(), server);
-            assertThat(LockRules.version(members)).isEqualTo(2);
-            RaftClient client = cluster.client("n1");
-            try {
-                client.coordination()
-                        .schedule(Job.of("retried", RecordedJobs.ONCE).retries(1, Duration.ZERO), firing -> {
-                            firings.add(firing);
-                            return Mono.error(new IllegalStateException("each attempt fails"));
-                        })
-                        .subscribe();
-                members.await("a second attempt", () -> firings.stream().anyMatch(firing -> firing.attempt() == 2));
-
-                Keys<String> keys = client.keys(Codec.utf8());
-                keys.transaction().put("a", "1").put("b", "2").commit().block(SOON);
-                assertThat(keys.get("b").map(KeyValue::value).block(SOON)).isEqualTo("2");
             } finally {
                 client.close().block(SOON);
             }

@@ -40,6 +40,7 @@ final class MemberProcesses implements AutoCloseable {
     private final Map<String, Serve> places = new ConcurrentHashMap<>();
     private final Map<String, String> seeds = new HashMap<>();
     private final Map<String, ServerProcess> processes = new LinkedHashMap<>();
+    private final List<ServerProcess> started = new ArrayList<>();
     private volatile boolean isAwaitingStart;
     private volatile Client client =
             new Client("http", HttpClient.newBuilder().connectTimeout(HANGS).build(), List.of());
@@ -103,6 +104,12 @@ final class MemberProcesses implements AutoCloseable {
         all.addAll(flags);
         processes.put(
                 id, ServerProcess.run(directory.resolve("logs"), id, placeOf(id).command(server, all)));
+        started.add(process(id));
+    }
+
+    /** An alarm ends with its process, but the log keeps it. */
+    void assertNoStateHasDiffered() {
+        assertThat(started).flatMap(ServerProcess::differences).isEmpty();
     }
 
     /** From now on requests are made over TLS, with this token. */

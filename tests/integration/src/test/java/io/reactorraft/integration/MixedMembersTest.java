@@ -13,8 +13,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A cluster of the latest release is upgraded member by member under load, and one member is rolled back meanwhile. Each build leads the
- * other, and no acknowledged write is lost.
+ * A cluster of the latest release is upgraded member by member under load, and then a member is rolled back. Each build leads the
+ * other, no acknowledged write is lost, and no member sees a difference.
  */
 @Tag("campaign")
 class MixedMembersTest {
@@ -29,63 +29,42 @@ class MixedMembersTest {
     @TempDir
     Path directory;
 
-    /** In a sample, {@link ClientOfReleasedServersTest} upgrades a new cluster. */
     @Test
-    @FullCampaign
-    void aNewClusterIsUpgradedAndOneMemberGoesBackMeanwhile() throws InterruptedException, IOException {
+    void aClusterIsUpgradedAndAMemberIsRolledBack() throws InterruptedException, IOException {
         List<Integer> ports = FreePorts.find(6);
         try (MemberProcesses members =
                         new MemberProcesses(directory, "mixed", ports.subList(0, 3), ports.subList(3, 6));
                 WritesOnce load = start(members, released.server())) {
-            upgrade(members, "mixed", load);
-        }
-    }
-
-    /** The first upgraded leader moves the cluster to the latest rules. The release knows them, so the rollback still works. */
-    @Test
-    void aClusterAtVersion2OfTheRulesIsUpgradedAndOneMemberGoesBackMeanwhile()
-            throws InterruptedException, IOException {
-        List<String> server = released.server();
-        try (RecordedCluster cluster = RecordedCluster.atRules(2, directory);
-                WritesOnce load = start(cluster.members(), server)) {
-            MemberProcesses members = cluster.members();
+            LockClient holder = LockClient.open(members, "n3");
+            long fence = holder.take("stock", 1);
             load.awaitMore(SOME);
-            assertThat(LockRules.version(members)).isEqualTo(2);
 
-            upgrade(members, "released", load);
+            upgrade(members, load);
+            holder.heartbeat();
 
+            // The rollback leads over a snapshot and a log that the present build wrote.
+            members.json("n1", "POST", "/v1/snapshot", "");
+            load.awaitMore(BEYOND_A_CHECK);
+            members.stop("n1");
+            assertThat(StoppedLog.of(members, "mixed", "n1").checksAfterSnapshot())
+                    .isNotEmpty();
+            start(members, load, "n1", released.server());
+
+            load.stop();
             for (String id : members.ids()) {
-                assertThat(members.get(
-                                        id,
-                                        "/v1/kv?limit=1000&revision="
-                                                + cluster.recorded("kv").path("revision"))
-                                .path("entries"))
-                        .as("the recorded keys on %s", id)
-                        .isEqualTo(cluster.recorded("kv").path("entries"));
+                load.assertAllOn(id);
+                assertThat(members.get(id, "/v1/locks/stock").path("fence").asLong())
+                        .isEqualTo(fence);
             }
+            members.assertNoStateHasDiffered();
         }
     }
 
-    private void upgrade(MemberProcesses members, String clusterId, WritesOnce load)
-            throws InterruptedException, IOException {
+    private void upgrade(MemberProcesses members, WritesOnce load) throws IOException {
         List<String> present = QuickStart.jar();
-        LockClient holder = LockClient.open(members, "n3");
-        long fence = holder.take("stock", 1);
-        load.awaitMore(SOME);
-
         exchange(members, load, "n1", present);
-        LockRules.awaitVersion(members, LockRules.LATEST);
         exchange(members, load, "n2", present);
         assertEachMemberShowsItsVersion(members, released);
-
-        // The rollback leads over a snapshot and a log that the present build wrote.
-        members.json("n1", "POST", "/v1/snapshot", "");
-        load.awaitMore(BEYOND_A_CHECK);
-        members.stop("n1");
-        assertThat(StoppedLog.of(members, clusterId, "n1").checksAfterSnapshot())
-                .isNotEmpty();
-        start(members, load, "n1", released.server());
-        exchange(members, load, "n1", present);
 
         // The member that has never been upgraded leads between two upgraded ones.
         for (String id : List.of("n3", "n2")) {
@@ -93,35 +72,11 @@ class MixedMembersTest {
             load.awaitMore(SOME);
         }
         members.ids().forEach(load::assertAllSoFarOn);
-        holder.heartbeat();
         members.stop("n3");
-        assertThat(StoppedLog.of(members, clusterId, "n3").checkingLeaders())
+        assertThat(StoppedLog.of(members, "mixed", "n3").checkingLeaders())
                 .as("the leaders with whose outcomes the release has agreed")
                 .contains("n1", "n2");
         start(members, load, "n3", present);
-
-        load.stop();
-        for (String id : members.ids()) {
-            load.assertAllOn(id);
-            assertThat(members.get(id, "/v1/locks/stock").path("fence").asLong())
-                    .isEqualTo(fence);
-        }
-    }
-
-    /** A leader of the release changes the rules only on request, so an upgraded follower has to ask. */
-    @Test
-    @FullCampaign
-    void anUpgradedFollowerGetsATransactionFromAReleasedLeaderAtVersion2() throws IOException {
-        List<String> server = released.server();
-        try (RecordedCluster cluster = RecordedCluster.atRules(2, directory)) {
-            MemberProcesses members = cluster.members();
-            cluster.start(List.of("n2", "n3"), server);
-            cluster.start(List.of("n1"));
-
-            new KeyClient(members, "n1").apply(KeyClient.Write.transaction("", "{'put':'a','text':'1'}"));
-
-            assertThat(new KeyClient(members, "n2").read("a").body()).isEqualTo("1");
-        }
     }
 
     /** The member is alone, so no leader can send it what it fails to read. */

@@ -3,6 +3,7 @@ package io.reactorraft.integration;
 import static io.reactorraft.integration.ServerCluster.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.reactorraft.harness.FullCampaign;
 import io.reactorraft.harness.Java;
 import io.reactorraft.testkit.internal.fixtures.FreePorts;
 import java.io.File;
@@ -18,16 +19,16 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * A group with discovery is rolled from the latest release to this build, as a Deployment does it: a new instance becomes ready, and
  * then an old instance stops. All instances write meanwhile. No directory outlasts the rollout, so only the members hand the state on.
- * Transactions and lifetimes work under the leaders of both builds.
+ * Transactions and lifetimes work under the leaders of both builds. In a sample, {@code RolloutTest} in {@code tests/jobs} rolls such a
+ * group.
  */
-@Tag("campaign")
+@FullCampaign
 class MixedRolloutTest {
     private static final int REPLICAS = 3;
     private static final int SOME = 5;
@@ -85,6 +86,9 @@ class MixedRolloutTest {
         assertThat(started)
                 .allSatisfy(instance -> assertThat(instance.said("group")).hasSize(1));
         assertThat(Set.copyOf(saidByAll("group"))).as("groups").hasSize(1);
+        assertThat(started)
+                .flatMap(instance -> instance.process().differences())
+                .isEmpty();
     }
 
     /** The server's jar has the libraries of its build. The list names an instance before the instance runs. */

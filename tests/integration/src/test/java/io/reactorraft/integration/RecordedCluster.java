@@ -79,16 +79,13 @@ final class RecordedCluster implements AutoCloseable {
         return members;
     }
 
-    /** Starts these members with this build, and waits until they are ready. */
+    /** Starts these members with this build and the flags of the recording, and waits until they are ready. */
     void start(List<String> ids) {
-        start(ids, QuickStart.jar());
-    }
-
-    /** The same with any build. The members get the flags of the recording. */
-    void start(List<String> ids, List<String> server) {
         for (String id : ids) {
             members.start(
-                    id, server, released.hasClient() ? List.of("--rsocket-listen", rsocketAddress(id)) : List.of());
+                    id,
+                    QuickStart.jar(),
+                    released.hasClient() ? List.of("--rsocket-listen", rsocketAddress(id)) : List.of());
         }
         ids.forEach(members::awaitReady);
     }

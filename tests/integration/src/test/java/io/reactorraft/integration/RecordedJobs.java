@@ -1,7 +1,6 @@
 package io.reactorraft.integration;
 
 import io.reactorraft.coordination.Schedule;
-import java.io.IOException;
 import java.time.Duration;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectMapper;
@@ -16,7 +15,7 @@ final class RecordedJobs {
     private RecordedJobs() {}
 
     /** The status goes through text, so that its numbers get the same types as those of a recorded file. */
-    static JsonNode document(Object status) throws IOException {
+    static JsonNode document(Object status) {
         return JSON.readTree(JSON.writeValueAsString(status));
     }
 }

@@ -13,8 +13,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Members of release 0.6 and of this build refuse each other. Both sides say why, the majority continues to work, and both ways that the
- * message gives lose no write. Only the full tier has a build of 0.6.
+ * Members of release 0.7 and of this build refuse each other. Both sides say why, the majority continues to work, and both ways that the
+ * message gives lose no write. Only the full tier has a build of 0.7.
  */
 @FullCampaign
 class RefusedReleaseTest {
@@ -99,6 +99,6 @@ class RefusedReleaseTest {
 
     private boolean saysWhy(String id) {
         return members.process(id).errLines().stream()
-                .anyMatch(line -> line.matches(".*runs release 0\\.6 or earlier.*0\\.7.*"));
+                .anyMatch(line -> line.matches(".*runs release 0\\.7 or earlier.*0\\.8.*"));
     }
 }

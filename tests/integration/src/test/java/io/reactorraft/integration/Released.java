@@ -74,6 +74,11 @@ record Released(String name, String commit) {
         return isAtLeast("0.7");
     }
 
+    /** Since then a database has each acknowledged write, and not only a state that was saved from time to time. */
+    boolean hasLogInTable() {
+        return isAtLeast("0.8");
+    }
+
     /** Retries of jobs came with version 3 of the coordination's rules. */
     boolean hasRetries() {
         return isAtLeast("0.5");

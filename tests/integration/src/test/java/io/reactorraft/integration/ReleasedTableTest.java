@@ -46,7 +46,10 @@ class ReleasedTableTest {
                 .filter(Released::hasTable)
                 .flatMap(released -> Stream.of(
                         Arguments.of(released, "stopped", GroupBegan.Origin.SAVED),
-                        Arguments.of(released, "crashed", GroupBegan.Origin.SAVED_EARLIER)));
+                        Arguments.of(
+                                released,
+                                "crashed",
+                                released.hasLogInTable() ? GroupBegan.Origin.SAVED : GroupBegan.Origin.SAVED_EARLIER)));
     }
 
     @ParameterizedTest

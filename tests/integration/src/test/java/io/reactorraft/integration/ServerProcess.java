@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** One process of {@code java -jar raft-server.jar …}: its output, its end, and the signals it is sent. */
 final class ServerProcess implements AutoCloseable {
@@ -78,6 +79,13 @@ final class ServerProcess implements AutoCloseable {
         } catch (IOException failed) {
             throw new UncheckedIOException(failed);
         }
+    }
+
+    /** The lines with which this build or the latest release reports that replicas differ in their states or outcomes. */
+    List<String> differences() {
+        return Stream.concat(outLines().stream(), errLines().stream())
+                .filter(line -> line.matches(".*(the hash of|the command at index|states of the replicas differ).*"))
+                .toList();
     }
 
     private static boolean succeeds(List<String> prefix, String program) {

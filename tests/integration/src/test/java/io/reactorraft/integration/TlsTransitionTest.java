@@ -60,6 +60,7 @@ class TlsTransitionTest {
                 }
                 load.stop();
                 members.ids().forEach(load::assertAllOn);
+                members.assertNoStateHasDiffered();
             }
             HttpRequest plain = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + ports.get(3) + "/v1/kv/a"))
                     .build();
