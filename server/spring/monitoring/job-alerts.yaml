@@ -42,13 +42,3 @@ groups:
           summary: "The group of {{ $labels.job }} has no lease"
           action: "Read the database's error in an instance's log, or under alarms in /actuator/raft. Check that the database is reachable and accepts writes, and that no transaction holds a lock on the table reactor_raft. The group then resumes automatically. Restarting the instances does not help. A failover to an asynchronous standby can lose acknowledged writes."
           runbook_url: "{{ $externalLabels.raft_repository_url }}server/docs/operating/troubleshooting.md#no-lease-rafthasnolease"
-      # Only instances with the lease count: one that is cut off does not hear of later saves.
-      - alert: RaftStateIsNotSaved
-        expr: max by (job, namespace, group) (raft_store_unsaved_age_seconds and raft_store_lease_held == 1) > 300
-        for: 1m
-        labels:
-          severity: page
-        annotations:
-          summary: "The state of {{ $labels.job }} has had unsaved changes for {{ $value | humanizeDuration }}"
-          action: "Fix the error that the raft health or the leader's log shows, such as a full disk. Keep an instance running until the alarm has ended."
-          runbook_url: "{{ $externalLabels.raft_repository_url }}server/docs/operating/troubleshooting.md#state-not-saved-raftstateisnotsaved"

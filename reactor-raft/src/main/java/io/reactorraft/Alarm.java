@@ -80,12 +80,7 @@ public record Alarm(Kind kind, String message) {
         NOT_LISTED,
         /** With discovery: the group has no leader and is waiting for listed voters that do not respond. */
         NO_MAJORITY,
-        /**
-         * With discovery: applications with different names share the group without an explicit cluster id.
-         *
-         * <p>Instances of release 0.7 that discover each other through a database and have no application name raise this
-         * alarm when their main classes differ. Stop them, and give each application a name.
-         */
+        /** With discovery: applications with different names share the group without an explicit cluster id. */
         MIXED_APPLICATIONS,
         /** With fixed members: no leader has been known for a long time. The node may have been removed unnoticed. */
         NO_LEADER,

@@ -22,7 +22,7 @@ public interface Claimant {
      * @param highestToken the highest fencing token so far. Issue fewer than a million tokens per second
      * @param longestHold how long after its latest command a process may rely on a lock or a named leadership
      * @param isHeld whether any process currently holds a lock or a named leadership
-     * @param changes a number that changes whenever the state should be saved again
+     * @param changes not used, because the store has every write
      */
     record Claims(Map<String, byte[]> byName, long highestToken, Duration longestHold, boolean isHeld, long changes) {}
 

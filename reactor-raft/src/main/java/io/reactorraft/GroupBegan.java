@@ -26,7 +26,7 @@ public record GroupBegan(Instant time, long firstTerm, Origin origin, String fou
         SURVIVOR("from a survivor, possibly incomplete"),
         /** The state in the {@linkplain Discovery#inStore discovery database}, or a restored backup. No write is missing. */
         SAVED("saved, and complete"),
-        /** The latest state that a group with members of release 0.7 saved before a crash. The last acknowledged writes may be missing. */
+        /** The latest state that a group without a stored log saved before a crash, as up to release 0.7. The last acknowledged writes may be missing. */
         SAVED_EARLIER("saved, possibly incomplete");
 
         private final String description;

@@ -1,6 +1,5 @@
 package io.reactorraft;
 
-import java.time.Duration;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
@@ -11,7 +10,5 @@ import org.jspecify.annotations.Nullable;
  * @param hasLease whether this instance's group holds the lease that allows it to serve requests
  * @param savedAt when the saved state was captured, or null if this instance knows of no saved state
  * @param savedBytes the size of the saved state
- * @param unsavedFor how long the group has had changes that a crash of all instances would lose. It is zero unless the group has
- *     members of release 0.7
  */
-public record StoreStatus(boolean hasLease, @Nullable Instant savedAt, long savedBytes, Duration unsavedFor) {}
+public record StoreStatus(boolean hasLease, @Nullable Instant savedAt, long savedBytes) {}

@@ -46,10 +46,8 @@ tests:
       # A takeover, and then an outage.
       - {series: 'raft_store_lease_held{job="orders", instance="a", group="default"}', values: 1 0 1 0x7}
       - {series: 'raft_store_lease_held{job="shop", instance="a", group="default"}', values: 1x10}
-      - {series: 'raft_store_unsaved_age_seconds{job="shop", instance="a", group="default"}', values: 0+60x10}
       # An instance that is cut off.
       - {series: 'raft_store_lease_held{job="shop", instance="b", group="default"}', values: 0x10}
-      - {series: 'raft_store_unsaved_age_seconds{job="shop", instance="b", group="default"}', values: 600+60x10}
     alert_rule_test:
       - {eval_time: 1m, alertname: RaftHasNoLease, exp_alerts: []}
       - eval_time: 4m
@@ -60,15 +58,6 @@ tests:
               summary: The group of orders has no lease
               action: "Read the database's error in an instance's log, or under alarms in /actuator/raft. Check that the database is reachable and accepts writes, and that no transaction holds a lock on the table reactor_raft. The group then resumes automatically. Restarting the instances does not help. A failover to an asynchronous standby can lose acknowledged writes."
               runbook_url: "server/docs/operating/troubleshooting.md#no-lease-rafthasnolease"
-      - {eval_time: 6m, alertname: RaftStateIsNotSaved, exp_alerts: []}
-      - eval_time: 7m
-        alertname: RaftStateIsNotSaved
-        exp_alerts:
-          - exp_labels: {severity: page, job: shop, group: default}
-            exp_annotations:
-              summary: The state of shop has had unsaved changes for 7m 0s
-              action: "Fix the error that the raft health or the leader's log shows, such as a full disk. Keep an instance running until the alarm has ended."
-              runbook_url: "server/docs/operating/troubleshooting.md#state-not-saved-raftstateisnotsaved"
   - interval: 1m
     input_series:
       - {series: 'raft_tables_backlog_failing{job="hall", instance="a", kind="events"}', values: 1x10}

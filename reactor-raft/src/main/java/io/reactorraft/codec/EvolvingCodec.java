@@ -39,7 +39,7 @@ public interface EvolvingCodec<T> extends Codec<T> {
      * that codec reads the whole command. The buffer is read-only, and valid only during the call. Never called on an event loop.
      *
      * @param description what {@link #describe} has returned in another release, whose codec may be of another kind. It is empty for a
-     *     member that has not described its codec, such as one that runs release 0.7 of this library
+     *     member whose codec does not describe itself, or has not been recorded yet
      */
     Function<ByteBuffer, List<String>> unreadableParts(String description);
 }

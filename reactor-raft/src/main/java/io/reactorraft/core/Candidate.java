@@ -94,8 +94,7 @@ final class Candidate implements RoleState {
                         .setTerm(term)
                         .setIndex(log.lastIndex())
                         .setLogTerm(log.lastTerm())
-                        .setContext(round == Round.SUCCESSION ? WANTED_BY_LEADER : ByteString.EMPTY)
-                        .setAwaitsPromises(true)); // release 0.7 demands it
+                        .setContext(round == Round.SUCCESSION ? WANTED_BY_LEADER : ByteString.EMPTY));
     }
 
     /** Takes a voter's answer, which may be to an earlier round. Returns the next role, which may be this one. */

@@ -16,9 +16,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StoreGate {
 
-    /** Stands for the stored index while no entry waits for a store. */
-    public static final long OPEN = Long.MAX_VALUE;
-
     private final RaftLog log;
     private final Runnable moved;
     private long stored;
@@ -28,7 +25,7 @@ public final class StoreGate {
     StoreGate(RaftLog log, boolean hasStore, Runnable moved) {
         this.log = log;
         this.moved = moved;
-        this.stored = hasStore ? 0 : OPEN;
+        this.stored = hasStore ? 0 : Long.MAX_VALUE;
     }
 
     /** Whether somebody is told of this entry, and may rely on it beyond the end of the group. */

@@ -64,7 +64,7 @@ public final class RuntimeState {
         return settings;
     }
 
-    /** Which commands the members can read. Only proposers consult it, so a replica may lack it, as one of release 0.7 does. */
+    /** Which commands the members can read. Only proposers consult it. */
     public RecordedCodecs codecs() {
         return codecs;
     }
@@ -91,7 +91,7 @@ public final class RuntimeState {
             sessions.setBack(timeMillis);
         }
         rulesVersion = Math.max(rulesVersion, entry.getRulesVersion());
-        if (entry.getTermMark() != 0 && !entry.getRecordsCodecs()) { // a leader of release 0.7 would let them go stale
+        if (entry.getTermMark() != 0 && !entry.getRecordsCodecs()) { // in old logs: that leader let them go stale
             codecs = RecordedCodecs.getDefaultInstance();
         }
         sessions.expire(timeMillis, settings.sessionTimeout().toMillis());

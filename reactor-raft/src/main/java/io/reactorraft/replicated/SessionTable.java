@@ -37,7 +37,7 @@ public final class SessionTable {
         long settled;
         final ArrayDeque<SessionOutcome> outcomes = new ArrayDeque<>();
 
-        /** The sequences of the outcomes whose result is lost. A mark in the outcome would change its size, which 0.7 counts too. */
+        /** The sequences of the outcomes whose result is lost. A mark in the outcome would change its size, which decides when sessions end. */
         final List<Long> lostResults = new ArrayList<>();
     }
 

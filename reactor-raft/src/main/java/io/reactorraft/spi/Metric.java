@@ -118,12 +118,6 @@ public enum Metric {
     BOOTSTRAPS_FROM_SAVED(Kind.COUNTER),
     /** With a database: whether this instance's group holds the lease that lets it serve requests. */
     STORE_LEASE_HELD(Kind.GAUGE),
-    /**
-     * With a database, while the group has members of release 0.7: how long it has had unsaved changes.
-     *
-     * <p>The node records this value in milliseconds.
-     */
-    STORE_UNSAVED_AGE(Kind.GAUGE),
     /** With a database: the size of the saved snapshot. */
     STORE_STATE_BYTES(Kind.GAUGE),
     /** With a database: the duration of this instance's calls that got a response. */

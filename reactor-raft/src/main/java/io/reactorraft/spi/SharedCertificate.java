@@ -12,10 +12,6 @@ public interface SharedCertificate {
     /** Emits a new certificate with its private key, in a form that only the transport reads. */
     Mono<ByteString> create();
 
-    /**
-     * Sets the certificate for new connections. The node calls this before {@link Transport#start}, and again from time to time. Never blocks.
-     *
-     * @param acceptsPlainText whether the group may still have members without TLS. If not, their connections are closed
-     */
-    void use(ByteString certificate, boolean acceptsPlainText);
+    /** Sets the certificate for new connections. The node calls this before {@link Transport#start}, and again from time to time. Never blocks. */
+    void use(ByteString certificate);
 }

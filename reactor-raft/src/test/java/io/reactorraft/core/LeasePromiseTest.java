@@ -49,10 +49,7 @@ class LeasePromiseTest {
 
     /** What the node's vote for n3 says of its promise. */
     private static long told(TestNode node) {
-        node.raw()
-                .step(vote("n3", "n1", 6, 9, 1).toBuilder()
-                        .setAwaitsPromises(true)
-                        .build());
+        node.raw().step(vote("n3", "n1", 6, 9, 1));
         Message answer = single(node.settle(), MessageType.MSG_VOTE_RESPONSE, "n3");
         assertThat(answer.getReject()).isFalse();
         return answer.getPromiseNanos();
@@ -68,7 +65,7 @@ class LeasePromiseTest {
         if (node.raw().role() == RaftRole.FOLLOWER) {
             node.raw().campaign();
         }
-        assertThat(only(node.settle(), MessageType.MSG_VOTE)).hasSize(2).allMatch(Message::getAwaitsPromises);
+        assertThat(only(node.settle(), MessageType.MSG_VOTE)).hasSize(2);
         long term = node.raw().term();
         node.raw()
                 .step(Messages.voted("n3", "n1", term, true).toBuilder()
@@ -184,8 +181,7 @@ class LeasePromiseTest {
 
     @Test
     void aVoterInDoubtHoldsNoWinnerUp() {
-        Message request =
-                vote("n3", "n1", 6, 9, 1).toBuilder().setAwaitsPromises(true).build();
+        Message request = vote("n3", "n1", 6, 9, 1);
         TestNode node = new TestNode("n1", PaperNodes.THREE, config -> config.mayHavePromised(true));
         assertThat(grants(node, request)).isFalse();
         node.raw().promisedNothing();

@@ -68,8 +68,8 @@ class StoreGateTest {
     }
 
     @Test
-    void anOpenGateCanBeClosedAgain() {
-        gateOf(leader).stored(StoreGate.OPEN);
+    void aLowerStoredIndexClosesTheGateAgain() {
+        gateOf(leader).stored(Long.MAX_VALUE);
         long unstored = propose(WRITE);
 
         gateOf(leader).stored(0);

@@ -66,10 +66,7 @@ final class Handshake {
                 .setBootId(identity.bootId())
                 .setAddressee(addressee)
                 .setTimeMillis(System.currentTimeMillis())
-                // Release 0.7 takes a peer without these three fields for an older one.
-                .setByGroup(true)
-                .setKnowsRejoin(true)
-                .setTellsChanges(true);
+                .setKnowsRejoin(true); // release 0.8 refuses a peer without it
         if (answerer != null) {
             hello.addAllRefusing(
                     refusing(standings.stream().map(Standing::getGroupId).toList(), answerer));
@@ -364,14 +361,24 @@ final class Handshake {
         if (!called.isEmpty() && !called.equals(answers)) {
             return new Refusal(Verdict.NOT_ADDRESSEE, "'" + called + "' was called, '" + answers + "' answers");
         }
-        return other.getKnowsRejoin() // no earlier release than 0.7 sets this field
-                ? null
-                : new Refusal(
+        return isTooOld(other)
+                ? new Refusal(
                         Verdict.VERSION,
-                        stranger + " runs release 0.6 or earlier, which cannot share a group with the release of "
+                        stranger + " runs release 0.7 or earlier, which cannot share a group with the release of "
                                 + self
-                                + ". Upgrade all members to 0.7 first, one at a time. Or, if the members have disks or a database,"
-                                + " stop all of them before you start the new release");
+                                + ". Upgrade all members to 0.8 first, one at a time. Or, if the members have disks or a database,"
+                                + " stop all of them before you start the new release")
+                : null;
+    }
+
+    /**
+     * Releases 0.7 and 0.8 differ only in the status of their groups. A node registers with the transport only once it can tell that
+     * status, so no group's traffic passes unchecked.
+     */
+    private static boolean isTooOld(Hello other) {
+        return !other.getKnowsRejoin()
+                || other.getSelf().getStandingsList().stream()
+                        .anyMatch(group -> group.getRuntimeVersion() > 0 && group.getStoreFormat() == 0);
     }
 
     /**

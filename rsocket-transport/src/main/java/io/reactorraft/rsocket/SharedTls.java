@@ -2,7 +2,6 @@ package io.reactorraft.rsocket;
 
 import com.google.protobuf.ByteString;
 import io.netty.handler.ssl.SslContextBuilder;
-import io.reactorraft.rsocket.internal.frames.FrameConnection;
 import io.reactorraft.rsocket.internal.tls.CertificateAuthority;
 import io.reactorraft.spi.SharedCertificate;
 import io.reactorraft.spi.internal.RaftSchedulers;
@@ -15,8 +14,6 @@ import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.time.Duration;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import reactor.core.publisher.Mono;
 
 /**
@@ -28,9 +25,7 @@ final class SharedTls implements SharedCertificate, TlsSource {
     /** Java does not check the dates of a certificate that is trusted itself, so neither its age nor a wrong clock locks a member out. */
     private static final Duration VALIDITY = Duration.ofDays(36_500);
 
-    private final Set<FrameConnection> plain = ConcurrentHashMap.newKeySet();
     private volatile ByteString stored = ByteString.EMPTY;
-    private volatile boolean acceptsPlainText;
 
     @Override
     public Mono<ByteString> create() {
@@ -43,28 +38,12 @@ final class SharedTls implements SharedCertificate, TlsSource {
     }
 
     @Override
-    public void use(ByteString certificate, boolean acceptsPlainText) {
-        this.stored = certificate;
-        this.acceptsPlainText = acceptsPlainText;
-        if (!acceptsPlainText) {
-            plain.forEach(FrameConnection::dispose);
-        }
+    public void use(ByteString certificate) {
+        stored = certificate;
     }
 
     boolean isInUse() {
         return !stored.isEmpty();
-    }
-
-    boolean acceptsPlainText() {
-        return acceptsPlainText;
-    }
-
-    /** Returns whether this connection may do without TLS for now. It is closed when that time ends. */
-    boolean tolerates(FrameConnection connection) {
-        if (plain.add(connection)) { // before the check, so that a concurrent use() cannot miss it
-            connection.onClose().onErrorComplete().subscribe(null, null, () -> plain.remove(connection));
-        }
-        return acceptsPlainText;
     }
 
     @Override

@@ -30,14 +30,14 @@ final class Tls {
 
     private final RSocketTransportConfig config;
     private final List<String> serviceNames;
-    private final @Nullable SharedTls shared;
+    private final boolean isShared;
     private final Reloaded<TlsSource.Contexts> contexts;
 
     /** Sets up TLS. {@code serviceNames} are the DNS names of the service that the members belong to, or empty with fixed members. */
     Tls(TlsSource source, RSocketTransportConfig config, List<String> serviceNames) {
         this.serviceNames = serviceNames;
         this.config = config;
-        this.shared = source instanceof SharedTls ofAll ? ofAll : null;
+        this.isShared = source instanceof SharedTls;
         contexts = new Reloaded<>(source);
     }
 
@@ -50,7 +50,7 @@ final class Tls {
     }
 
     boolean acceptsPlainText() {
-        return config.plainTextPeers() || (shared != null && shared.acceptsPlainText());
+        return config.plainTextPeers();
     }
 
     Disposable watch() {
@@ -88,7 +88,7 @@ final class Tls {
      */
     boolean proves(FrameConnection connection, String id, List<String> addresses) {
         if (!connection.isSecured()) {
-            return config.plainTextPeers() || (shared != null && shared.tolerates(connection));
+            return acceptsPlainText();
         }
         CertificateNames shown = namesOf(connection);
         return shown != null
@@ -103,7 +103,7 @@ final class Tls {
     /** A trusted certificate with the very names of our own can already speak for this member, so no check of names would stop it. */
     private boolean isSharedWithUs(CertificateNames shown, FrameConnection connection) {
         X509Certificate own = connection.ownCertificate();
-        return shared != null || (own != null && !shown.isEmpty() && shown.equals(CertificateNames.of(own)));
+        return isShared || (own != null && !shown.isEmpty() && shown.equals(CertificateNames.of(own)));
     }
 
     private SslHandler limited(SslHandler handler) {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.reactorraft.proto.Hello;
 import io.reactorraft.proto.HelloReply;
 import io.reactorraft.proto.HelloReply.Verdict;
+import io.reactorraft.proto.Standing;
 import io.reactorraft.rsocket.internal.frames.KeepAlive;
 import io.reactorraft.rsocket.internal.frames.Purpose;
 import io.reactorraft.rsocket.internal.standings.Introduction;
@@ -14,6 +15,7 @@ import io.reactorraft.spi.Transport.Refusal;
 import io.reactorraft.testkit.RecordingReceiver;
 import io.reactorraft.testkit.TransportNode;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
 class HandshakeTest {
@@ -115,32 +117,58 @@ class HandshakeTest {
         refuses(later, Verdict.VERSION, "'b' speaks protocol version 1, 'a' speaks 2");
     }
 
+    private static Hello withStanding(Hello hello, UnaryOperator<Standing.Builder> change) {
+        Hello.Builder changed = hello.toBuilder();
+        assertThat(changed.getSelfBuilder().getStandingsBuilderList())
+                .isNotEmpty()
+                .allSatisfy(change::apply);
+        return changed.build();
+    }
+
+    /** The message as releases 0.6 and 0.7 send it. */
+    private static List<Hello> ofOldReleases(Hello hello) {
+        return List.of(
+                hello.toBuilder().clearKnowsRejoin().build(), withStanding(hello, group -> group.setRuntimeVersion(4)));
+    }
+
     @Test
-    void refusesACallerOfRelease06AndGivesTheWay() {
-        Hello old = hello(a, "b").toBuilder().clearKnowsRejoin().build();
+    void refusesACallerOfRelease07OrEarlierWithAdvice() {
+        for (Hello old : ofOldReleases(hello(a, "b"))) {
+            HelloReply reply = b.judge(new Introduction(old), Purpose.MESSAGES);
 
-        HelloReply reply = b.judge(new Introduction(old), Purpose.MESSAGES);
-
-        assertThat(reply.getVerdict()).isEqualTo(Verdict.VERSION);
-        assertThat(reply.getReason()).contains("'a' runs release 0.6 or earlier", "to 0.7 first", "stop all of them");
+            assertThat(reply.getVerdict()).isEqualTo(Verdict.VERSION);
+            assertThat(reply.getReason())
+                    .contains("'a' runs release 0.7 or earlier", "to 0.8 first", "stop all of them");
+        }
     }
 
     /** A welcome would let the old member into the group, and a rejection could end this node. */
     @Test
-    void trustsNoVerdictOfRelease06() {
-        Hello old = hello(b, "a").toBuilder().clearKnowsRejoin().build();
-
-        for (Verdict verdict : List.of(Verdict.WELCOME, Verdict.WIPED, Verdict.REMOVED, Verdict.NOT_YET)) {
-            HelloReply reply =
-                    HelloReply.newBuilder().setVerdict(verdict).setHello(old).build();
-            assertThatThrownBy(() -> a.accept(reply, hello(a, "b"), "host:1", false))
-                    .hasMessageContainingAll("VERSION", "'b' runs release 0.6 or earlier");
+    void trustsNoVerdictOfRelease07OrEarlier() {
+        for (Hello old : ofOldReleases(hello(b, "a"))) {
+            for (Verdict verdict : List.of(Verdict.WELCOME, Verdict.WIPED, Verdict.REMOVED, Verdict.NOT_YET)) {
+                HelloReply reply = HelloReply.newBuilder()
+                        .setVerdict(verdict)
+                        .setHello(old)
+                        .build();
+                assertThatThrownBy(() -> a.accept(reply, hello(a, "b"), "host:1", false))
+                        .hasMessageContainingAll("VERSION", "'b' runs release 0.7 or earlier");
+            }
         }
     }
 
     @Test
-    void sendsTheFieldsThatRelease07Demands() {
-        assertThat(hello(a, "b")).matches(sent -> sent.getByGroup() && sent.getKnowsRejoin() && sent.getTellsChanges());
+    void welcomesACallerOfRelease08() {
+        Hello last =
+                withStanding(hello(a, "b"), group -> group.setRuntimeVersion(4).setStoreFormat(2));
+
+        assertThat(b.judge(new Introduction(last), Purpose.MESSAGES).getVerdict())
+                .isEqualTo(Verdict.WELCOME);
+    }
+
+    @Test
+    void sendsTheFieldThatRelease08Demands() {
+        assertThat(hello(a, "b")).matches(Hello::getKnowsRejoin);
     }
 
     @Test

@@ -9,7 +9,6 @@ import com.google.protobuf.ByteString;
 import io.reactorraft.Discovery;
 import io.reactorraft.RaftNode;
 import io.reactorraft.spi.GroupStore;
-import io.reactorraft.spi.SharedCertificate;
 import io.reactorraft.spi.Transport;
 import io.reactorraft.testkit.TransportNode;
 import io.reactorraft.testkit.internal.memory.InMemoryGroupStore;
@@ -64,13 +63,9 @@ class SharedTlsTest {
         return TransportNode.start(transport, TransportNode.identity(id, address), address);
     }
 
-    private static SharedCertificate sharedOf(TransportNode node) {
-        return requireNonNull(node.transport().sharedCertificate());
-    }
-
-    private TransportNode start(String id, ByteString certificate, boolean acceptsPlainText) {
+    private TransportNode start(String id, ByteString certificate) {
         RSocketTransport transport = transport();
-        requireNonNull(transport.sharedCertificate()).use(certificate, acceptsPlainText);
+        requireNonNull(transport.sharedCertificate()).use(certificate);
         return start(id, transport);
     }
 
@@ -86,7 +81,7 @@ class SharedTlsTest {
         assertThat(nodes.getLast().membership().members()).hasSize(2);
         String address = nodes.getFirst().selfManaged().orElseThrow().status().address();
 
-        for (TransportNode stranger : List.of(start("plain", transport()), start("other", certificate(), true))) {
+        for (TransportNode stranger : List.of(start("plain", transport()), start("other", certificate()))) {
             assertThatThrownBy(() -> stranger.request(requireNonNull(address), "let me in"))
                     .isInstanceOfSatisfying(
                             Transport.NotSentException.class,
@@ -94,25 +89,6 @@ class SharedTlsTest {
                                     .as("an answer to the handshake")
                                     .isNull());
         }
-    }
-
-    @Test
-    void aPlainPeerIsCutOffOncePlainTextEndsAndTheOthersGoOn() {
-        ByteString certificate = certificate();
-        TransportNode first = start("a", certificate, true);
-        TransportNode second = start("b", certificate, true);
-        TransportNode old = start("old", transport());
-        Cluster.introduce(first, second, old);
-        var inbound = Cluster.connection(old, "a");
-        var outbound = Cluster.connection(first, "old");
-
-        sharedOf(first).use(certificate, false);
-
-        inbound.onClose().onErrorComplete().block(Cluster.SOON);
-        outbound.onClose().onErrorComplete().block(Cluster.SOON);
-        assertThatThrownBy(() -> old.request(first.address(), "again")).isInstanceOf(RuntimeException.class);
-        first.awaitWayTo(second);
-        assertThat(Cluster.connection(first, "b").isSecured()).isTrue();
     }
 
     @Test

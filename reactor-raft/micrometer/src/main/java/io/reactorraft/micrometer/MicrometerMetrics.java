@@ -38,7 +38,7 @@ public final class MicrometerMetrics implements RaftMetrics {
 
     private static final Logger LOG = LoggerFactory.getLogger(MicrometerMetrics.class);
     /** Gauges that the node records in milliseconds. They are published in seconds, as Prometheus expects. */
-    private static final Set<Metric> IN_MILLIS = EnumSet.of(Metric.STORE_UNSAVED_AGE, Metric.PEER_CLOCK_SKEW);
+    private static final Set<Metric> IN_MILLIS = EnumSet.of(Metric.PEER_CLOCK_SKEW);
 
     /** Counters with the tag {@code peer}. */
     private static final Set<Metric> OF_PEERS = EnumSet.of(

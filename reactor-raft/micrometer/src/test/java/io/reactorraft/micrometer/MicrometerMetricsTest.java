@@ -122,13 +122,6 @@ class MicrometerMetricsTest {
     }
 
     @Test
-    void theAgeOfUnsavedChangesIsShownInSeconds() {
-        metrics.record(Metric.STORE_UNSAVED_AGE, "default", null, 2_500);
-        assertThat(registry.get("raft.store.unsaved.age.seconds").gauge().value())
-                .isEqualTo(2.5);
-    }
-
-    @Test
     void timersMeasureNanoseconds() {
         metrics.record(Metric.LOG_SYNC_DURATION, "", null, 2_000_000);
         metrics.record(Metric.LOG_SYNC_DURATION, "", null, 4_000_000);

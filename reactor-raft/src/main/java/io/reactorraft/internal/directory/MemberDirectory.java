@@ -178,11 +178,6 @@ public final class MemberDirectory {
                 roster, Member.newBuilder().setId(selfId).setDataId(ownDataId()).build());
     }
 
-    /** Whether its own log has recorded this node with its present data id. Any thread. */
-    public boolean notesItself() {
-        return notes(roster, selfId, ownDataId());
-    }
-
     /** Members that the log knows only by id, with the disks that they told us. Any thread. */
     public List<Member> unrecorded() {
         Roster now = roster;

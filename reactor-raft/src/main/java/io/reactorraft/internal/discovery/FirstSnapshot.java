@@ -87,8 +87,7 @@ public final class FirstSnapshot {
                 .setFounder(own.getRank().getId())
                 .setMixedPrograms(others.stream()
                         .anyMatch(other -> other.getStateVersion() != own.getStateVersion()
-                                || !other.getPartsList().equals(own.getPartsList())
-                                || (inheritance != null && !TakeoverValues.knowsLog(other))));
+                                || !other.getPartsList().equals(own.getPartsList())));
         if (survivor != null) {
             GroupOrigin before = Origins.of(survivor.roster());
             begun.addSources(

@@ -1,7 +1,6 @@
 package io.reactorraft.internal.discovery;
 
 import io.reactorraft.Claimant;
-import io.reactorraft.internal.context.GroupLease;
 import io.reactorraft.internal.groupstore.StatePositions;
 import io.reactorraft.internal.state.AppliedView;
 import io.reactorraft.internal.state.PartState;
@@ -10,7 +9,6 @@ import io.reactorraft.proto.GroupOrigin;
 import io.reactorraft.proto.GroupRecord;
 import io.reactorraft.proto.GroupState;
 import io.reactorraft.proto.Part;
-import io.reactorraft.proto.SearchNote;
 import io.reactorraft.proto.StatePosition;
 import java.time.Instant;
 import java.util.Map;
@@ -29,10 +27,6 @@ import org.jspecify.annotations.Nullable;
  * @param claims the stored claims of each part that has any, by the name of the part
  */
 public record TakeoverValues(GroupRecord record, Map<String, Map<String, byte[]>> claims) {
-
-    public static boolean knowsLog(SearchNote instance) {
-        return instance.getStoreFormat() >= GroupLease.STORE_FORMAT;
-    }
 
     /**
      * Completes the new group's origin. Raises the first term above the record's ceiling, and notes where the state

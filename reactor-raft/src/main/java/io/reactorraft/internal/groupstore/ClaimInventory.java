@@ -5,8 +5,6 @@ import io.reactorraft.internal.state.AppliedView;
 import io.reactorraft.internal.state.Machines;
 import io.reactorraft.proto.GroupRecord;
 import io.reactorraft.proto.StatePosition;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -17,10 +15,8 @@ import java.util.TreeMap;
  *
  * @param position the position of the state at which the inventory was taken
  * @param parts the claims of each {@link Claimant}, by the name of its part
- * @param changes a fingerprint of the state. If two inventories of one member differ here, {@link StateSaver} saves the
- *     state again
  */
-record ClaimInventory(StatePosition position, SortedMap<String, Claimant.Claims> parts, List<Object> changes) {
+record ClaimInventory(StatePosition position, SortedMap<String, Claimant.Claims> parts) {
 
     /**
      * How far the record's ceiling lies above the highest fencing token. A group gives out fewer tokens under one
@@ -32,18 +28,12 @@ record ClaimInventory(StatePosition position, SortedMap<String, Claimant.Claims>
     /** Takes an inventory. Must be called on the apply thread. */
     static ClaimInventory of(Machines<?, ?> machines, AppliedView view) {
         SortedMap<String, Claimant.Claims> parts = new TreeMap<>();
-        List<Object> changes =
-                new ArrayList<>(List.of(view.parts(), view.rulesVersion(), view.settings(), view.skippedIndex()));
         machines.all().forEach(part -> {
             if (part.machine().state() instanceof Claimant claimant) {
-                Claimant.Claims claims = claimant.claims();
-                parts.put(part.name(), claims);
-                changes.add(claims.changes());
-            } else {
-                changes.add(part.commands());
+                parts.put(part.name(), claimant.claims());
             }
         });
-        return new ClaimInventory(StatePositions.of(view), parts, changes);
+        return new ClaimInventory(StatePositions.of(view), parts);
     }
 
     /** Returns whether any process holds a grant, such as a lock. */

@@ -54,7 +54,6 @@ final class LeaseRenewals {
     private final Supplier<@Nullable WholeVoters> vouched;
     private final Runnable renewed;
     private final ClaimWriter claims;
-    private final StateSaver saver;
     private final LeaderRecord record;
     private final LogWriter log;
 
@@ -103,7 +102,6 @@ final class LeaseRenewals {
         this.vouched = vouched;
         this.renewed = renewed;
         this.claims = new ClaimWriter(store.blobs(), member.id());
-        this.saver = new StateSaver(store, member);
         this.record = new LeaderRecord(
                 store, Origins.of(member.applier().view().roster()), term, member.id(), store.newSweeper());
         this.log = new LogWriter(record, member);
@@ -147,7 +145,8 @@ final class LeaseRenewals {
 
     LeaseReport report() {
         GroupRecord named = store.record().latest().record();
-        return (named.hasLog() ? LeaseReport.newBuilder().setSaveFailure(log.failure()) : saver.report())
+        return LeaseReport.newBuilder()
+                .setSaveFailure(log.failure())
                 .setSavedTimeMillis(named.getState().getTimeMillis())
                 .setSavedBytes(named.getState().getBytes())
                 .setLeaseMillis((int) TimeUnit.NANOSECONDS.toMillis(nanosLeft()))
@@ -213,7 +212,6 @@ final class LeaseRenewals {
         if (seen.version() < written.version()
                 || seen.record().getRenewals() < written.record().getRenewals()) {
             claims.forgetBase();
-            saver.forget();
         }
     }
 
@@ -248,14 +246,9 @@ final class LeaseRenewals {
         }));
     }
 
-    /**
-     * Begins the next version of the record for the leader of this term. Without a log, the saved state is not final,
-     * because the group may have served since the save.
-     */
+    /** Begins the next version of the record for the leader of this term. */
     static GroupRecord.Builder continued(GroupRecord before, long term, String id) {
-        return ledBy(before, term, id)
-                .setRenewals(before.getRenewals() + 1)
-                .setStateIsFinal(before.hasLog() && before.getStateIsFinal());
+        return ledBy(before, term, id).setRenewals(before.getRenewals() + 1);
     }
 
     /** Gives the record this term, and names the only member that may write the record in this term. */
@@ -275,7 +268,7 @@ final class LeaseRenewals {
     private GroupRecord.Builder draft(GroupRecord before) {
         GroupRecord.Builder next = continued(before, term, member.id());
         Optional.ofNullable(vouched.get()).ifPresent(next::setWhole);
-        return (before.hasLog() ? log.into(next) : saver.into(next))
+        return log.into(next)
                 .setLeaseMillis((int) LeaseTimes.LEASE.toMillis())
                 .setSecret(store.secrets().nextSecret(before.getSecret()))
                 .clearAddresses()
@@ -295,9 +288,6 @@ final class LeaseRenewals {
         if (inventory != null) {
             // Entries that were applied during the write are not in the record, so the inventory's index counts.
             storedIndex = inventory.position().getIndex();
-        }
-        if (inventory != null && !after.record().hasLog()) {
-            saver.renewed(after.record(), inventory);
         }
         log.renewed(after.record());
         store.health().reported(report());
@@ -320,7 +310,6 @@ final class LeaseRenewals {
         work.dispose();
         record.sweeper().end();
         log.end();
-        saver.end();
         nextTry.tryEmitEmpty();
     }
 }

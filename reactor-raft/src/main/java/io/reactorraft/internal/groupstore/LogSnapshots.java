@@ -177,10 +177,7 @@ final class LogSnapshots {
                 });
     }
 
-    private GroupRecord.Builder withLog(GroupRecord.Builder next, BlobName state, StoredLog log) {
-        if (!next.hasLog() && !member.allKnowStoreFormat()) {
-            throw new IllegalStateException("a member that does not know format 2 has joined meanwhile");
-        }
+    private static GroupRecord.Builder withLog(GroupRecord.Builder next, BlobName state, StoredLog log) {
         if (StatePositions.isNewer(next.getState().getPosition(), state.getPosition())) {
             throw new IllegalStateException("a later snapshot was stored meanwhile, so this one may have been removed");
         }

@@ -1,8 +1,6 @@
 package io.reactorraft.internal.groupstore;
 
-import io.reactorraft.core.StoreGate;
 import io.reactorraft.internal.context.GroupLease.NoWrites;
-import io.reactorraft.internal.directory.Origins;
 import io.reactorraft.internal.groupstore.LogRows.End;
 import io.reactorraft.internal.groupstore.LogRows.Row;
 import io.reactorraft.internal.node.LocalNode;
@@ -12,8 +10,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import reactor.core.Disposable;
 import reactor.core.Disposables;
 import reactor.core.publisher.Flux;
@@ -24,9 +20,8 @@ import reactor.core.publisher.Mono;
  * entries that have come meanwhile. {@link LeaseRenewals} owns one writer for its term.
  *
  * <pre>
- *   write the record ─┬─ format 1 ──────▶ commit without the store, until all members know format 2 ─┐
- *        ▲            ├─ no usable log ─▶ store a snapshot, and begin a log ◀────────────────────────┘
- *        │            └─ find the end of the log ─▶ append ─┐
+ *   write the record ─┬─ no usable log ─▶ store a snapshot, and begin a log
+ *        ▲            └─ find the end of the log ─▶ append ─┐
  *        └───────────────────── any failure ────────────────┘
  * </pre>
  *
@@ -38,7 +33,6 @@ import reactor.core.publisher.Mono;
  */
 final class LogWriter {
 
-    private static final Logger LOG = LoggerFactory.getLogger(LogWriter.class);
     private static final Duration RETRY_PAUSE = Duration.ofMillis(250);
 
     /** So many failures in a row raise the alarm. One or two are the usual cost of a lost race. */
@@ -136,48 +130,12 @@ final class LogWriter {
         Mono<RecordExpiry> own = record.isOwn() ? record.read() : record.edit(same -> same);
         return own.map(RecordExpiry::record).flatMap(named -> {
             stepNanos = context.nanoTime();
-            if (!named.hasLog()) {
-                return switchFormat();
-            }
             return !record.namesOwnLog(named) || needsNewLog || isTurnedBack() ? beginLog(named) : continueLog(named);
         });
     }
 
     private boolean isTurnedBack() {
         return store.record().timesTurnedBack() != trustedTimes;
-    }
-
-    /** A member of release 0.7 could not read the log. As long as the group has one, the state is saved as that release expects. */
-    private Mono<Void> switchFormat() {
-        Mono<Void> withoutLog = member.storeFeed()
-                .stored(record.term(), StoreGate.OPEN)
-                .publishOn(context.control())
-                .then(Mono.fromRunnable(() -> {
-                    trustedTimes = store.record().timesTurnedBack();
-                    allowWrites();
-                }));
-        Mono<Void> allKnow = Mono.fromSupplier(this::maySwitch)
-                .filter(may -> may)
-                .repeatWhenEmpty(polls -> polls.concatMap(poll -> context.pause(RETRY_PAUSE)))
-                .then();
-        // Writes pause during an attempt, so a failed one is not repeated at once.
-        Mono<Long> rested = context.pause(failures == 0 ? Duration.ZERO : LogSnapshots.PAUSE);
-        return withoutLog
-                .then(rested)
-                .then(allKnow)
-                .then(Mono.defer(() -> beginLog(store.record().latest().record())))
-                .doOnSuccess(done -> LOG.info(
-                        "{}/{} has changed the store to format 2. From now on no acknowledged write is lost with the instances, and"
-                                + " release 0.7 cannot use the store",
-                        context.groupId(),
-                        record.id()));
-    }
-
-    private boolean maySwitch() {
-        return member.allKnowStoreFormat()
-                && !Origins.awaitsOtherPrograms(member.applier().view().roster(), context.millis())
-                && member.applier().mayCapture()
-                && context.machines().whyUnsaved() == null;
     }
 
     private Mono<Void> beginLog(GroupRecord before) {

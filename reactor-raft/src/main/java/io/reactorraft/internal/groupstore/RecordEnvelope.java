@@ -30,7 +30,7 @@ final class RecordEnvelope {
         return seal(FIRST_FORMAT, name, body);
     }
 
-    /** Release 0.7 would ignore a log and lose its writes. It refuses the later format, and writes nothing. */
+    /** A release that knows no log would lose its writes, so it must refuse the record. A takeover may write an old record back unchanged. */
     static ByteBuffer seal(GroupRecord record) {
         return seal(record.hasLog() ? GroupLease.STORE_FORMAT : FIRST_FORMAT, SharedRecord.NAME, record.toByteString());
     }

@@ -104,11 +104,6 @@ public record RecordExpiry(
                 && record.getLog().getHaltedIndex() != index;
     }
 
-    /** Returns whether the leader of this term has marked this group as ended. */
-    boolean wasEndedBy(GroupOrigin group, long term) {
-        return record.getOrigin().equals(group) && record.getLeaseMillis() == 0 && record.getTerm() == term;
-    }
-
     /**
      * Returns whether this member has taken the record over, and no leader has renewed the record since. Such a group
      * has never served.

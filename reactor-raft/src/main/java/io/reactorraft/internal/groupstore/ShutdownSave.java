@@ -6,7 +6,6 @@ import io.reactorraft.internal.leadership.SuccessorObstacle;
 import io.reactorraft.internal.node.LocalNode;
 import io.reactorraft.internal.state.AppliedView;
 import io.reactorraft.proto.BlobName;
-import io.reactorraft.proto.GroupOrigin;
 import io.reactorraft.proto.GroupRecord;
 import io.reactorraft.proto.Member;
 import io.reactorraft.proto.Member.Stage;
@@ -15,7 +14,6 @@ import io.reactorraft.proto.StoredLog;
 import io.reactorraft.replicated.Roster;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -28,8 +26,8 @@ import reactor.util.retry.Retry;
  * Makes an instance's final writes to the store when the instance stops in order. {@code RecordSource} runs it.
  *
  * <p>If the instance is the leader and the other members cannot go on, it marks the group as ended, so that the next group need not wait
- * for the lease to run out. It also stores a snapshot, so that the next release need not replay this release's commands. While the store
- * has no log, other instances save their state too, because the changes since the last periodic save would be lost if all stop.
+ * for the lease to run out. It also stores a snapshot, so that the next release need not replay this release's commands. Any member stores
+ * that snapshot if another voter has halted.
  *
  * <p><b>Threads.</b> Runs on the control queue, after the member has stopped.
  */
@@ -57,12 +55,6 @@ public final class ShutdownSave {
     /** A halted leader must not mark the end: its claims may be older than those that an earlier leader has stored. */
     private final boolean isHalted;
 
-    /**
-     * Whether another member leads, and has renewed the lease a moment ago. It is false if a voter has halted, because
-     * that voter may lack writes which this member has acknowledged.
-     */
-    private final boolean hasOtherLeader;
-
     /** A voter that has halted may run code that cannot replay the log either. */
     private final boolean hasHaltedVoter;
 
@@ -80,7 +72,6 @@ public final class ShutdownSave {
         this.ledTerm = lease.electedTerm();
         this.isHalted = member != null && member.applier().halt() != null;
         this.hasHaltedVoter = member != null && knowsHaltedVoter(member);
-        this.hasOtherLeader = lease.electedTerm() == 0 && store.health().isRenewed() && !hasHaltedVoter;
         this.isQuarantined = (member != null && member.isQuarantined()) || lease.lacksStoredEntries();
         this.renewals = lease.renewals();
         this.lease = lease;
@@ -103,11 +94,9 @@ public final class ShutdownSave {
      * @param lastIndex the last index of the member's log
      */
     public Mono<Void> run(Mono<AppliedView> remains, long lastIndex) {
-        // A member that has no vote need not save while another member leads: the group goes on with the state.
         Mono<Void> steps = lease.noteHalt()
                 .then(remains)
                 .publishOn(context.control())
-                .filter(state -> !hasOtherLeader || state.roster().voters().contains(id))
                 .flatMap(state -> leave(state, lastIndex))
                 .then(Mono.defer(this::giveUnusedRecordBack));
         return context.within(TIMEOUT, steps)
@@ -119,17 +108,8 @@ public final class ShutdownSave {
     }
 
     private void notSaved(String why) {
-        if (store.record().latest().record().hasLog()) {
-            LOG.warn(
-                    "{}/{} stops without a last snapshot in the store: {}. The next group replays the stored log",
-                    context.groupId(),
-                    id,
-                    why);
-            return;
-        }
-        LOG.error(
-                "{}/{} stops, and cannot save its state in the store: {}. Unless another instance has the state, the next group begins"
-                        + " with the one that was saved before",
+        LOG.warn(
+                "{}/{} stops without a last snapshot in the store: {}. The next group replays the stored log",
                 context.groupId(),
                 id,
                 why);
@@ -148,58 +128,44 @@ public final class ShutdownSave {
                 : Mono.empty();
     }
 
-    /** Saves the state and has the record name it. The last leader marks the end of the group in the same write. */
+    /** Replaces the stored log with a snapshot, if that is this member's task. The last leader then marks the end of the group. */
     private Mono<Void> leave(AppliedView state, long lastIndex) {
-        GroupOrigin group = Origins.of(state.roster());
         boolean isLast = ledTerm != 0 && !isHalted && !canOthersGoOn(state.roster());
-        Function<Optional<BlobName>, Mono<Void>> write = blob -> change(seen -> {
-            if (isQuarantined || seen.namesWinnerOver(state.roster(), ledTerm, lease.hasWon(), id)) {
-                // The index of this state may be higher, and would then replace the history that the group continues.
+        Mono<Void> saved = isLast || (hasHaltedVoter && !isHalted)
+                ? save(state).flatMap(name -> replaceLog(name, state))
+                : Mono.empty();
+        Mono<Void> mark = isLast ? markEnd(state, lastIndex) : Mono.empty();
+        // The early mark allows the next group to begin, which loses nothing, because the stored log has every write.
+        Mono<Void> earlyMark = context.pause(MARK_AFTER).then(mark).onErrorComplete();
+        return Mono.firstWithSignal(saved, earlyMark.then(Mono.<Void>never())).then(mark);
+    }
+
+    private Mono<Void> markEnd(AppliedView state, long lastIndex) {
+        return change(seen -> {
+            if (hasOtherHistory(seen, state)) {
                 notSaved("its group continues with another history, because the store has lost a write");
                 return Mono.empty();
             }
-            GroupRecord.Builder record = seen.record().toBuilder();
-            blob.filter(name -> !seen.record().hasLog()).ifPresent(name -> StateSaver.publish(record, name));
-            if (isLast && seen.mayBeRenewedBy(group, ledTerm, id)) {
-                return ended(seen, record.build(), state, lastIndex);
-            }
-            // If the early mark has ended the group already, the record only has to learn that the state is final.
-            return Mono.just(
-                    isLast && seen.wasEndedBy(group, ledTerm)
-                            ? record.setStateIsFinal(isFinal(record.build(), state, lastIndex))
-                            : record);
+            return seen.mayBeRenewedBy(Origins.of(state.roster()), ledTerm, id)
+                    ? ended(seen, state, lastIndex)
+                    : Mono.empty();
         });
-        // The mark allows the next group to begin, but does not lose the state: the next instance yields to this
-        // instance, whose port answers until the save is over.
-        Mono<Void> earlyMark = context.pause(MARK_AFTER)
-                .filter(due -> isLast)
-                .flatMap(due -> write.apply(Optional.empty()))
-                .onErrorComplete();
-        // A follower may not have read the record since the leader began a log.
-        RecordExpiry known = store.record().latest();
-        Mono<BlobName> saved = (known.record().hasLog()
-                        ? Mono.just(known)
-                        : withRetries(store.record().read()))
-                .flatMap(seen -> !seen.record().hasLog()
-                        ? save(state)
-                        : isLast || (hasHaltedVoter && !isHalted)
-                                ? save(state).flatMap(name -> replaceLog(name, state))
-                                : Mono.empty());
-        return Mono.firstWithSignal(saved.singleOptional(), earlyMark.then(Mono.<Optional<BlobName>>never()))
-                .filter(name -> name.isPresent() || isLast)
-                .flatMap(write);
+    }
+
+    /** The index of such a state may be higher, and would then replace the history that the group continues. */
+    private boolean hasOtherHistory(RecordExpiry seen, AppliedView state) {
+        return isQuarantined || seen.namesWinnerOver(state.roster(), ledTerm, lease.hasWon(), id);
     }
 
     /**
      * Has the record name this snapshot without a log, if the snapshot has all stored entries. As in a takeover, the record is first
      * written unchanged, so that no row can be confirmed after the end of the log was read.
      */
-    private Mono<BlobName> replaceLog(BlobName snapshot, AppliedView state) {
+    private Mono<Void> replaceLog(BlobName snapshot, AppliedView state) {
         SharedRecord shared = store.record();
         Mono<RecordExpiry> replaced = shared.read()
-                .filter(seen -> seen.record().getOrigin().equals(Origins.of(state.roster()))
-                        && !isQuarantined
-                        && !seen.namesWinnerOver(state.roster(), ledTerm, lease.hasWon(), id))
+                .filter(seen ->
+                        seen.record().getOrigin().equals(Origins.of(state.roster())) && !hasOtherHistory(seen, state))
                 .flatMap(seen -> shared.replace(seen, seen.record()).single())
                 .flatMap(fenced -> store.loader()
                         .end(fenced.record())
@@ -212,14 +178,7 @@ public final class ShutdownSave {
                                         .setStateIsFinal(true)
                                         .build())
                         .single());
-        return withRetries(replaced).onErrorComplete(UnreadableException.class).then(Mono.empty());
-    }
-
-    /** Returns whether the store has every acknowledged write. Without a log, the saved state must cover the leader's whole log. */
-    private static boolean isFinal(GroupRecord record, AppliedView state, long lastIndex) {
-        return record.hasLog()
-                ? record.getStateIsFinal()
-                : state.index() >= lastIndex && record.getState().getPosition().equals(StatePositions.of(state));
+        return withRetries(replaced).onErrorComplete(UnreadableException.class).then();
     }
 
     /**
@@ -257,12 +216,11 @@ public final class ShutdownSave {
     }
 
     /** Builds the record of an ended group, with the final claims and a lease of zero. */
-    private Mono<GroupRecord.Builder> ended(RecordExpiry seen, GroupRecord before, AppliedView state, long lastIndex) {
+    private Mono<GroupRecord.Builder> ended(RecordExpiry seen, AppliedView state, long lastIndex) {
         return onApplyThread(() -> ClaimInventory.of(context.machines(), state)).flatMap(inventory -> {
             GroupRecord.Builder record = inventory
-                    .boundsInto(LeaseRenewals.continued(before, ledTerm, id))
-                    .setLeaseMillis(0)
-                    .setStateIsFinal(isFinal(before, state, lastIndex));
+                    .boundsInto(LeaseRenewals.continued(seen.record(), ledTerm, id))
+                    .setLeaseMillis(0);
             ClaimWriter claims = renewals == null ? new ClaimWriter(store.blobs(), id) : renewals.claimsAfter(seen);
             // The next group may begin at once only if no process holds a lock. An entry that is not applied here may
             // have granted a lock on another member.
@@ -283,13 +241,8 @@ public final class ShutdownSave {
                                 .filter(next -> !next.equals(seen.record()))
                                 .flatMap(next ->
                                         store.record().replace(seen, next).single())))
-                .doOnNext(after -> LOG.info(
-                        "{}/{} has {}",
-                        context.groupId(),
-                        id,
-                        after.record().getLeaseMillis() == 0
-                                ? "recorded in the store that its group has ended"
-                                : "saved its state in the store"))
+                .doOnNext(after ->
+                        LOG.info("{}/{} has recorded in the store that its group has ended", context.groupId(), id))
                 .then();
     }
 

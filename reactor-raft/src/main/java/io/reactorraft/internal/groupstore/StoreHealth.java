@@ -124,8 +124,7 @@ public final class StoreHealth {
         return new StoreStatus(
                 leaseLeft().toNanos() > 0,
                 known.getSavedTimeMillis() == 0 ? null : Instant.ofEpochMilli(known.getSavedTimeMillis()),
-                known.getSavedBytes(),
-                Duration.ofMillis(known.getUnsavedMillis()));
+                known.getSavedBytes());
     }
 
     public List<Alarm> alarms() {
@@ -185,7 +184,6 @@ public final class StoreHealth {
         }
         StoreStatus status = status();
         context.record(Metric.STORE_LEASE_HELD, status.hasLease() ? 1 : 0);
-        context.record(Metric.STORE_UNSAVED_AGE, status.unsavedFor().toMillis());
         context.record(Metric.STORE_STATE_BYTES, status.savedBytes());
         List<Alarm> now = alarms();
         now.stream()

@@ -1,12 +1,8 @@
 package io.reactorraft.internal.groupstore;
 
 import com.google.protobuf.ByteString;
-import io.reactorraft.proto.GroupRecord;
-import io.reactorraft.spi.GroupStore;
 import io.reactorraft.spi.SharedCertificate;
 import java.time.Duration;
-import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import reactor.core.Disposable;
 import reactor.core.publisher.Mono;
@@ -15,8 +11,7 @@ import reactor.core.publisher.Mono;
  * Keeps the members' certificate in the store. The first instance that finds none creates it, and all instances read it again from time to
  * time. So they agree again after an operator has deleted it to replace it, or a failover has lost it.
  *
- * <p>Release 0.7 has no such certificate. Plain text is therefore accepted while the group record has the format that 0.7 can use, and
- * never again once this instance has seen the later format. One object outlives the memberships of an instance.
+ * <p>One object outlives the memberships of an instance.
  *
  * <p><b>Threads.</b> Runs on the control queue.
  */
@@ -29,8 +24,6 @@ public final class StoredCertificate {
 
     private final StoreCalls calls;
     private @Nullable ByteString certificate;
-    private boolean acceptsPlainText;
-    private boolean hasSeenLog;
 
     StoredCertificate(StoreCalls calls) {
         this.calls = calls;
@@ -40,7 +33,7 @@ public final class StoredCertificate {
     public boolean handTo(SharedCertificate transport) {
         ByteString known = certificate;
         if (known != null) {
-            transport.use(known, acceptsPlainText);
+            transport.use(known);
         }
         return known != null;
     }
@@ -60,7 +53,7 @@ public final class StoredCertificate {
 
     /** Keeps the transport up to date. The calls for the lease report a store that fails, so errors are dropped here. */
     public Disposable follow(SharedCertificate transport) {
-        return Mono.defer(() -> calls.context().pause(hasSeenLog ? PAUSE : LeaseTimes.RENEWAL))
+        return Mono.defer(() -> calls.context().pause(PAUSE))
                 .then(refresh(transport).onErrorComplete())
                 .repeat()
                 .onErrorComplete() // the node's threads have ended
@@ -68,28 +61,11 @@ public final class StoredCertificate {
     }
 
     private Mono<ByteString> read(SharedCertificate transport) {
-        return Mono.defer(() -> calls.readAll(List.of(NAME, SharedRecord.NAME)))
-                .doOnNext(rows -> {
-                    noteFormat(rows);
-                    handTo(transport); // first, because a missing or damaged certificate must not keep plain text
-                    // allowed
-                })
-                .mapNotNull(rows -> rows.get(NAME))
+        return Mono.defer(() -> calls.read(NAME))
                 .map(row -> RecordEnvelope.open(NAME, row.value()))
                 .doOnNext(stored -> {
                     certificate = stored;
                     handTo(transport);
                 });
-    }
-
-    private void noteFormat(Map<String, GroupStore.Versioned> rows) {
-        GroupStore.Versioned row = rows.get(SharedRecord.NAME);
-        hasSeenLog |= row != null
-                && RecordEnvelope.parse(
-                                SharedRecord.NAME,
-                                GroupRecord.parser(),
-                                RecordEnvelope.open(SharedRecord.NAME, row.value()))
-                        .hasLog();
-        acceptsPlainText = row != null && !hasSeenLog;
     }
 }

@@ -72,7 +72,7 @@
  * </ul>
  *
  * <p>Followers ask their leader for the status of the lease, and check it in the database only if a renewal is overdue.
- * Every instance reads the certificate and the record's format every 10 s, and every second while the format is 1.
+ * Every instance reads the certificate every 10 s.
  *
  * <h2>The age of the record</h2>
  *

@@ -66,7 +66,7 @@ public final class StoreFeed implements RunLoop.Turn {
                 .then();
     }
 
-    /** Says up to where the store has the entries, which may be {@link StoreGate#OPEN}. Emits the commit index after that. */
+    /** Says up to where the store has the entries. Emits the commit index after that. */
     public Mono<Long> stored(long term, long index) {
         return ask(term, gate -> gate.stored(index), (core, gate) -> core.commitIndex());
     }

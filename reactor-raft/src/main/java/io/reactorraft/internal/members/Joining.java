@@ -66,7 +66,6 @@ final class Joining {
         this.begunNanos = node.nanoTime();
         this.request = MemberRequest.newBuilder()
                 .setKind(MemberRequest.Kind.JOIN)
-                .setKnowsExclusive(true) // release 0.7 checks the tag only then
                 .addMembers(MemberProtos.toProto(settings.self()).toBuilder().setDataId(directory.ownDataId()))
                 .build();
     }

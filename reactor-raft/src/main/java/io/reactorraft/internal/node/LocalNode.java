@@ -23,7 +23,6 @@ import io.reactorraft.internal.context.NodeSettings;
 import io.reactorraft.internal.log.StoreFeed;
 import io.reactorraft.internal.members.GroupMembers;
 import io.reactorraft.internal.proposal.ForwardingProtocol;
-import io.reactorraft.internal.rollout.MemberVersions;
 import io.reactorraft.internal.snapshot.Backups;
 import io.reactorraft.internal.state.Machines;
 import io.reactorraft.internal.threads.NodeThreads;
@@ -258,11 +257,6 @@ public final class LocalNode<C, R> extends PartBackedNode<C, R> {
 
     public StoreFeed storeFeed() {
         return parts.proposals().storeFeed();
-    }
-
-    /** Whether all members have said that they know the latest format of the group's store. */
-    public boolean allKnowStoreFormat() {
-        return new MemberVersions(node, parts.directory(), parts.applier()::view).allKnowStoreFormat();
     }
 
     /** The term of the entry at which this member has halted, or 0 if it has not halted. */

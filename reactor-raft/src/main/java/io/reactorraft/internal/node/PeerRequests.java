@@ -9,7 +9,6 @@ import io.reactorraft.internal.members.MemberRequestRules;
 import io.reactorraft.internal.proposal.ForwardedProposals;
 import io.reactorraft.internal.proposal.ForwardingProtocol;
 import io.reactorraft.internal.rollout.MemberVersions;
-import io.reactorraft.internal.rollout.TrialDecoding;
 import io.reactorraft.proto.ForwardReply;
 import io.reactorraft.proto.ForwardRequest;
 import io.reactorraft.proto.MemberList;
@@ -18,7 +17,6 @@ import io.reactorraft.replicated.Roster;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import reactor.core.publisher.Mono;
 
@@ -28,14 +26,12 @@ final class PeerRequests<R> {
     private final NodeComponents<?, R> parts;
     private final ForwardedProposals<R> proposals;
     private final NodeRecovery recovery;
-    private final TrialDecoding trials;
 
     PeerRequests(NodeComponents<?, R> parts, NodeRecovery recovery) {
         this.node = parts.node();
         this.parts = parts;
         this.proposals = new ForwardedProposals<>(node, parts.applier().machines(), parts.proposals());
         this.recovery = recovery;
-        this.trials = new TrialDecoding(parts.applier().machines());
     }
 
     Mono<ByteBuffer> answer(ByteBuffer body) {
@@ -58,29 +54,12 @@ final class PeerRequests<R> {
                 answerOf(parts.transfer().begin(request.getTransferTo()).thenReturn(done().build()));
             case MEMBERS -> changeMembers(request.getMembers(), limit);
             case PING -> whoAnswers(request.getAsksForCodecs());
-            case TRY_READING -> answerOf(tryReading(request));
             case LEASE ->
                 answerOf(node.lease()
                         .answer(request.getFrom(), request.getLease())
                         .map(report -> done().setLease(report).build()));
             case CALL_NOT_SET -> ForwardedProposals.rejected("this version does not know the request");
         };
-    }
-
-    /**
-     * Decodes for members only. A node that still joins does not know them, so it decodes for all. A new member that a lagging node turns
-     * away takes that node for busy, so its command is read by another member or refused.
-     */
-    private Mono<ForwardReply> tryReading(ForwardRequest request) {
-        Set<String> ids = parts.directory().roster().members().keySet();
-        if (ids.contains(node.settings().id()) && !ids.contains(request.getFrom())) {
-            return Mono.error(new RaftException.Overloaded(
-                    "it does not know " + request.getFrom() + " as a member",
-                    node.config().electionTimeout()));
-        }
-        return parts.proposals()
-                .offTheLoop(() -> trials.decode(request.getTryReading().getPayloadsList()))
-                .map(found -> fromSelf().addAllMisreadings(found).build());
     }
 
     private Mono<ForwardReply> changeMembers(MemberRequest request, long limitNanos) {

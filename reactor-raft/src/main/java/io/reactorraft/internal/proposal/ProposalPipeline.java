@@ -25,9 +25,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import reactor.core.publisher.Mono;
 import reactor.util.concurrent.Queues;
 import reactor.util.context.ContextView;
 
@@ -102,11 +100,6 @@ public final class ProposalPipeline<R> implements RunLoop.Turn {
 
     public MemberSupport support() {
         return support;
-    }
-
-    /** Does work that calls the application's codecs, in its turn among the commands. */
-    public <T> Mono<T> offTheLoop(Supplier<T> work) {
-        return commands.turn().then(Mono.fromSupplier(work));
     }
 
     /** Drafts that name the versions which commands wait for. Loop only. */

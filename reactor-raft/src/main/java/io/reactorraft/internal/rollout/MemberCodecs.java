@@ -80,7 +80,7 @@ final class MemberCodecs {
         return hasChanged;
     }
 
-    /** Before the first record, any member may be of release 0.7. Later, a member without a record is new, and has yet to start. */
+    /** Before the first record, any member may have any codec. Later, a member without a record is new, and has yet to start. */
     private Map<String, List<Release>> differingIn(AppliedView view) {
         Map<String, Map<String, String>> recorded = CodecSurvey.byMember(view.codecs());
         Map<String, List<Release>> byPart = new HashMap<>();

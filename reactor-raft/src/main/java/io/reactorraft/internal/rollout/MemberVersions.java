@@ -30,9 +30,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class MemberVersions {
 
-    /** Release 0.7 uses undo, the tie-break and the checks of a rollout only beside members that tell this number. */
-    private static final int RUNTIME_VERSION = 4;
-
     private final NodeContext node;
     private final MemberDirectory members;
     private final Supplier<AppliedView> applied;
@@ -48,7 +45,6 @@ public final class MemberVersions {
     public static Standing.Builder describe(Program program) {
         return Standing.newBuilder()
                 .setRulesVersion(program.knownRules())
-                .setRuntimeVersion(RUNTIME_VERSION)
                 .setStoreFormat(GroupLease.STORE_FORMAT)
                 .setStateMachine(program.kind())
                 .addAllParts(program.parts());
@@ -190,11 +186,6 @@ public final class MemberVersions {
         }
         versions.remove(node.settings().id());
         return versions;
-    }
-
-    /** Whether all members know the latest format of a group's store. Any thread. */
-    public boolean allKnowStoreFormat() {
-        return leastOfOthers(Standing::getStoreFormat, id -> 0) >= GroupLease.STORE_FORMAT;
     }
 
     /** Whether this member has said that it knows the part. */

@@ -110,7 +110,7 @@ public final class BackupFile {
     private Mono<Void> addAsOne(String part, int version, Flux<ByteBuffer> buffers) {
         String folder = "backup-1/" + (part.isEmpty() ? "application/" : "parts/" + part + "/");
         return step(() -> {
-                    put(folder + "version", Codec.utf8().encode(String.valueOf(version))); // 0.7 ignores this entry
+                    put(folder + "version", Codec.utf8().encode(String.valueOf(version)));
                     zip.putNextEntry(new ZipEntry(folder + "buffers"));
                 })
                 .thenMany(buffers.concatMap(buffer -> step(() -> putWithLength(buffer))))

@@ -34,7 +34,6 @@ public final class PartState {
     private volatile boolean isUsed; // the state machine was given something
     private volatile @Nullable StateMachineUse use;
     private boolean hasCommands;
-    private long commands;
 
     PartState(Machine<?, ?> machine, StateMachineGate calls) {
         this.machine = machine;
@@ -200,12 +199,6 @@ public final class PartState {
             isUsed = true;
         }
         hasCommands = true;
-        commands++;
-    }
-
-    /** How many commands this process has applied. Apply thread. */
-    public long commands() {
-        return commands;
     }
 
     void timeSetBack(Instant time) {

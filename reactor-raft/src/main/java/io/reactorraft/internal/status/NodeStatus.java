@@ -79,7 +79,6 @@ public final class NodeStatus implements RunLoop.Turn {
             String whyFull,
             Fitness fitness,
             long appliedIndex,
-            boolean isNoted,
             boolean isSynced) {}
 
     private record Told(Facts facts, Standing standing) {}
@@ -302,7 +301,6 @@ public final class NodeStatus implements RunLoop.Turn {
                 health.whyFull(),
                 health.fitness(),
                 latest().appliedIndex(),
-                members.notesItself(),
                 node.services().log().isSynced());
         Told last = told;
         if (last == null || !last.facts.equals(now)) {
@@ -325,7 +323,6 @@ public final class NodeStatus implements RunLoop.Turn {
                 .setRunId(node.bootId())
                 .setBegunAt(then.lastIndex)
                 .setHeldIndex(facts.appliedIndex)
-                .setIsNoted(facts.isNoted)
                 .setUnsynced(!facts.isSynced)
                 .setGeneration(members.generation())
                 .setDataId(members.rejoinedAs())

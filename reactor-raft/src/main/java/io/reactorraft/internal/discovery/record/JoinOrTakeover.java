@@ -71,6 +71,11 @@ public final class JoinOrTakeover {
      */
     private static final int RENEWALS_UNTIL_WARNING = 5;
 
+    /** A member could not serve in such a group, because it commits no write that the store lacks. */
+    private static final String TOO_OLD =
+            "The running group has format 1 in the store, so it has or just had members of release 0.7 or earlier. Upgrade all its"
+                    + " instances to 0.8 first, and wait until it has changed to format 2. Or stop all of them.";
+
     private final Instance instance;
     private final InstanceState instanceState;
     private final StoreAccess store;
@@ -199,9 +204,14 @@ public final class JoinOrTakeover {
                 .filter(each -> leadsTo(seen, each))
                 .map(Answer::address)
                 .toList();
+        if (isFresh(seen) && !seen.record().hasLog()) {
+            instanceState.readiness().signOfGroup();
+            instanceState.reports().waits(id, TOO_OLD, List.of(), false);
+            return Mono.empty();
+        }
         // The secret comes with the group's first renewal. Without the secret, the leader would refuse the join.
-        boolean hasSecret = !seen.record().getSecret().isEmpty();
-        if (!seeds.isEmpty() && seen.mayServe() && hasSecret && takeover.backupToRestore(seen) == null) {
+        boolean mayJoin = seen.record().hasLog() && !seen.record().getSecret().isEmpty();
+        if (!seeds.isEmpty() && seen.mayServe() && mayJoin && takeover.backupToRestore(seen) == null) {
             instanceState.readiness().signOfGroup();
             return Mono.just(new Decision.Join(seen.record().getOrigin(), seeds));
         }
@@ -326,7 +336,9 @@ public final class JoinOrTakeover {
     private boolean isBetter(RecordExpiry seen, Answer answer) {
         SearchNote note = answer.note();
         if (note == null) {
-            return false;
+            // Without a log, the last writes are only in the members. Those may be too old for TLS, and may be saving
+            // their state.
+            return !seen.record().hasLog() && answer.refusesHandshake();
         }
         if (!answer.is(SearchNote.Phase.SEARCHES)) {
             // A member reports the position of its state only after it has given its group up. Until then, assume that

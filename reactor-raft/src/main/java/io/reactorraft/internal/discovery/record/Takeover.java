@@ -200,8 +200,7 @@ record Takeover(
                 answers.stream().flatMap(each -> Stream.ofNullable(each.note())).toList();
         FirstSnapshot first =
                 new FirstSnapshot(instance, machines.held(), self, others, new TakeoverValues(record.build(), claims));
-        // An instance of release 0.7 could not join a group with a log.
-        if (!record.hasLog() && others.stream().allMatch(TakeoverValues::knowsLog)) {
+        if (!record.hasLog()) { // converts a record of format 1
             record.setLog(StoredLog.getDefaultInstance());
         }
         record.setOrigin(first.origin())

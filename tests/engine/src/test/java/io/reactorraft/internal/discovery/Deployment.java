@@ -15,9 +15,9 @@ import io.reactorraft.StateMachine;
 import io.reactorraft.internal.discovery.node.SelfManagedNode;
 import io.reactorraft.internal.state.Machines;
 import io.reactorraft.internal.threads.NodeThreads;
+import io.reactorraft.spi.DialRefusedException;
 import io.reactorraft.spi.GroupStore;
 import io.reactorraft.spi.Metric;
-import io.reactorraft.spi.PeerStatus;
 import io.reactorraft.spi.Tracing;
 import io.reactorraft.spi.Transport;
 import io.reactorraft.testkit.internal.memory.InMemoryLogStore;
@@ -64,6 +64,7 @@ final class Deployment {
     final VirtualTimeScheduler time = VirtualTimeScheduler.create();
     final Set<String> listed = new TreeSet<>();
     final Set<Object> hanging = new HashSet<>(); // addresses that take a request and never answer
+    final Set<Object> withoutTls = new HashSet<>(); // addresses that refuse the handshake
     final List<Pod> pods = new ArrayList<>();
     final Set<String> directories = new TreeSet<>();
     final Map<String, List<String>> savedFiles = new TreeMap<>();
@@ -71,9 +72,6 @@ final class Deployment {
     int maxVoters = 3;
     int leaderPriority;
     InstanceSettings.Durability durability = InstanceSettings.Durability.DEFAULT;
-
-    /** Whether the members seem to each other to be of release 0.7, which knows no log in the store. */
-    boolean hidesStoreFormat;
 
     @Nullable
     GroupStore store;
@@ -163,33 +161,16 @@ final class Deployment {
             transports.put(id, transport);
             setCuts(network::cut);
             return (Transport) Proxy.newProxyInstance(
-                    Transport.class.getClassLoader(),
-                    new Class<?>[] {Transport.class},
-                    (proxy, method, arguments) -> method.getName().equals("request") && hanging.contains(arguments[1])
-                            ? Mono.never().doFirst(() -> hangingRequests++).doOnCancel(() -> hangingRequests--)
-                            : hidingFormat(method.invoke(transport, arguments)));
-        }
-
-        private @Nullable Object hidingFormat(@Nullable Object result) {
-            if (!hidesStoreFormat || !(result instanceof List<?> peers)) {
-                return result;
-            }
-            return peers.stream()
-                    .map(each -> each instanceof PeerStatus peer && peer.standing() != null
-                            ? new PeerStatus(
-                                    peer.peerId(),
-                                    peer.reachable(),
-                                    peer.since(),
-                                    peer.address(),
-                                    peer.lastFailure(),
-                                    peer.lastFailureAt(),
-                                    peer.roundTrip(),
-                                    peer.clockSkew(),
-                                    peer.standing().toBuilder()
-                                            .clearStoreFormat()
-                                            .build())
-                            : each)
-                    .toList();
+                    Transport.class.getClassLoader(), new Class<?>[] {Transport.class}, (proxy, method, arguments) -> {
+                        Object address = method.getName().equals("request") ? arguments[1] : "";
+                        if (withoutTls.contains(address)) {
+                            return Mono.error(new IllegalStateException(
+                                    new DialRefusedException(DialRefusedException.Kind.HANDSHAKE, "no TLS", null)));
+                        }
+                        return hanging.contains(address)
+                                ? Mono.never().doFirst(() -> hangingRequests++).doOnCancel(() -> hangingRequests--)
+                                : method.invoke(transport, arguments);
+                    });
         }
 
         SelfManagedGroup group() {

@@ -8,8 +8,6 @@ import io.reactorraft.internal.node.NodeFactory;
 import io.reactorraft.internal.state.Machines;
 import io.reactorraft.internal.threads.NodeThreads;
 import io.reactorraft.internal.threads.SerialQueue;
-import io.reactorraft.proto.GroupRecord;
-import io.reactorraft.proto.StoredLog;
 import io.reactorraft.spi.GroupStore;
 import io.reactorraft.spi.RaftMetrics;
 import io.reactorraft.spi.SharedCertificate;
@@ -28,9 +26,6 @@ class StoredCertificateTest {
 
     private static final String GROUP = "orders/default";
     private static final Duration SOON = Duration.ofMinutes(1);
-    private static final GroupRecord FORMAT_1 = GroupRecord.getDefaultInstance();
-    private static final GroupRecord FORMAT_2 =
-            GroupRecord.newBuilder().setLog(StoredLog.getDefaultInstance()).build();
 
     private final VirtualTimeScheduler time = VirtualTimeScheduler.create();
     private final GroupStore store = new InMemoryGroupStore();
@@ -40,7 +35,6 @@ class StoredCertificateTest {
         final StoredCertificate stored;
         final Duration timeToCreate;
         ByteString certificate = ByteString.EMPTY;
-        boolean acceptsPlainText;
 
         Member(Duration timeToCreate) {
             this.timeToCreate = timeToCreate;
@@ -62,9 +56,8 @@ class StoredCertificateTest {
         }
 
         @Override
-        public void use(ByteString certificate, boolean acceptsPlainText) {
+        public void use(ByteString certificate) {
             this.certificate = certificate;
-            this.acceptsPlainText = acceptsPlainText;
         }
     }
 
@@ -81,11 +74,6 @@ class StoredCertificateTest {
                 .block(SOON);
     }
 
-    private void writeRecord(GroupRecord record) {
-        write(SharedRecord.NAME, RecordEnvelope.seal(record));
-        time.advanceTimeBy(LeaseTimes.RENEWAL);
-    }
-
     @Test
     void theSlowerOfTwoInstancesUsesTheCertificateOfTheFaster() {
         Member slow = start(Duration.ofMillis(200));
@@ -98,7 +86,6 @@ class StoredCertificateTest {
 
     @Test
     void aDeletedCertificateIsReplacedOnAllInstances() {
-        writeRecord(FORMAT_2);
         Member one = start(Duration.ZERO);
         Member other = start(Duration.ZERO);
         ByteString before = one.certificate;
@@ -110,34 +97,14 @@ class StoredCertificateTest {
     }
 
     @Test
-    void plainTextIsAcceptedOnlyBesideTheFirstFormatAndNeverAgain() {
-        Member member = start(Duration.ZERO);
-        assertThat(member.acceptsPlainText).as("without a group").isFalse();
-
-        writeRecord(FORMAT_1);
-        assertThat(member.acceptsPlainText).isTrue();
-
-        writeRecord(FORMAT_2);
-        assertThat(member.acceptsPlainText).isFalse();
-
-        writeRecord(FORMAT_1);
-        time.advanceTimeBy(StoredCertificate.PAUSE);
-        assertThat(member.acceptsPlainText)
-                .as("after the store was turned back")
-                .isFalse();
-    }
-
-    @Test
-    void aDamagedCertificateIsNamedAndDoesNotKeepPlainTextAllowed() {
-        writeRecord(FORMAT_1);
+    void aDamagedCertificateIsNamedAndNotUsed() {
         Member running = start(Duration.ZERO);
         ByteString before = running.certificate;
 
         write(StoredCertificate.NAME, ByteBuffer.allocate(20));
-        writeRecord(FORMAT_2);
+        time.advanceTimeBy(StoredCertificate.PAUSE);
 
         assertThat(running.certificate).isEqualTo(before);
-        assertThat(running.acceptsPlainText).isFalse();
         Member starting = new Member(Duration.ZERO);
         StepVerifier.create(starting.stored.refresh(starting))
                 .expectErrorSatisfies(error -> assertThat(error).hasMessageContaining("Delete that record"))

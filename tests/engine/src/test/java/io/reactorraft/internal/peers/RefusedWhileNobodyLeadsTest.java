@@ -12,7 +12,6 @@ import io.reactorraft.proto.Standing;
 import io.reactorraft.spi.Transport.Refusal;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
 /** A peer that was just started again may not know yet whom the group has added: its word counts only when nobody is elected. */
@@ -86,18 +85,6 @@ class RefusedWhileNobodyLeadsTest {
         assertThat(cluster.network.verdictOf(first, learner))
                 .extracting(Refusal::verdict, Refusal::knownIndex)
                 .containsExactly(Verdict.REMOVED, cluster.node(first).status().appliedIndex());
-    }
-
-    /** Release 0.7 talks to a successor only once that says so. */
-    @Test
-    void aMemberSaysThatItHasReadOfItsOwnAdmission() {
-        VirtualCluster cluster = new VirtualCluster(9, 3).started();
-        cluster.pass(Duration.ofSeconds(1));
-        cluster.network.askPeers();
-
-        assertThat(cluster.network.transport("observer").status("default"))
-                .hasSize(3)
-                .allMatch(peer -> Objects.requireNonNull(peer.standing()).getIsNoted());
     }
 
     @Test

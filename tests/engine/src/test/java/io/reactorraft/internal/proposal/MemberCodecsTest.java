@@ -3,7 +3,6 @@ package io.reactorraft.internal.proposal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.reactorraft.Applied;
 import io.reactorraft.Member;
@@ -11,13 +10,9 @@ import io.reactorraft.RaftException;
 import io.reactorraft.Session;
 import io.reactorraft.Told;
 import io.reactorraft.internal.state.Machines;
-import io.reactorraft.proto.ForwardReply;
-import io.reactorraft.proto.ForwardRequest;
 import io.reactorraft.proto.ForwardRequest.CallCase;
 import io.reactorraft.proto.GroupSettings;
-import io.reactorraft.proto.Misreading;
 import io.reactorraft.proto.Payload;
-import io.reactorraft.proto.PayloadList;
 import io.reactorraft.proto.RecordedCodecs;
 import io.reactorraft.replicated.RuntimeState;
 import java.time.Duration;
@@ -26,7 +21,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -329,25 +323,5 @@ class MemberCodecsTest {
 
         assertThat(stopped.error()).isInstanceOf(RaftException.Stopped.class);
         group.assertAllHave(List.of("refund seat=3"));
-    }
-
-    @Test
-    void aMemberOfRelease07HasItsCommandsDecoded() throws InvalidProtocolBufferException {
-        group.started(() -> new Seats(1));
-        PayloadList.Builder commands = PayloadList.newBuilder();
-        Stream.of("buy seat=1", "refund", "buy note=x")
-                .forEach(each -> commands.addPayloadsBuilder().setBody(ByteString.copyFromUtf8(each)));
-
-        ForwardReply reply =
-                group.ask("n2", ForwardRequest.newBuilder().setFrom("n1").setTryReading(commands));
-
-        assertThat(reply.getMisreadingsList())
-                .extracting(Misreading::getCommand)
-                .containsExactly(1, 2);
-        assertThat(reply.getMisreadings(0).getFailure()).contains("no such verb");
-        assertThat(reply.getMisreadings(1).getDroppedList()).containsExactly("note");
-        assertThat(group.ask("n2", ForwardRequest.newBuilder().setFrom("n9").setTryReading(commands))
-                        .getReason())
-                .contains("does not know n9 as a member");
     }
 }

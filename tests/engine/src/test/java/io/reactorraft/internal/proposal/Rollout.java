@@ -2,7 +2,6 @@ package io.reactorraft.internal.proposal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.reactorraft.Alarm;
 import io.reactorraft.Applied;
 import io.reactorraft.Codec;
@@ -18,7 +17,6 @@ import io.reactorraft.Told;
 import io.reactorraft.VirtualNode;
 import io.reactorraft.internal.bootstrap.BootstrapFromBackup;
 import io.reactorraft.internal.context.NodeSettings;
-import io.reactorraft.proto.ForwardReply;
 import io.reactorraft.proto.ForwardRequest;
 import io.reactorraft.spi.Transport;
 import java.lang.reflect.InvocationHandler;
@@ -194,13 +192,6 @@ final class Rollout {
         return requests.getOrDefault(id, List.of()).stream()
                 .filter(each -> each.getCallCase() == kind)
                 .toList();
-    }
-
-    /** Sends a request as a member does, and returns the answer. */
-    ForwardReply ask(String id, ForwardRequest.Builder request) throws InvalidProtocolBufferException {
-        ByteBuffer body = request.build().toByteString().asReadOnlyByteBuffer();
-        return ForwardReply.parseFrom(
-                await(Objects.requireNonNull(receivers.get(id)).request(body)).value());
     }
 
     void forgetRequests() {

@@ -62,7 +62,6 @@ public final class DiscoveryReport {
             document.put("savedAt", store.savedAt().toString());
         }
         document.put("savedBytes", store.savedBytes());
-        document.put("unsavedSeconds", store.unsavedFor().toSeconds());
         return document;
     }
 
