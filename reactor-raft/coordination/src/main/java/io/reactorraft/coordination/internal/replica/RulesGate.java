@@ -21,8 +21,6 @@ import reactor.util.retry.Retry;
 /**
  * Keeps a command out of the log until the group uses the version of the {@link Rules} that the command needs. A group with older data
  * opens at its old version, and the leader activates the latest one once all members have answered. Thread-safe.
- *
- * <p>A leader of release 0.7 activates version 5 only on request, so the gate sends that request through the log.
  */
 public final class RulesGate {
     private static final Duration PAUSE = Duration.ofMillis(100);
@@ -58,7 +56,7 @@ public final class RulesGate {
         });
     }
 
-    /** Proposes the command. If it had no effect because version 5 was not in effect, agrees on that version and proposes it again. */
+    /** Proposes the command. If it had no effect because version 5 was not in effect, waits for that version and proposes it again. */
     Mono<Result> propose(KeyCommand.Builder command) {
         return tryOnce(command)
                 .switchIfEmpty(Mono.defer(() -> agree().then(tryOnce(command))))
@@ -86,9 +84,9 @@ public final class RulesGate {
     }
 
     private Mono<Void> negotiate() {
-        Mono<Result> request = Mono.defer(group::versionsOfPeers)
+        Mono<Result> awaited = Mono.defer(group::versionsOfPeers)
                 .doOnNext(RulesGate::requireKnownToAll)
-                .then(tryOnce(KeyCommand.newBuilder().setWanted(true)))
+                .then(tryOnce(KeyCommand.newBuilder()))
                 .switchIfEmpty(Mono.error(RulesGate::notAgreed))
                 .retryWhen(Retry.fixedDelay(MAX_RETRIES, PAUSE)
                         .scheduler(workers.owner())
@@ -96,7 +94,7 @@ public final class RulesGate {
                         .onRetryExhaustedThrow((spec, last) -> last.failure()));
         // The version may be in effect although this replica lags, and although a member is unreachable.
         return tryOnce(KeyCommand.newBuilder())
-                .switchIfEmpty(request)
+                .switchIfEmpty(awaited)
                 // The caller's own command was not proposed, so its outcome is known.
                 .onErrorMap(
                         RaftException.OutcomeUnknown.class,

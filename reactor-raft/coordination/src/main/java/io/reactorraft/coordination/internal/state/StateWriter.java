@@ -25,9 +25,6 @@ final class StateWriter {
     /** Format 2 is the same without tables, and format 1 also lacks lifetimes. */
     static final int FORMAT = 3;
 
-    /** Release 0.7 reads this format. */
-    private static final int FORMAT_WITHOUT_TABLES = 2;
-
     /** A buffer ends after the record that takes it to this size. */
     private static final int BUFFER_BYTES = 64 * 1024;
 
@@ -44,7 +41,7 @@ final class StateWriter {
         RowSnapshot rows = state.rows().snapshot();
         FenceCounter numbers = state.numbers();
         part.setHeader(SnapshotHeader.newBuilder()
-                .setFormat(state.rows().isUsed() ? FORMAT : FORMAT_WITHOUT_TABLES)
+                .setFormat(FORMAT)
                 .setRows(rows.tree().size())
                 .setRowEpoch(rows.epoch())
                 .setRowRevision(rows.revision())

@@ -44,12 +44,7 @@ class RulesGateTest {
 
                 @Override
                 public Mono<Result> propose(Command command) {
-                    return Mono.fromSupplier(() -> {
-                        if (command.getKeys().hasWanted()) { // as a leader of release 0.7 does
-                            version = 5;
-                        }
-                        return state.apply(new Committed<>(1, 1, Instant.EPOCH, version, command));
-                    });
+                    return Mono.fromSupplier(() -> state.apply(new Committed<>(1, 1, Instant.EPOCH, version, command)));
                 }
 
                 @Override
@@ -60,11 +55,15 @@ class RulesGateTest {
             time.workers());
 
     @Test
-    void theFirstTransactionTakesTheGroupToVersionFive() {
+    void aTransactionWaitsUntilTheLeaderHasRaisedTheVersion() {
+        CompletableFuture<?> answer = rules.propose(PUT).toFuture();
+        time.pass(Duration.ofSeconds(1));
+        assertThat(answer).isNotDone();
 
-        assertThat(propose()).isCompleted();
+        version = 5;
+        time.pass(Duration.ofSeconds(1));
 
-        assertThat(version).isEqualTo(5);
+        assertThat(answer).isCompleted();
         assertThat(state.entries().size()).isEqualTo(1);
     }
 
@@ -76,7 +75,7 @@ class RulesGateTest {
                 .isInstanceOf(RaftException.Overloaded.class)
                 .hasMessageEndingWith("have not answered: away");
 
-        peers = Map.of("away", OptionalInt.of(5));
+        version = 5;
         assertThat(propose()).isCompleted();
     }
 
