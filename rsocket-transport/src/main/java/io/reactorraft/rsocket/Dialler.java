@@ -217,13 +217,15 @@ final class Dialler {
     }
 
     private static String reason(Throwable error) {
-        if (error instanceof TimeoutException || error instanceof ConnectTimeoutException) {
-            return "no answer in time";
-        } else if (isRefused(error)) {
-            return "connection refused";
-        } else if (error instanceof UnknownHostException) {
-            return "unknown host";
-        }
+        return switch (error) {
+            case TimeoutException _, ConnectTimeoutException _ -> "no answer in time";
+            case ConnectException _ when isRefused(error) -> "connection refused";
+            case UnknownHostException _ -> "unknown host";
+            default -> rootReason(error);
+        };
+    }
+
+    private static String rootReason(Throwable error) {
         // Netty only reports that it could not create a channel. The root cause says why, e.g. too many open files.
         Throwable root = error;
         while (root.getCause() != null) {

@@ -91,17 +91,7 @@ final class Listener {
                             .map(bound -> new HostPort(target.host(), ((InetSocketAddress) bound.address()).getPort())
                                     .toString());
                 })
-                .onErrorResume(error -> !(error instanceof LinkageError), error -> explained(listenAddress, error));
-    }
-
-    /** Fails with the reason for a failed bind. Reactor Netty 1.1 drops the operating system's reason, so this binds again to get it. */
-    private static Mono<String> explained(String listenAddress, Throwable error) {
-        Mono<String> refused = Mono.error(refusal(listenAddress, error));
-        return error instanceof ChannelBindException && error.getCause() == null
-                ? Mono.fromRunnable(() -> probe(listenAddress))
-                        .subscribeOn(RaftSchedulers.blocking())
-                        .then(refused)
-                : refused;
+                .onErrorMap(error -> !(error instanceof LinkageError), error -> refusal(listenAddress, error));
     }
 
     private static void warnIfHidden(HostPort asked, InetSocketAddress bound) {

@@ -3,8 +3,6 @@ package io.reactorraft.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.reactorraft.harness.Java;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -25,26 +23,6 @@ class SeededBugPatchesTest {
         assertThat(bugs).extracting(SeededBug::id).doesNotHaveDuplicates();
         for (SeededBug bug : bugs) {
             assertThat(sources.with(bug).digest()).as(bug.id()).isNotEqualTo(sources.digest());
-        }
-    }
-
-    /** Before Java 18, a machine without a locale has this charset. */
-    @Test
-    void thePatchesAlsoFitIfTheDefaultCharsetIsAscii() throws Exception {
-        Process other = new ProcessBuilder(
-                        Java.quick().with("-Dfile.encoding=US-ASCII").running(AllPatches.class))
-                .redirectErrorStream(true)
-                .start();
-        String said = new String(other.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(other.waitFor()).as(said).isZero();
-    }
-
-    static final class AllPatches {
-        private AllPatches() {}
-
-        @SuppressWarnings("JUnitMethodInvoked") // the test is run once more, in another situation
-        public static void main(String[] arguments) throws Exception {
-            new SeededBugPatchesTest().everyPatchFitsTheSourcesAndChangesThem();
         }
     }
 

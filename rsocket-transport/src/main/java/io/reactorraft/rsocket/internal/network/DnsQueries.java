@@ -82,10 +82,9 @@ public final class DnsQueries {
     }
 
     /** Creates a resolver for each lookup, because the name service has no close method that could release a shared one. */
-    @SuppressWarnings("deprecation") // the replacement is missing in older releases of Netty 4.1
     private DnsNameResolver resolver() {
         return new DnsNameResolverBuilder(THREAD.onServer(false).next())
-                .channelType(NioDatagramChannel.class)
+                .datagramChannelType(NioDatagramChannel.class)
                 .socketChannelType(NioSocketChannel.class)
                 .nameServerProvider(servers.get())
                 .queryTimeoutMillis(TIMEOUT_MILLIS)

@@ -8,7 +8,6 @@ import io.netty.resolver.HostsFileEntriesProvider;
 import io.reactorraft.rsocket.internal.frames.Purpose;
 import io.reactorraft.spi.internal.RaftSchedulers;
 import java.time.Duration;
-import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -28,10 +27,6 @@ import reactor.netty.tcp.TcpServer;
 public final class Loops {
 
     private static final Duration NAMES_TTL = Duration.ofSeconds(5);
-
-    /** The io_uring classes of Netty 4.2 and of the incubator module for Netty 4.1. */
-    private static final List<String> IO_URING =
-            List.of("io/netty/channel/uring/IoUring.class", "io/netty/incubator/channel/uring/IOUring.class");
 
     private final boolean preferNative;
     private final LoopResources io;
@@ -85,7 +80,7 @@ public final class Loops {
      * added it for another purpose.
      */
     public static boolean prefersNative(boolean ioUring, ClassLoader classes) {
-        return ioUring || IO_URING.stream().allMatch(name -> classes.getResource(name) == null);
+        return ioUring || classes.getResource("io/netty/channel/uring/IoUring.class") == null;
     }
 
     /** Returns the class loader in which Reactor Netty looks for native transports. */

@@ -22,16 +22,18 @@ public final class TlsReasons {
     public static String reason(Throwable error) {
         String message = "";
         for (Throwable each = error; each != null; each = each.getCause()) {
-            if (each instanceof NotSslRecordException) {
-                return "it does not speak TLS";
+            switch (each) {
+                case NotSslRecordException _ -> {
+                    return "it does not speak TLS";
+                }
+                case CertificateExpiredException _ -> {
+                    return "its certificate has expired: " + each.getMessage();
+                }
+                case CertificateNotYetValidException _ -> {
+                    return "its certificate is not valid yet, by this machine's clock: " + each.getMessage();
+                }
+                default -> message = each.getMessage() == null ? message : each.getMessage();
             }
-            if (each instanceof CertificateExpiredException) {
-                return "its certificate has expired: " + each.getMessage();
-            }
-            if (each instanceof CertificateNotYetValidException) {
-                return "its certificate is not valid yet, by this machine's clock: " + each.getMessage();
-            }
-            message = each.getMessage() == null ? message : each.getMessage();
         }
         Matcher alert = ALERT.matcher(message);
         if (alert.find()) {

@@ -12,7 +12,6 @@ import java.net.URL;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.publisher.Mono;
 import reactor.test.StepVerifier;
 
@@ -23,13 +22,12 @@ class LoopsTest {
         assertThat(Loops.prefersNative(false, Loops.classLoader())).isTrue();
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"io/netty/channel/uring/IoUring.class", "io/netty/incubator/channel/uring/IOUring.class"})
-    void ioUringThatTheApplicationBroughtIsUsedOnlyWhereItIsChosen(String present) {
+    @Test
+    void ioUringThatTheApplicationBroughtIsUsedOnlyWhereItIsChosen() {
         ClassLoader application = new ClassLoader(Loops.classLoader()) {
             @Override
             public URL getResource(String name) {
-                return super.getResource(name.equals(present) ? "io/netty/channel/Channel.class" : name);
+                return super.getResource(name.endsWith("/IoUring.class") ? "io/netty/channel/Channel.class" : name);
             }
         };
 

@@ -41,7 +41,7 @@ final class JdkAccess {
 
     /**
      * Lets classes on the class path load native libraries, as {@code --enable-native-access=ALL-UNNAMED} does. Chronicle loads one, and
-     * from Java 22 on the JDK warns about it. An operator's {@code --illegal-native-access=deny} stays in effect.
+     * the JDK warns about it. An operator's {@code --illegal-native-access=deny} stays in effect.
      */
     static void enableNativeAccess() {
         try {
@@ -60,12 +60,7 @@ final class JdkAccess {
 
     private static boolean isNativeAccessDenied(MethodHandles.Lookup lookup) throws Throwable {
         Class<?> bootstrap = Class.forName("jdk.internal.module.ModuleBootstrap");
-        Class<?> mode;
-        try {
-            mode = Class.forName("jdk.internal.module.ModuleBootstrap$IllegalNativeAccess");
-        } catch (ClassNotFoundException before24) {
-            return false;
-        }
+        Class<?> mode = Class.forName("jdk.internal.module.ModuleBootstrap$IllegalNativeAccess");
         Object set = lookup.findStatic(bootstrap, "illegalNativeAccess", MethodType.methodType(mode))
                 .invoke();
         return set.toString().equals("DENY");

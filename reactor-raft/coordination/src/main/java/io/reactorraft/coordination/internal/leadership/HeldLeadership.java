@@ -39,8 +39,8 @@ public final class HeldLeadership {
     private final LeaderThreads threads;
     private final Mono<Void> ready;
 
-    /** Is set while the thread executes a call. All leaderships of an application share this variable. */
-    private final ThreadLocal<Boolean> inside;
+    /** Is bound while the thread executes a call. All leaderships of an application share it. */
+    private final ScopedValue<Boolean> inside;
 
     /** The number of waiting handovers that hold new runs back. A hold refuses no ordinary call. */
     private final AtomicInteger holds = new AtomicInteger();
@@ -87,10 +87,10 @@ public final class HeldLeadership {
 
     /** Creates the first leadership of an application. {@code ready} completes once the application has started. */
     public HeldLeadership(Feed feed, LeaderThreads threads, Mono<Void> ready) {
-        this(feed, threads, ready, new ThreadLocal<>());
+        this(feed, threads, ready, ScopedValue.newInstance());
     }
 
-    private HeldLeadership(Feed feed, LeaderThreads threads, Mono<Void> ready, ThreadLocal<Boolean> inside) {
+    private HeldLeadership(Feed feed, LeaderThreads threads, Mono<Void> ready, ScopedValue<Boolean> inside) {
         this.feed = feed;
         this.threads = threads;
         this.ready = ready;
@@ -179,7 +179,7 @@ public final class HeldLeadership {
 
     /** Returns whether this thread, or the subscription with this context, belongs to a running call. */
     public boolean isInside(ContextView context) {
-        return inside.get() != null || context.hasKey(HeldLeadership.class);
+        return inside.isBound() || context.hasKey(HeldLeadership.class);
     }
 
     /** Ends a run that {@link #beginRun} has counted. */
@@ -198,15 +198,7 @@ public final class HeldLeadership {
 
     /** Runs the method with this thread marked, so that the calls which the method makes count as nested. */
     public @Nullable Object run(Callable<@Nullable Object> method) throws Exception {
-        Boolean before = inside.get();
-        inside.set(true);
-        try {
-            return method.call();
-        } finally {
-            if (before == null) {
-                inside.remove();
-            }
-        }
+        return ScopedValue.where(inside, true).call(method::call);
     }
 
     /** Returns whether new calls are accepted. They are not during a handover, or once a shutdown has begun. */
