@@ -289,9 +289,7 @@ public interface RaftNode<C, R> {
      *
      * @throws IllegalArgumentException if this node has no part of that type, or more than one
      */
-    default <S extends StateMachine<A, B>, A, B> RaftPart<S, A, B> part(Class<S> type) {
-        throw new IllegalArgumentException("this implementation of RaftNode has no parts");
-    }
+    <S extends StateMachine<A, B>, A, B> RaftPart<S, A, B> part(Class<S> type);
 
     /**
      * Makes every replica skip the entry at {@code index}. Operators use this when the replicas have halted (stopped applying entries)

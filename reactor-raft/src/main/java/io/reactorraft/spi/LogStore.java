@@ -251,9 +251,7 @@ public interface LogStore {
      * <p>Fails with an {@link IllegalStateException} if a node of the group is {@linkplain #attach attached}, and with
      * an {@link UnsupportedOperationException} if the store cannot delete groups.
      */
-    default Mono<Void> delete(String groupId) {
-        return Mono.error(new UnsupportedOperationException(getClass().getName() + " cannot delete a group"));
-    }
+    Mono<Void> delete(String groupId);
 
     /**
      * Durably allows a new group to use the id of a {@linkplain #delete deleted} group. Does nothing for other ids.
@@ -275,9 +273,7 @@ public interface LogStore {
      * attached} node, with a {@link DiskFullException} if the disk is full, and with an {@link UnsupportedOperationException} if the store
      * cannot keep a data id per group.
      */
-    default Mono<Void> rejoin(String groupId) {
-        return Mono.error(new UnsupportedOperationException(getClass().getName() + " cannot let a group rejoin"));
-    }
+    Mono<Void> rejoin(String groupId);
 
     /**
      * Returns the random id that {@link #rejoin} assigned to the group's data, or an empty value if the group uses the id of the

@@ -376,6 +376,16 @@ public final class MemoryLog implements LogStore, LogView {
     }
 
     @Override
+    public Mono<Void> delete(String groupId) {
+        return Mono.error(new UnsupportedOperationException("this log cannot delete a group"));
+    }
+
+    @Override
+    public Mono<Void> rejoin(String groupId) {
+        return Mono.error(new UnsupportedOperationException("this log cannot let a group rejoin"));
+    }
+
+    @Override
     public Mono<Void> close() {
         return Mono.defer(() -> {
             closed = true;

@@ -92,6 +92,16 @@ public final class MemoryLog implements LogStore, LogView {
     }
 
     @Override
+    public Mono<Void> delete(String groupId) {
+        return Mono.error(new UnsupportedOperationException("a standalone node cannot delete its group"));
+    }
+
+    @Override
+    public Mono<Void> rejoin(String groupId) {
+        return Mono.error(new UnsupportedOperationException("a standalone node has no group to rejoin"));
+    }
+
+    @Override
     public Mono<Void> close() {
         return Mono.empty();
     }

@@ -6,10 +6,12 @@ import io.reactorraft.Consistency;
 import io.reactorraft.Ending;
 import io.reactorraft.Leadership;
 import io.reactorraft.RaftNode;
+import io.reactorraft.RaftPart;
 import io.reactorraft.RaftStatus;
 import io.reactorraft.Role;
 import io.reactorraft.Session;
 import io.reactorraft.SnapshotMeta;
+import io.reactorraft.StateMachine;
 import io.reactorraft.stream.Position;
 import io.reactorraft.stream.Positioned;
 import io.reactorraft.stream.Update;
@@ -69,6 +71,11 @@ final class FakeNode implements RaftNode<byte[], Long> {
     public synchronized <T> Mono<T> read(Consistency consistency, Supplier<? extends @Nullable T> query) {
         reads++;
         return Mono.fromSupplier(query);
+    }
+
+    @Override
+    public <S extends StateMachine<A, B>, A, B> RaftPart<S, A, B> part(Class<S> type) {
+        throw new IllegalArgumentException("this node has no parts");
     }
 
     @Override

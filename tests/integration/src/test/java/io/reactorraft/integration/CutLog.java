@@ -83,6 +83,16 @@ final class CutLog implements LogStore {
     }
 
     @Override
+    public Mono<Void> delete(String groupId) {
+        return write(() -> log.delete(groupId));
+    }
+
+    @Override
+    public Mono<Void> rejoin(String groupId) {
+        return write(() -> log.rejoin(groupId));
+    }
+
+    @Override
     public Mono<Void> close() {
         return log.close();
     }

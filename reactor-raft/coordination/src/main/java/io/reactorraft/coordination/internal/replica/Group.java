@@ -2,7 +2,6 @@ package io.reactorraft.coordination.internal.replica;
 
 import io.reactorraft.Consistency;
 import io.reactorraft.coordination.internal.state.CoordinationState;
-import io.reactorraft.coordination.internal.threads.Workers;
 import io.reactorraft.coordination.proto.Command;
 import io.reactorraft.coordination.proto.Result;
 import java.time.Duration;
@@ -54,11 +53,6 @@ public interface Group {
     /** As {@link io.reactorraft.RaftPart#versionsOfPeers}. */
     default Mono<Map<String, OptionalInt>> versionsOfPeers() {
         return Mono.just(Map.of());
-    }
-
-    /** Returns a new access for tables. */
-    default TableLog tableLog(Workers workers) {
-        throw new UnsupportedOperationException("tables need a RaftNode");
     }
 
     /** Whether this group can have data of release 0.3, so that {@link RulesGate} must ask for the version of the rules. */

@@ -115,7 +115,7 @@ public final class PartGroup implements Group {
         return refusesWrites ? Mono.error(() -> new RaftException.Rejected(NO_DURABLE_PLACE)) : Mono.empty();
     }
 
-    @Override
+    /** Returns a new access for tables. */
     public TableLog tableLog(Workers workers) {
         return new TableLog(node, this, workers);
     }

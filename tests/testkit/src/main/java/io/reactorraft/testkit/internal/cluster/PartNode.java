@@ -127,4 +127,9 @@ final class PartNode<C, R> extends WrappedNode<C, R> {
     public Mono<Positioned<R>> proposeAt(C command) {
         return part.proposeAt(command);
     }
+
+    @Override
+    public <S extends StateMachine<A, B>, A, B> RaftPart<S, A, B> part(Class<S> type) {
+        throw new IllegalArgumentException("a part has no parts");
+    }
 }

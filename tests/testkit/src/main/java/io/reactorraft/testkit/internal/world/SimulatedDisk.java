@@ -363,6 +363,16 @@ public final class SimulatedDisk implements LogStore {
     }
 
     @Override
+    public Mono<Void> delete(String groupId) {
+        return Mono.error(new UnsupportedOperationException("a simulated disk cannot delete a group"));
+    }
+
+    @Override
+    public Mono<Void> rejoin(String groupId) {
+        return Mono.error(new UnsupportedOperationException("a simulated disk cannot let a group rejoin"));
+    }
+
+    @Override
     public Mono<Void> close() {
         return this.<Object>work(() -> NOTHING, true, false).then();
     }
