@@ -1,9 +1,6 @@
 package io.reactorraft.jobs;
 
-import io.reactorraft.harness.Java;
 import java.io.File;
-import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -12,7 +9,7 @@ import java.util.stream.Stream;
 /** How an application takes part. This module has the libraries of all forms, and a process gets those of one. */
 enum Form {
     MEMBER("server/client"),
-    CLIENT("reactor-raft/embedded|wal|reactor-raft/micrometer"),
+    CLIENT("reactor-raft/embedded|wal|.*/micrometer"),
     JDBC_MEMBER("server/client", Libraries.SQL, Libraries.JDBC),
     R2DBC_MEMBER("server/client", Libraries.SQL, Libraries.R2DBC, Libraries.REACTOR),
     WEB_MEMBER("server/client", Libraries.WEB, Libraries.REACTOR),
@@ -25,7 +22,7 @@ enum Form {
         JDBC("spring.*-jdbc|HikariCP|postgresql|checker-qual"),
         R2DBC(".*r2dbc|reactor-pool"),
         REACTOR("spring-boot-reactor(?!-netty)"),
-        WEB("spring-web(flux)?|spring-boot-(starter-)?(web.*|(reactor-)?netty|jackson|http-codec)|jackson(?!-core-2)"
+        WEB("spring-web(flux)?|spring-boot-(starter-)?(web.*|(reactor-)?netty|jackson|http-codec)|jackson(?!-core)"
                 + "|reactor-netty-http|netty-codec-(http[23]|.*quic)"),
         SHEDLOCK("shedlock");
 
@@ -36,10 +33,9 @@ enum Form {
         }
     }
 
-    /** The root of the project. */
-    static final Path TODAY = Path.of("../..").toAbsolutePath().normalize();
-
-    private static final Pattern MODULE = Pattern.compile(Pattern.quote(TODAY + "/") + "(.+?)/target/.+");
+    /** A module of today's build, or of a release below it. */
+    private static final Pattern MODULE = Pattern.compile(
+            Pattern.quote(Build.TODAY.root() + "/") + "(?:tests/released/target/\\w+/)?(.+?)/target/.+");
 
     private final String lackedModules;
     private final String lackedJars;
@@ -52,28 +48,19 @@ enum Form {
         this.lackedModules = lackedModules + "|tests/testkit";
     }
 
-    /** Our own class path, with the product's modules from this build. */
-    String classPath(Path build) {
-        return Arrays.stream(Java.classPath().split(File.pathSeparator, -1))
-                .flatMap(entry -> from(build, entry))
-                .collect(Collectors.joining(File.pathSeparator));
+    /** The part of the build's class path that this form has. */
+    String classPath(Build build) {
+        return build.classPath().stream().filter(this::has).collect(Collectors.joining(File.pathSeparator));
     }
 
-    private Stream<String> from(Path build, String entry) {
-        var matcher = MODULE.matcher(entry);
-        if (!matcher.matches()) {
-            if (entry.contains("/io/reactorraft/")) {
-                throw new IllegalStateException(entry + " is not of this build: give Maven the option -am");
-            }
-            return new File(entry).getName().matches(lackedJars) ? Stream.empty() : Stream.of(entry);
+    private boolean has(String entry) {
+        var module = MODULE.matcher(entry);
+        if (module.matches()) {
+            return !module.group(1).matches(lackedModules);
         }
-        String module = matcher.group(1);
-        if (module.matches(lackedModules)) {
-            return Stream.empty();
+        if (entry.contains("/io/reactorraft/")) {
+            throw new IllegalStateException(entry + " is not of this build: give Maven the option -am");
         }
-        return Stream.of(
-                build.equals(TODAY) || module.startsWith("tests/")
-                        ? entry
-                        : build.resolve(module).resolve("target/classes").toString());
+        return !new File(entry).getName().matches(lackedJars);
     }
 }

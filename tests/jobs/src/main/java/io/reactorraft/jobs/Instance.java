@@ -92,6 +92,13 @@ record Instance(Process process, Path log) implements AutoCloseable {
                 .toList();
     }
 
+    /** The warnings that come with the alarms {@code STATE_DIFFERS} and {@code OUTCOME_DIFFERS}. */
+    List<String> differences() {
+        return warnings().stream()
+                .filter(line -> line.contains("the hash of") || line.contains("the command at index"))
+                .toList();
+    }
+
     /** Sends SIGTERM, and leaves the standard input open. */
     void stop() {
         process.toHandle().destroy();

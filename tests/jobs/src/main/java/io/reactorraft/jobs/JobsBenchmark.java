@@ -44,7 +44,7 @@ final class JobsBenchmark {
         long began = System.nanoTime();
         try {
             for (int place = 0; place < addresses.size(); place++) {
-                List<String> command = java.with("-Djava.io.tmpdir=" + data, "-cp", Form.MEMBER.classPath(Form.TODAY))
+                List<String> command = java.with("-Djava.io.tmpdir=" + data, "-cp", Form.MEMBER.classPath(Build.TODAY))
                         .command(ManyJobs.class.getName(), "--jobs=" + jobs, "--shape=" + shape);
                 command.addAll(Application.member(addresses, place));
                 instances.add(Instance.start(command, logs.resolve(place + ".log")));

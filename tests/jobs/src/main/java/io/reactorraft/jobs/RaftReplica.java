@@ -4,7 +4,6 @@ import io.reactorraft.Codec;
 import io.reactorraft.Leadership;
 import io.reactorraft.RaftNode;
 import io.reactorraft.SelfManagedGroup;
-import io.reactorraft.StoreStatus;
 import io.reactorraft.coordination.Coordination;
 import io.reactorraft.coordination.Entry;
 import io.reactorraft.coordination.Firing;
@@ -13,7 +12,6 @@ import io.reactorraft.coordination.SharedMap;
 import io.reactorraft.spring.LeaderOnly;
 import io.reactorraft.spring.boot.CurrentFiring;
 import io.reactorraft.spring.boot.RaftJobs;
-import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import org.springframework.boot.SpringApplication;
@@ -48,7 +46,6 @@ class RaftReplica {
     static final String COUNTS = "counts";
     static final String WRITE = "write";
     static final String READ = "read";
-    static final String SAVED_AT = "saved";
     static final String LEADS = "leads";
     static final String OWNED = "owned";
 
@@ -124,8 +121,6 @@ class RaftReplica {
             case Ledger.LACKS -> context.getBean(Ledger.class).lacks(words[1]);
             case WRITE -> Application.insist(map.put(KEY, now).thenReturn(now));
             case READ -> Application.insist(map.get(KEY).map(Entry::value).defaultIfEmpty(0L));
-            case SAVED_AT ->
-                group.store().map(StoreStatus::savedAt).orElse(Instant.EPOCH).toEpochMilli();
             default -> context.getBean(Workload.class).obey(question);
         };
     }

@@ -22,7 +22,7 @@ final class Replicas implements AutoCloseable {
     private final List<Instance> running = new ArrayList<>();
     private final List<Instance> frozen = new ArrayList<>();
     private String cron = Run.CRON;
-    private Path build = Form.TODAY;
+    private Build build = Build.TODAY;
     private List<String> furtherJobs = List.of();
 
     Replicas(Setup setup, Path directory, Java java) {
@@ -47,7 +47,7 @@ final class Replicas implements AutoCloseable {
     }
 
     /** Instances that start from now on have the libraries of this build. */
-    void use(Path otherBuild) {
+    void use(Build otherBuild) {
         build = otherBuild;
     }
 
@@ -146,6 +146,11 @@ final class Replicas implements AutoCloseable {
         return started.stream()
                 .flatMap(each -> each.said(Ledger.ACKNOWLEDGED).stream())
                 .toList();
+    }
+
+    /** The {@linkplain Instance#differences differences} that any instance, running or not, has logged. */
+    List<String> differences() {
+        return started.stream().flatMap(each -> each.differences().stream()).toList();
     }
 
     /** Of all instances that there have been, in the order in which the runs began. */

@@ -1,7 +1,6 @@
 package io.reactorraft.jobs;
 
 import io.reactorraft.harness.Java;
-import java.nio.file.Path;
 import java.util.List;
 
 /** What guards the job, and in which database. */
@@ -22,7 +21,7 @@ enum Setup {
     }
 
     /** The application has the database's address and our one property. All else is default. */
-    List<String> command(Java java, Path build, Database database) {
+    List<String> command(Java java, Build build, Database database) {
         List<String> command = java.with("-cp", form.classPath(build))
                 .command(
                         (hasGroup() ? RaftReplica.class : ShedLockReplica.class).getName(),

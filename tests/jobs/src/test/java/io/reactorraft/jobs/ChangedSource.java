@@ -2,7 +2,7 @@ package io.reactorraft.jobs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.reactorraft.harness.Java;
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -15,7 +15,7 @@ final class ChangedSource {
     private ChangedSource() {}
 
     /** Replaces each key of {@code changes} with its value. Returns a new folder in {@code directory} with the classes. */
-    static Path compile(Path original, Map<String, String> changes, Path directory) {
+    static Path compile(Path original, Map<String, String> changes, Build build, Path directory) {
         try {
             String source = Files.readString(original);
             for (Map.Entry<String, String> change : changes.entrySet()) {
@@ -26,7 +26,13 @@ final class ChangedSource {
             Path file = classes.resolve(original.getFileName().toString().replace(".txt", ""));
             Files.writeString(file, source);
             String[] arguments = {
-                "-proc:none", "-parameters", "-cp", Java.classPath(), "-d", classes.toString(), file.toString()
+                "-proc:none",
+                "-parameters",
+                "-cp",
+                String.join(File.pathSeparator, build.classPath()),
+                "-d",
+                classes.toString(),
+                file.toString()
             };
             assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, null, arguments))
                     .as("the compiler's exit status")

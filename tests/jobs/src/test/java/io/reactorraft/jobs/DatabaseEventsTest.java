@@ -56,7 +56,7 @@ class DatabaseEventsTest {
         String group = replicas.ask(RaftReplica.GROUP);
         Outcome.Counts before = counts(replicas);
         Optional<GroupBegan.Origin> origin = nextOrigin(event);
-        String note = write(replicas, origin.equals(Optional.of(GroupBegan.Origin.SAVED_EARLIER)));
+        String note = write(replicas);
 
         Outcome outcome = event.happen(replicas);
 
@@ -102,21 +102,16 @@ class DatabaseEventsTest {
     /** Empty if the group goes on. */
     private static Optional<GroupBegan.Origin> nextOrigin(Event event) {
         return switch (event) {
-            case ALL_STOPPED -> Optional.of(GroupBegan.Origin.SAVED);
-            case ALL_KILLED, ALL_VANISHED, ONLY_INSTANCE_CRASHED_A_MINUTE_AGO ->
-                Optional.of(GroupBegan.Origin.SAVED_EARLIER);
+            case ALL_STOPPED, ALL_KILLED, ALL_VANISHED, ONLY_INSTANCE_CRASHED_A_MINUTE_AGO ->
+                Optional.of(GroupBegan.Origin.SAVED);
             default -> Optional.empty();
         };
     }
 
     /** Writes a value into the map, and waits until all instances have it. */
-    private static String write(Replicas replicas, boolean awaitsSave) {
+    private static String write(Replicas replicas) {
         String note = replicas.ask(RaftReplica.WRITE);
-        long written = System.currentTimeMillis();
         assertThat(replicas.askAll(RaftReplica.READ)).containsOnly(note);
-        if (awaitsSave) {
-            Instance.await("a saved state", () -> Long.parseLong(replicas.ask(RaftReplica.SAVED_AT)) > written);
-        }
         return note;
     }
 

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * An application whose group meets in a real database is rolled from the latest release to this build. Each instance
+ * An application whose group meets in a real database is rolled from the latest release to this build, and back. Each instance
  * writes until its process ends. Twelve jobs fire each second, so their claims do not fit into the record.
  */
 @Tag("campaign")
@@ -35,16 +35,16 @@ class DatabaseRolloutTest {
 
     static Stream<Arguments> deployments() {
         if (!Campaigns.areFull()) {
-            return Stream.of(Arguments.of(Setup.POSTGRES_JDBC, 2));
+            return Stream.of(Arguments.of(Setup.POSTGRES_JDBC, 2, 3));
         }
         return Stream.of(Setup.POSTGRES_JDBC, Setup.MARIADB_R2DBC)
-                .flatMap(setup -> Stream.of(1, 2, 3).map(size -> Arguments.of(setup, size)));
+                .flatMap(setup -> Stream.of(1, 2, 3).map(size -> Arguments.of(setup, size, size == 2 ? 3 : 4)));
     }
 
-    @ParameterizedTest(name = "{0} with {1} replicas")
+    @ParameterizedTest(name = "{0} with {1} replicas, from Spring Boot {2}")
     @MethodSource("deployments")
-    void aRolloutAndAnEarlyRollbackLoseNoWriteAndRepeatNoFiring(Setup setup, int size) {
-        Path released = ReleasedLibraries.latest().build();
+    void aRolloutAndARollbackLoseNoWriteAndRepeatNoFiring(Setup setup, int size, int boot) {
+        Build released = ReleasedLibraries.latest().onBoot(boot);
         try (Replicas replicas = new Replicas(setup, directory, Java.quick())) {
             replicas.addJobs(FURTHER_JOBS);
             replicas.use(released);
@@ -52,14 +52,17 @@ class DatabaseRolloutTest {
             beginWrites(replicas.running());
             awaitFurtherPieces(replicas);
 
-            rollBackOneInstance(replicas);
-            roll(replicas, Form.TODAY);
-            Instance.await(
-                    "the change of the format",
-                    () -> replicas.running().stream().anyMatch(DatabaseRolloutTest::hasChangedTheFormat));
-            assertTheReleaseRefusesTheTable(replicas, released);
-            restartAll(replicas, Form.TODAY, size);
+            roll(replicas, replicas.running(), Build.TODAY);
+            if (Campaigns.areFull()) {
+                restartAll(replicas, released, size);
+                restartAll(replicas, Build.TODAY, size);
+                roll(replicas, replicas.running(), released);
+            } else {
+                roll(replicas, replicas.running().subList(0, 1), released);
+                restartAll(replicas, released, 1);
+            }
 
+            assertThat(replicas.differences()).isEmpty();
             jobs().forEach(job -> assertEachFiringRanOnceOrWasMerged(replicas, job));
             System.out.printf(
                     "%s with %d replicas: %d acknowledged writes, %d runs%n",
@@ -74,7 +77,7 @@ class DatabaseRolloutTest {
     @Test
     @FullCampaign
     void anInstanceWaitsBesideAGroupOfARefusedReleaseAndTakesTheSavedStateOverAfterItsEnd() {
-        Path refused = ReleasedLibraries.refused().build();
+        Build refused = ReleasedLibraries.refused().onBoot(4);
         try (Replicas replicas = new Replicas(Setup.POSTGRES_JDBC, directory, Java.quick())) {
             replicas.use(refused);
             replicas.scaleTo(2);
@@ -82,7 +85,7 @@ class DatabaseRolloutTest {
             beginWrites(old);
             String group = replicas.ask(RaftReplica.GROUP);
 
-            replicas.use(Form.TODAY);
+            replicas.use(Build.TODAY);
             Instance waiting = replicas.launch();
             Instance.await("the refusal in " + waiting.log(), () -> saysWhyItRefuses(waiting));
             replicas.awaitRuns(RUNS_BEYOND_A_TAKEOVER);
@@ -112,7 +115,7 @@ class DatabaseRolloutTest {
 
     private static boolean saysWhyItRefuses(Instance instance) {
         return Instance.lines(instance.log())
-                .anyMatch(line -> line.matches(".*runs release 0\\.6 or earlier.*0\\.7.*"));
+                .anyMatch(line -> line.matches(".*has format 1 in the store.*release 0\\.7 or earlier.*0\\.8.*"));
     }
 
     private static void beginWrites(List<Instance> instances) {
@@ -140,33 +143,6 @@ class DatabaseRolloutTest {
                 "a run of " + job, () -> replicas.runs(job).stream().anyMatch(run -> run.firing() > now)));
     }
 
-    private static boolean hasChangedTheFormat(Instance instance) {
-        return Instance.lines(instance.log()).anyMatch(line -> line.contains("has changed the store to format 2"));
-    }
-
-    /** An instance of this build joins, writes and goes again. The release goes on with the table. */
-    private static void rollBackOneInstance(Replicas replicas) {
-        replicas.use(Form.TODAY);
-        Instance canary = replicas.launch();
-        canary.awaitYes(Application.READY);
-        beginWrites(List.of(canary));
-        replicas.stop(canary);
-
-        assertThat(hasChangedTheFormat(canary)).isFalse();
-        awaitEachJob(replicas);
-        assertNoWriteIsLost(replicas);
-    }
-
-    private static void assertTheReleaseRefusesTheTable(Replicas replicas, Path released) {
-        replicas.use(released);
-        Instance late = replicas.launch();
-        Instance.await(
-                "the refusal in " + late.log(),
-                () -> Instance.lines(late.log())
-                        .anyMatch(line -> line.contains("has format 2, and this release knows format 1")));
-        replicas.kill(late);
-    }
-
     /** This build must read claims of the release that do not fit into one piece. */
     private static void awaitFurtherPieces(Replicas replicas) {
         Instance.await(
@@ -174,9 +150,8 @@ class DatabaseRolloutTest {
     }
 
     /** As a Deployment does it: a new instance becomes ready, and then an old instance stops. */
-    private static void roll(Replicas replicas, Path build) {
+    private static void roll(Replicas replicas, List<Instance> old, Build build) {
         String group = replicas.ask(RaftReplica.GROUP);
-        List<Instance> old = replicas.running();
         replicas.use(build);
         for (Instance leaving : old) {
             Instance joining = replicas.launch();
@@ -196,7 +171,7 @@ class DatabaseRolloutTest {
     }
 
     /** Only the table carries the state to the next instances. */
-    private static void restartAll(Replicas replicas, Path build, int size) {
+    private static void restartAll(Replicas replicas, Build build, int size) {
         String note = replicas.ask(RaftReplica.WRITE);
         replicas.stopAll();
         replicas.use(build);
@@ -211,10 +186,10 @@ class DatabaseRolloutTest {
     }
 
     /** A wrong class path would mix this build with itself. */
-    private static void assertRuns(Path build, Instance instance) {
+    private static void assertRuns(Build build, Instance instance) {
         assertThat(Instance.lines(instance.log()).anyMatch(line -> line.contains("Reactor Raft " + RaftVersion.text())))
                 .as("whether %s names today's version", instance.log())
-                .isEqualTo(build.equals(Form.TODAY));
+                .isEqualTo(build.equals(Build.TODAY));
     }
 
     /** The firings of a time without an instance are merged into the next run, and the group counts them. */

@@ -61,7 +61,7 @@ final class Deployment implements AutoCloseable {
         return Objects.requireNonNull(running.get(place));
     }
 
-    void startAll(Path build) {
+    void startAll(Build build) {
         if (mode == Mode.CLIENT) {
             servers.start(build);
         }
@@ -71,16 +71,16 @@ final class Deployment implements AutoCloseable {
         lostAtFirst = at(0).ask(FiveJobs.LOST); // a firing from before the bootstrap counts as unknown
     }
 
-    void start(int place, Path build, String... furtherJobs) {
+    void start(int place, Build build, String... furtherJobs) {
         launch(place, build, furtherJobs);
         at(place).awaitYes(Application.READY);
         // A wrong class path would mix this build with itself.
         assertThat(at(place).ask(FiveJobs.BUILD).equals(RaftVersion.text()))
                 .as("whether %s has today's libraries", at(place).log())
-                .isEqualTo(build.equals(Form.TODAY));
+                .isEqualTo(build.equals(Build.TODAY));
     }
 
-    private void launch(int place, Path build, String... furtherJobs) {
+    private void launch(int place, Build build, String... furtherJobs) {
         Form form = mode == Mode.CLIENT ? Form.CLIENT : Form.MEMBER;
         Java java = mode == Mode.DNS ? Java.quick().with("-Djdk.net.hosts.file=" + hostsFile()) : Java.quick();
         List<String> command = java.with("-Djava.io.tmpdir=" + directory, "-cp", form.classPath(build))
@@ -91,8 +91,7 @@ final class Deployment implements AutoCloseable {
                         "--place=" + place);
         command.addAll(membership(place));
         Stream.of(furtherJobs).forEach(job -> command.add("--" + job + "=true"));
-        String log = "start-%02d-place-%d-%s.log"
-                .formatted(started.size(), place, build.equals(Form.TODAY) ? "today" : "released");
+        String log = "start-%02d-place-%d-%s.log".formatted(started.size(), place, build);
         running.put(place, Instance.start(command, directory.resolve(log)));
         started.add(at(place));
     }
@@ -107,8 +106,7 @@ final class Deployment implements AutoCloseable {
                                 + PLACES.stream()
                                         .map(each -> "n" + each + "=" + addresses.get(each))
                                         .collect(Collectors.joining(",")),
-                        "--reactor-raft.data-dir=" + directory.resolve("member-" + place),
-                        "--reactor-raft.jobs.memory=true");
+                        "--reactor-raft.data-dir=" + directory.resolve("member-" + place));
             case DNS ->
                 List.of(
                         "--reactor-raft.discovery.name=" + DNS_NAME,
@@ -157,6 +155,11 @@ final class Deployment implements AutoCloseable {
                     .as("the acknowledged writes that %s lacks", each.log())
                     .isEmpty();
         }
+    }
+
+    /** An alarm ends with its process, but the log keeps it. */
+    void assertNoStateDiffers() {
+        assertThat(started).flatMap(Instance::differences).isEmpty();
     }
 
     /** The place of the job's last run. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.reactorraft.harness.Java;
 import io.reactorraft.testkit.internal.fixtures.FreePorts;
 import java.nio.file.Path;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -12,18 +13,18 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.IntStream;
 
 /**
- * The instances of the flag and quota service, in one {@link FlagProcess}. For one thread, but for {@link #balanced} and
+ * The instances of the flag and quota service, in one {@link FlagProcess} for each build. For one thread, but for {@link #balanced} and
  * {@link #isAwaitingStart}.
  */
 final class FlagServers implements AutoCloseable {
     private final Places places;
-    private final Instance process;
+    private final Map<Build, Instance> processes = new LinkedHashMap<>();
     private final Map<Integer, Server> balanced = new ConcurrentSkipListMap<>();
     private int starts;
     private volatile boolean isAwaitingStart;
 
     /** @param number counts from 1, which is the example as it is. Only the test knows it */
-    record Release(int number, Path classes) {}
+    record Release(int number, Build libraries, Path classes) {}
 
     record Server(Instance instance, String name, Release release, int port) implements WebInstance {
         /** Waits for the end of the start, and returns {@link FlagProcess#RUNS} or the reason of the failure. */
@@ -38,18 +39,30 @@ final class FlagServers implements AutoCloseable {
 
     FlagServers(Places places) {
         this.places = places;
-        this.process = Instance.start(
+    }
+
+    private Instance start(Build libraries) {
+        return Instance.start(
                 Java.quick()
                         .with(
                                 "-Djava.io.tmpdir=" + places.directory(),
                                 "-cp",
-                                places.form().classPath(Form.TODAY))
+                                places.form().classPath(libraries))
                         .command(FlagProcess.class.getName()),
-                places.directory().resolve("instances.log"));
+                places.directory().resolve("instances-" + libraries + ".log"));
     }
 
-    Instance process() {
-        return process;
+    /** The rest of each line that begins so, of all processes. */
+    List<String> said(String prefix) {
+        return processes.values().stream()
+                .flatMap(process -> process.said(prefix).stream())
+                .toList();
+    }
+
+    List<String> warnings() {
+        return processes.values().stream()
+                .flatMap(process -> process.warnings().stream())
+                .toList();
     }
 
     /** The instances to which a load balancer sends requests. */
@@ -90,8 +103,8 @@ final class FlagServers implements AutoCloseable {
         balanced.remove(place);
     }
 
-    private void stop(Server server) {
-        process.ask(FlagProcess.STOP + "\t" + server.name());
+    private static void stop(Server server) {
+        server.instance().ask(FlagProcess.STOP + "\t" + server.name());
     }
 
     void start(int place, Release release) {
@@ -108,6 +121,7 @@ final class FlagServers implements AutoCloseable {
 
     /** Does not wait for the start, and gives the instance no requests. */
     Server launch(int place, Release release) {
+        Instance process = processes.computeIfAbsent(release.libraries(), this::start);
         Server server = new Server(process, "instance-" + ++starts, release, FreePorts.one());
         process.ask(String.join(
                 "\t",
@@ -116,13 +130,14 @@ final class FlagServers implements AutoCloseable {
                 release.classes().toString(),
                 "--spring.application.name=flags",
                 "--reactor-raft.web.problems=true",
+                "--management.endpoint.raft.access=unrestricted",
                 String.join("\t", places.arguments(place, server.port()))));
         return server;
     }
 
     @Override
     public void close() {
-        process.warnings().forEach(System.out::println);
-        process.close();
+        warnings().forEach(System.out::println);
+        processes.values().forEach(Instance::close);
     }
 }

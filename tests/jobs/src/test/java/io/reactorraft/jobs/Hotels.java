@@ -21,7 +21,7 @@ final class Hotels implements AutoCloseable {
     private final Map<Integer, Instance> running = new TreeMap<>();
 
     /** An application's classes, on a build of the libraries. */
-    record Release(Path classes, Path libraries) {}
+    record Release(Path classes, Build libraries) {}
 
     Hotels(Path directory) {
         this.directory = directory;
@@ -32,9 +32,9 @@ final class Hotels implements AutoCloseable {
     }
 
     /** Compiles the application, after replacing each key of {@code changes} with its value. */
-    Release release(Path libraries, Map<String, String> changes) {
+    Release release(Build libraries, Map<String, String> changes) {
         Path source = Path.of("src/test/resources/Hotel.java.txt");
-        return new Release(ChangedSource.compile(source, changes, directory), libraries);
+        return new Release(ChangedSource.compile(source, changes, libraries, directory), libraries);
     }
 
     /** Stops the member in this place if it runs, and starts it with the release. */

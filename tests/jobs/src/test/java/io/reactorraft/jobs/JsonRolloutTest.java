@@ -14,6 +14,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Real processes of a {@code JsonMachine} keep one state while the library or the application changes, and raise no false alarm. */
 @Tag("campaign")
@@ -36,32 +38,36 @@ class JsonRolloutTest {
 
     private final List<String> guests = new ArrayList<>();
 
-    @Test
-    void membersOf07AndOfThisBuildAgree() {
+    static IntStream boots() {
+        return Campaigns.areFull() ? IntStream.of(3, 4) : IntStream.of(3);
+    }
+
+    /** On Spring Boot 3, the release reads and writes with Jackson 2. */
+    @ParameterizedTest(name = "from Spring Boot {0}")
+    @MethodSource("boots")
+    void membersOfTheReleaseAndOfThisBuildAgree(int boot) {
         try (Hotels hotels = new Hotels(directory)) {
-            Release old = hotels.release(ReleasedLibraries.latest().build(), Map.of());
-            Release next = new Release(old.classes(), Form.TODAY);
+            Release old = hotels.release(ReleasedLibraries.latest().onBoot(boot), Map.of());
+            Release next = hotels.release(Build.TODAY, Map.of());
             hotels.startAll(old);
             hotels.at(0).awaitYes("book before " + IN_SEATTLE);
+            hotels.at(0).awaitYes("snapshot");
 
             replace(hotels, 0, next);
             for (int leader : List.of(0, 1)) {
                 hotels.at(leader).awaitYes("lead");
-                Instance.await("a refusal", () -> {
-                    String answer = hotels.at(0).ask("book during " + IN_SEATTLE);
-                    assertThat(answer).isNotEqualTo("true");
-                    return answer.contains("runs another release");
-                });
+                hotels.at(1 - leader).awaitYes("book under" + leader + " " + IN_SEATTLE);
                 bookAndCompare(hotels);
             }
+            replace(hotels, 1, next);
+            replace(hotels, 2, next);
             hotels.at(0).awaitYes("snapshot");
-            replace(hotels, 0, old);
-            IntStream.range(0, 3).forEach(place -> replace(hotels, place, next));
             hotels.at(1).awaitYes("book after " + IN_SEATTLE);
 
+            replace(hotels, 0, old);
+            hotels.at(0).awaitYes("lead");
             assertThat(bookAndCompare(hotels))
-                    .contains("before 2027-06-02", "after 2027-06-01")
-                    .doesNotContain("during");
+                    .contains("before 2027-06-01", "under0 2027-06-01", "under1 2027-06-01", "after 2027-06-01");
             assertNoAlarm(hotels);
         }
     }
@@ -69,11 +75,12 @@ class JsonRolloutTest {
     @Test
     void compatibleReleasesOfTheApplicationRaiseNoAlarm() {
         try (Hotels hotels = new Hotels(directory)) {
-            Release first = hotels.release(Form.TODAY, Map.of());
+            Release first = hotels.release(Build.TODAY, Map.of());
             hotels.startAll(first);
             bookAndCompare(hotels);
             for (int round = 0; round < Campaigns.share(20, 2); round++) {
-                Release changed = hotels.release(Form.TODAY, COMPATIBLE_CHANGES.get(round % COMPATIBLE_CHANGES.size()));
+                Release changed =
+                        hotels.release(Build.TODAY, COMPATIBLE_CHANGES.get(round % COMPATIBLE_CHANGES.size()));
                 for (Release release : List.of(changed, first)) {
                     for (int place = 0; place < 3; place++) {
                         if (place != round % 3) { // so some start from a snapshot, and some replay the log
@@ -90,7 +97,7 @@ class JsonRolloutTest {
     @Test
     void aRandomNumberRaisesTheAlarm() {
         try (Hotels hotels = new Hotels(directory)) {
-            hotels.startAll(hotels.release(Form.TODAY, Map.of("stays.size() + 1", "new Random().nextInt()")));
+            hotels.startAll(hotels.release(Build.TODAY, Map.of("stays.size() + 1", "new Random().nextInt()")));
             hotels.at(0).awaitYes("book ann " + IN_UTC);
 
             Instance.await(

@@ -36,6 +36,7 @@ record Places(Path directory, @Nullable Database database, List<String> addresse
                 "--server.address=127.0.0.1",
                 "--server.port=" + port,
                 "--spring.reactor.netty.shutdown-quiet-period=0s", // saves 2 s at each stop
+                "--management.endpoint.health.probes.enabled=true", // Spring Boot 3 needs it outside Kubernetes
                 "--management.endpoints.web.exposure.include=health,raft"));
         if (database == null) {
             String members = IntStream.range(0, size())

@@ -21,7 +21,7 @@ class RestartsTest {
     @FullCampaign
     void membersRunEachFiringOnce() {
         try (Deployment members = new Deployment(directory, Deployment.Mode.DNS)) {
-            members.startAll(Form.TODAY);
+            members.startAll(Build.TODAY);
             restart(members);
             members.assertEachFiringRanOnce();
         }
@@ -30,12 +30,12 @@ class RestartsTest {
     @Test
     void clientsRunEachFiringOnceAndHandTheLeadershipToTheOnlyInstanceWithAJob() {
         try (Deployment clients = new Deployment(directory, Deployment.Mode.CLIENT)) {
-            clients.startAll(Form.TODAY);
+            clients.startAll(Build.TODAY);
             restart(clients);
 
             // One instance leads, and two wait for the leadership ahead of the new instance.
             int fourth = Deployment.PLACES.size();
-            clients.start(fourth, Form.TODAY, FiveJobs.EXTRA);
+            clients.start(fourth, Build.TODAY, FiveJobs.EXTRA);
             Instance.await(
                     "a run of the extra job",
                     () -> clients.journal().last(FiveJobs.EXTRA).isPresent());
@@ -51,7 +51,7 @@ class RestartsTest {
         for (int round = 0; round < Campaigns.share(20, 1); round++) {
             int place = deployment.owner(jobs.get(round % jobs.size()));
             deployment.stopAmidFirings(place);
-            deployment.start(place, Form.TODAY);
+            deployment.start(place, Build.TODAY);
         }
         if (Campaigns.areFull()) {
             assertThat(deployment.stopsWithQueue())

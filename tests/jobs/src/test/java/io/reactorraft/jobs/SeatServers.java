@@ -86,7 +86,7 @@ final class SeatServers implements AutoCloseable {
         int port = FreePorts.one();
         Path directory = places.directory();
         List<String> command = Java.quick()
-                .with("-Djava.io.tmpdir=" + directory, "-cp", places.form().classPath(Form.TODAY))
+                .with("-Djava.io.tmpdir=" + directory, "-cp", places.form().classPath(Build.TODAY))
                 .command(release.getName(), "--spring.application.name=seats", "--" + Hall.LIMIT + "=" + limit);
         command.add("--management.endpoint.raft.access=unrestricted");
         command.addAll(places.arguments(place, port));

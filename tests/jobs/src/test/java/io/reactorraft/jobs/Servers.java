@@ -30,14 +30,14 @@ final class Servers implements AutoCloseable {
         return String.join(",", rsocket.subList(0, COUNT));
     }
 
-    void start(Path build) {
+    void start(Build build) {
         for (int place = 0; place < COUNT; place++) {
             running.add(launch(place, build));
         }
         http.subList(0, COUNT).forEach(Servers::awaitReady);
     }
 
-    void rollTo(Path build) {
+    void rollTo(Build build) {
         for (int place = 0; place < COUNT; place++) {
             running.get(place).stop();
             running.set(place, launch(place, build));
@@ -45,14 +45,14 @@ final class Servers implements AutoCloseable {
         }
     }
 
-    private Instance launch(int place, Path build) {
+    private Instance launch(int place, Build build) {
         String members = peers.stream()
                 .limit(COUNT)
                 .map(peer -> "n" + peers.indexOf(peer) + "=" + peer)
                 .collect(Collectors.joining(","));
         List<String> command = Java.quick()
                 .running(
-                        build.resolve("server/raft-server/target/raft-server.jar"),
+                        build.root().resolve("server/raft-server/target/raft-server.jar"),
                         "serve",
                         "--id=n" + place,
                         "--cluster-id=jobs",

@@ -15,19 +15,24 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * The example with flags and quotas goes through three releases and back, one instance at a time and under load. The second release changes
  * a rule and adds a property, and the third renames a property. A fourth release renames it without a declaration, and must not start.
+ * The example also moves from the libraries of the latest release to those of this build, and back.
  */
 @Tag("campaign")
 class TablesRolloutTest {
-    private static final Path SOURCE = Form.TODAY.resolve(
-            "server/examples/flags-and-quotas/src/main/java/io/reactorraft/examples/flags/FlagService.java");
+    private static final String SOURCE =
+            "server/examples/flags-and-quotas/src/main/java/io/reactorraft/examples/flags/FlagService.java";
 
     private static final Map<String, String> RULE_AND_OWNER = Map.of(
             "long left = ", "if (amount > 100) throw new Rejected(\"at most 100 at once\"); long left = ",
@@ -49,12 +54,16 @@ class TablesRolloutTest {
                 renamed("@com.fasterxml.jackson.annotation.JsonProperty(\"used\") long spent"),
                 renamed("long spent"));
         releases = IntStream.range(0, changes.size())
-                .mapToObj(i -> new Release(i + 1, ChangedSource.compile(SOURCE, changes.get(i), folder)))
+                .mapToObj(i -> compile(i + 1, changes.get(i), Build.TODAY, folder))
                 .toList();
         for (Release release : releases) {
             assertThat(Files.readString(release.classes().resolve("FlagService.java")))
                     .doesNotContainIgnoringCase("version");
         }
+    }
+
+    private static Release compile(int number, Map<String, String> changes, Build build, Path folder) {
+        return new Release(number, build, ChangedSource.compile(build.root().resolve(SOURCE), changes, build, folder));
     }
 
     private static Map<String, String> renamed(String component) {
@@ -81,6 +90,36 @@ class TablesRolloutTest {
     void inTheDatabase() {
         try (Places places = Places.inDatabase(directory)) {
             rollOutAndBack(places);
+        }
+    }
+
+    static Stream<Arguments> upgrades() {
+        return (Campaigns.areFull() ? Stream.of(3, 4) : Stream.of(3))
+                .flatMap(boot -> Stream.of(Arguments.of("fixed members", boot), Arguments.of("database", boot)));
+    }
+
+    /** On Spring Boot 3, the release reads and writes its rows, events and idempotency keys with Jackson 2. */
+    @ParameterizedTest(name = "{0} from Spring Boot {1}")
+    @MethodSource("upgrades")
+    void anUpgradeOfTheLibrariesAndItsRollbackLoseNothing(String mode, int boot) {
+        Release old = compile(1, Map.of(), ReleasedLibraries.latest().onBoot(boot), directory);
+        try (Places places = mode.equals("database") ? Places.inDatabase(directory) : Places.fixed(directory);
+                FlagServers servers = new FlagServers(places)) {
+            servers.startAll(old);
+            try (Tenant tenant = new Tenant("north", servers)) {
+                check(servers, List.of(tenant));
+                for (Release next : List.of(release(1), old)) {
+                    for (int place = 0; place < places.size(); place++) {
+                        servers.replace(place, next);
+                        if (place == 0) { // each build leads the other
+                            servers.at(0).lead();
+                        }
+                        check(servers, List.of(tenant));
+                    }
+                }
+                tenant.awaitTheAuditOfEachFlag();
+            }
+            assertNoAlarmWasRaised(servers);
         }
     }
 
@@ -111,11 +150,15 @@ class TablesRolloutTest {
                 check(servers, tenants);
                 tenants.forEach(Tenant::awaitTheAuditOfEachFlag);
             }
-            // An alarm ends with its instance, but the log keeps it.
-            assertThat(servers.process().warnings())
-                    .noneMatch(line ->
-                            line.matches(".*(applies nothing|the hash of|the command at index|was not delivered).*"));
+            assertNoAlarmWasRaised(servers);
         }
+    }
+
+    /** An alarm ends with its instance, but the log keeps it. */
+    private static void assertNoAlarmWasRaised(FlagServers servers) {
+        assertThat(servers.warnings())
+                .noneMatch(line ->
+                        line.matches(".*(applies nothing|the hash of|the command at index|was not delivered).*"));
     }
 
     private static void check(FlagServers servers, List<Tenant> tenants) {

@@ -134,9 +134,8 @@ final class Tenant implements AutoCloseable {
         String prefix = "Change[key=Key[tenant=" + name + ", name=";
         String latest = prefix + "item" + (used.size() - 1) + "], what=limited";
         Instance.await(
-                "the audit of " + name,
-                () -> servers.process().said("audit ").stream().anyMatch(line -> line.contains(latest)));
-        assertThat(servers.process().said("audit ").stream()
+                "the audit of " + name, () -> servers.said("audit ").stream().anyMatch(line -> line.contains(latest)));
+        assertThat(servers.said("audit ").stream()
                         .filter(line -> line.contains(prefix) && line.contains("what=set"))
                         .map(line -> line.replaceFirst(".*name=(\\w+).*", "$1"))
                         .distinct())
