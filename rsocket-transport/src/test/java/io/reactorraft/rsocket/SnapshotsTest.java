@@ -21,7 +21,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -109,18 +108,18 @@ class SnapshotsTest {
     @Test
     void aSnapshotIsGivenUpWhenItsSenderCancels() {
         Cluster.introduce(a, b);
-        CountDownLatch cancelled = new CountDownLatch(1);
+        PublisherProbe<ByteBuffer> endless = PublisherProbe.of(
+                Flux.just(ByteBuffer.allocate(Chunk.FULL_BYTES)).concatWith(Mono.never()));
 
-        a.transport()
-                .sendSnapshot(
-                        "b",
-                        SNAPSHOT,
-                        Flux.just(ByteBuffer.allocate(Chunk.FULL_BYTES))
-                                .concatWith(Mono.never())
-                                .doOnCancel(cancelled::countDown))
-                .subscribe(null, error -> assertThat(error).isNull())
-                .dispose();
+        StepVerifier.create(a.transport().sendSnapshot("b", SNAPSHOT, endless.flux()))
+                .then(() -> b.await(
+                        "has a first buffer, on a second connection",
+                        node -> !node.ear().snapshotBuffers().isEmpty()
+                                && Cluster.inside(node).listener().openConnections() == 2))
+                .thenCancel()
+                .verify(Cluster.SOON);
 
+        a.await("has stopped reading the snapshot", _ -> endless.wasCancelled());
         b.await(
                 "has let go of its connection",
                 node -> Cluster.inside(node).listener().openConnections() == 1);
