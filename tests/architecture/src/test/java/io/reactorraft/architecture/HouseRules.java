@@ -159,6 +159,8 @@ final class HouseRules {
 
     static final ArchRule METERS_KNOW_THE_API_AND_THE_SPI = usesOnly("micrometer", "spi");
 
+    static final ArchRule JSON_KNOWS_CODECS_AND_TABLES_ALONE = usesOnly("json", "codec", "coordination.table");
+
     static final ArchRule SQL_KNOWS_THE_SPI_AND_NO_DRIVER = classes()
             .that()
             .resideInAPackage("io.reactorraft.sql")
@@ -197,6 +199,8 @@ final class HouseRules {
             "proto",
             "rsocket",
             "micrometer",
+            "json",
+            "json.internal",
             "sql",
             "coordination",
             "coordination.internal.backend",

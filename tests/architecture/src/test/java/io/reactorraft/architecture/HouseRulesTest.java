@@ -40,6 +40,7 @@ class HouseRulesTest {
                 HouseRules.STORE_KNOWS_THE_API_ALONE,
                 HouseRules.SERVER_KNOWS_THE_API_OF_THE_STORE_ALONE,
                 HouseRules.METERS_KNOW_THE_API_AND_THE_SPI,
+                HouseRules.JSON_KNOWS_CODECS_AND_TABLES_ALONE,
                 HouseRules.SQL_KNOWS_THE_SPI_AND_NO_DRIVER,
                 HouseRules.CLIENT_KNOWS_NO_NODE_OR_SERVER,
                 HouseRules.SPRING_KNOWS_THE_LIBRARIES_FROM_OUTSIDE,

@@ -21,6 +21,7 @@ class RuntimeSourcesTest {
     private static final Pattern SHARED = Pattern.compile(
             "io\\.reactorraft\\.(spi\\.internal"
                     + "|coordination\\.internal\\.(store|backend|leadership|serving|placement|table\\.(LocalTables|TableHost|TableSource))"
+                    + "|json\\.internal\\.(StoredFormat|JsonCodec)"
                     + "|rsocket\\.internal\\.\\w+\\.(CertificateAuthority|CertificateNames|Credentials|DnsNameService|QuietLog|Reloaded|TlsFailure))\\b");
 
     private static final Path PACKAGE = Path.of("../../reactor-raft/src/main/java/io/reactorraft/internal");
@@ -65,8 +66,8 @@ class RuntimeSourcesTest {
                 "wal",
                 "rsocket.",
                 "rsocket-transport",
-                "spring.",
-                "server/spring/autoconfigure",
+                "json.",
+                "reactor-raft/json",
                 "spring.boot.",
                 "server/spring/autoconfigure",
                 "coordination.",

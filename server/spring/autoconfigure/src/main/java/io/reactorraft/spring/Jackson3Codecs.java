@@ -1,7 +1,8 @@
 package io.reactorraft.spring;
 
 import io.reactorraft.Codec;
-import java.util.List;
+import io.reactorraft.json.internal.JsonCodec;
+import io.reactorraft.json.internal.StoredFormat;
 import org.springframework.core.ParameterizedTypeReference;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -24,16 +25,16 @@ public final class Jackson3Codecs implements JsonCodecs {
 
     /** Creates the starter's default codecs, whose format does not depend on any application setting. */
     public Jackson3Codecs() {
-        this(Jackson3Format.source(null));
+        this(StoredFormat.withNames(null));
     }
 
     /** Creates codecs that use a copy of this mapper. Do not change its settings while a log or snapshot contains its output. */
     public Jackson3Codecs(JsonMapper mapper) {
-        this(new StoredFormat.Source(new Jackson3Mapping(mapper), List::of, false));
+        this(StoredFormat.of(mapper));
     }
 
-    private Jackson3Codecs(StoredFormat.Source source) {
-        this.format = new StoredFormat(source, false);
+    private Jackson3Codecs(StoredFormat format) {
+        this.format = format;
     }
 
     /**
@@ -41,11 +42,11 @@ public final class Jackson3Codecs implements JsonCodecs {
      */
     public static Jackson3Codecs withNamesOf(JsonMapper application) {
         return new Jackson3Codecs(
-                Jackson3Format.source(application.serializationConfig().getPropertyNamingStrategy()));
+                StoredFormat.withNames(application.serializationConfig().getPropertyNamingStrategy()));
     }
 
-    StoredFormat.Source source() {
-        return format.source();
+    StoredFormat forMachines() {
+        return format.forMachines();
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.reactorraft.spring;
 
 import io.reactorraft.Codec;
+import io.reactorraft.json.internal.JsonCodec;
 import org.springframework.core.ParameterizedTypeReference;
 
 /**

@@ -1,15 +1,14 @@
 package io.reactorraft.spring;
 
 import io.reactorraft.Codec;
+import io.reactorraft.json.internal.JsonCodec;
+import io.reactorraft.json.internal.StoredFormat;
 import io.reactorraft.machine.PureMachine;
 import java.lang.reflect.Type;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.springframework.core.ParameterizedTypeReference;
 import org.springframework.core.ResolvableType;
 import org.springframework.util.ClassUtils;
-import org.springframework.util.function.SingletonSupplier;
 
 /**
  * A {@link PureMachine} whose state, commands and results are encoded as JSON. The codecs are derived from the type
@@ -89,8 +88,6 @@ import org.springframework.util.function.SingletonSupplier;
  * @param <R> the type of the results
  */
 public abstract class JsonMachine<S, C, R> extends PureMachine<S, C, R> {
-    static final Supplier<StoredFormat> DEFAULTS = SingletonSupplier.of(JsonMachine::defaults);
-
     private final Codec<S> states;
     private final Codec<C> commands;
     private final Codec<R> results;
@@ -102,7 +99,7 @@ public abstract class JsonMachine<S, C, R> extends PureMachine<S, C, R> {
      * @throws IllegalArgumentException if one of the types, or the initial state, cannot be read back from JSON
      */
     protected JsonMachine(S first) {
-        this(first, (type, use) -> DEFAULTS.get().codec(type, use));
+        this(first, (type, use) -> defaults().codec(type, use));
     }
 
     /** Uses the JSON format of the given codecs, for example to include the modules of your own mapper. */
@@ -134,23 +131,18 @@ public abstract class JsonMachine<S, C, R> extends PureMachine<S, C, R> {
         return (Codec<T>) codecs.of(resolved(argument, getClass()).getType(), use);
     }
 
-    private static StoredFormat defaults() {
+    /** The check comes first, because the format cannot be loaded without Jackson. */
+    static StoredFormat defaults() {
         if (!ClassUtils.isPresent("tools.jackson.databind.json.JsonMapper", JsonMachine.class.getClassLoader())) {
             throw new IllegalStateException("A JsonMachine or a table needs Jackson 3, which is not on the class path."
                     + " Add spring-boot-starter-jackson. It also reads what earlier releases wrote with Jackson 2.");
         }
-        return new StoredFormat(Jackson3Format.source(null), true);
-    }
-
-    /** A state machine has mappers of its own, because their type ids must not change the format of other codecs. */
-    static @Nullable StoredFormat formatOf(JsonCodecs json) {
-        return json instanceof Jackson3Codecs codecs ? new StoredFormat(codecs.source(), true) : null;
+        return StoredFormat.defaultForMachines();
     }
 
     private static Codecs codecsOf(JsonCodecs json) {
-        StoredFormat format = formatOf(json);
-        if (format != null) {
-            return format::codec;
+        if (json instanceof Jackson3Codecs codecs) {
+            return codecs.forMachines()::codec;
         }
         return (type, use) -> use == JsonCodec.Use.STRICT
                 ? json.strict(ParameterizedTypeReference.forType(type))

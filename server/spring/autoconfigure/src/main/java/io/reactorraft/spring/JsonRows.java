@@ -15,7 +15,7 @@ public final class JsonRows {
 
     /** Uses the starter's own JSON format, which does not depend on the application's settings or beans. */
     public static Function<Class<?>, Codec<?>> codecs() {
-        return type -> JsonMachine.DEFAULTS.get().rowCodec(type);
+        return type -> JsonMachine.defaults().rowCodec(type);
     }
 
     /**
@@ -24,11 +24,10 @@ public final class JsonRows {
      * @param json a {@link Jackson3Codecs}
      */
     public static Function<Class<?>, Codec<?>> codecs(JsonCodecs json) {
-        StoredFormat format = JsonMachine.formatOf(json);
-        if (format == null) {
-            throw new IllegalArgumentException("tables need Jackson3Codecs, which know the shapes of classes, got "
-                    + json.getClass().getName());
+        if (json instanceof Jackson3Codecs codecs) {
+            return codecs.forMachines()::rowCodec;
         }
-        return format::rowCodec;
+        throw new IllegalArgumentException("tables need Jackson3Codecs, which know the shapes of classes, got "
+                + json.getClass().getName());
     }
 }

@@ -1,7 +1,6 @@
 package io.reactorraft.spring;
 
 import com.fasterxml.jackson.annotation.JacksonAnnotationsInside;
-import com.fasterxml.jackson.annotation.JsonIgnore;
 import java.lang.annotation.Documented;
 import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
@@ -9,13 +8,12 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Marks a record component or field that is no part of the stored value, such as a cache. It is like {@code transient}, which a record
- * component cannot be. The value is not written, also not by the mapper of your web layer, and is null, zero or false after a restore,
- * unless the constructor computes it again. So {@code apply} must not depend on it.
+ * Marks a record component or field that is no part of the stored value, such as a cache. It is the same as
+ * {@link io.reactorraft.json.NotStored}, which has the rules.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
 @Target({ElementType.FIELD, ElementType.METHOD, ElementType.PARAMETER})
 @JacksonAnnotationsInside
-@JsonIgnore
+@io.reactorraft.json.NotStored
 public @interface NotStored {}

@@ -1,11 +1,13 @@
 package io.reactorraft.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import io.reactorraft.Codec;
+import io.reactorraft.codec.EvolvingCodec;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -19,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.springframework.core.ParameterizedTypeReference;
 import tools.jackson.databind.PropertyNamingStrategies;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -180,5 +183,34 @@ class JsonCodecsTest {
                 .isThrownBy(() -> read(json.of(Tolerant.class), "{\"Unit Count\":2}"))
                 .withMessageContaining("has 'Unit Count' where the class has 'unitCount'")
                 .withMessageContaining("JsonCodecs");
+    }
+
+    record Flagged(Integer unitCount, boolean gift) {}
+
+    @Test
+    void codecsOfAnotherMakeDoNotPretendToBeStrict() {
+        JsonCodecs own = new JsonCodecs() {
+            @Override
+            public <T> Codec<T> of(Class<T> type) {
+                Codec<T> codec = new Jackson3Codecs().of(type);
+                return Codec.of(codec::encode, codec::decode);
+            }
+
+            @Override
+            public <T> Codec<T> of(ParameterizedTypeReference<T> type) {
+                return new Jackson3Codecs().of(type);
+            }
+        };
+
+        assertThatExceptionOfType(UnsupportedOperationException.class)
+                .isThrownBy(() -> own.strict(Tolerant.class))
+                .withMessageContaining("has no strict codecs");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> JsonRows.codecs(own))
+                .withMessageContaining("tables need Jackson3Codecs");
+        var commands = (EvolvingCodec<Flagged>) own.strict(new ParameterizedTypeReference<Flagged>() {});
+        String older = ((EvolvingCodec<?>) own.of(new ParameterizedTypeReference<Tolerant>() {})).describe();
+        assertThat(commands.unreadableParts(older).apply(commands.encodeCommand(new Flagged(2, false))))
+                .containsExactly("gift");
     }
 }

@@ -128,6 +128,13 @@ class TypeCheckTest {
 
     record Ported(@JsonDeserialize(as = ArrayList.class) List<String> names) {}
 
+    @com.fasterxml.jackson.databind.annotation.JsonNaming
+    interface Named {}
+
+    record Guest(String fullName) implements Named {}
+
+    record ByGuest(Map<Guest, String> rooms) {}
+
     record WithTree(com.fasterxml.jackson.databind.node.ObjectNode tree) {}
 
     @Test
@@ -137,6 +144,8 @@ class TypeCheckTest {
                     () -> codecs.of(OfJackson2.class),
                     "@JsonDeserialize of Jackson 2",
                     "Add @tools.jackson.databind.annotation.JsonDeserialize");
+            assertRefused(() -> codecs.of(Guest.class), "@JsonNaming of Jackson 2 in " + Named.class.getName());
+            assertRefused(() -> codecs.of(ByGuest.class), "ByGuest.rooms[key] has @JsonNaming");
             assertRefused(() -> codecs.of(WithTree.class), "WithTree.tree", "ObjectNode of Jackson 2");
         }
     }

@@ -2,7 +2,6 @@ package io.reactorraft.spring.boot;
 
 import io.reactorraft.spring.Jackson3Codecs;
 import io.reactorraft.spring.JsonCodecs;
-import io.reactorraft.spring.boot.internal.host.Library;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
@@ -44,7 +43,6 @@ public class RaftCodecAutoConfiguration {
         @Lazy
         @ConditionalOnMissingBean
         JsonCodecs raftJsonCodecs(ObjectProvider<JsonMapper> application) {
-            Library.JACKSON.require();
             JsonMapper mapper = application.getIfUnique();
             return mapper == null ? new Jackson3Codecs() : Jackson3Codecs.withNamesOf(mapper);
         }

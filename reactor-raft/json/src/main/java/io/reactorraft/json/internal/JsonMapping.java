@@ -1,0 +1,48 @@
+package io.reactorraft.json.internal;
+
+import com.fasterxml.jackson.annotation.JsonAutoDetect;
+import java.lang.reflect.Type;
+import java.util.function.Supplier;
+import tools.jackson.databind.cfg.ConstructorDetector;
+import tools.jackson.databind.cfg.DateTimeFeature;
+import tools.jackson.databind.json.JsonMapper;
+
+/**
+ * A mapper, with a plain one of the same syntax for trees.
+ *
+ * <p><b>Threads.</b> Any.
+ */
+final class JsonMapping {
+    private final JsonMapper mapper;
+    private final Supplier<JsonMapper> trees;
+
+    JsonMapping(JsonMapper mapper) {
+        this.mapper = mapper;
+        this.trees = new Lazy<>(() -> DefaultMappers.forTrees(mapper));
+    }
+
+    /** Returns a copy with what the codecs add. */
+    JsonMapping in(Dialect dialect) {
+        JsonMapper.Builder copy = mapper.rebuild();
+        copy.annotationIntrospector(new StoredAnnotations(copy.annotationIntrospector(), dialect))
+                .addModule(new StoredModule(dialect, types(), trees));
+        if (dialect.isExact()) {
+            ConstructorDetector constructors = mapper.deserializationConfig().getConstructorDetector();
+            copy.enable(DateTimeFeature.WRITE_DATES_WITH_ZONE_ID)
+                    .disable(DateTimeFeature.WRITE_DATES_WITH_CONTEXT_TIME_ZONE)
+                    .disable(DateTimeFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE)
+                    // The rest is as in Jackson 2, so that an entry that Jackson 2 wrote keeps its meaning.
+                    .constructorDetector(constructors.withAllowImplicitWithDefaultConstructor(false))
+                    .changeDefaultVisibility(visible -> visible.withCreatorVisibility(JsonAutoDetect.Visibility.ANY));
+        }
+        return new JsonMapping(copy.build());
+    }
+
+    <T> JsonBinding<T> bind(Type type) {
+        return new JsonBinding<>(mapper, mapper.constructType(type), trees);
+    }
+
+    JsonTypes types() {
+        return new JsonTypes(mapper);
+    }
+}

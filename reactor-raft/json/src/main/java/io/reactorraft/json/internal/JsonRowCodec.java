@@ -1,0 +1,150 @@
+package io.reactorraft.json.internal;
+
+import io.reactorraft.coordination.table.RowCodec;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The codec of one class in the tables. Rows are always exact, so their JSON needs no {@link JsonMark}.
+ *
+ * <p><b>Threads.</b> Any.
+ */
+final class JsonRowCodec<T> implements RowCodec<T> {
+
+    private final String typeName;
+    private final Function<T, byte[]> writer;
+    private final JsonReader<T> reader;
+    private final JsonMapping mapping;
+    private final JsonSchema own;
+    private final RowTrees trees;
+
+    /** @param writer throws if a value would not come back */
+    JsonRowCodec(
+            String typeName, Function<T, byte[]> writer, JsonReader<T> reader, JsonMapping mapping, List<?> nodes) {
+        this.typeName = typeName;
+        this.writer = writer;
+        this.reader = reader;
+        this.mapping = mapping;
+        this.own = new JsonSchema(nodes, mapping, false);
+        this.trees = new RowTrees(own);
+    }
+
+    @Override
+    public ByteBuffer encode(T value) {
+        return ByteBuffer.wrap(writer.apply(value));
+    }
+
+    /** Jackson's message may quote the row, and this error reaches logs and callers. So only our own messages are passed on. */
+    @Override
+    public T decode(ByteBuffer bytes) {
+        try {
+            return reader.read(JsonMark.NONE.removeFrom(bytes), JsonBinding.Surplus.REFUSE);
+        } catch (JsonFailure unreadable) {
+            Throwable root = unreadable.root();
+            throw new IllegalArgumentException(typeName + unreadable.path() + " cannot be read: "
+                    + (root instanceof JsonFailure
+                            ? root.getMessage()
+                            : root.getClass().getName() + ". See its type, its constructor and its migration"));
+        }
+    }
+
+    /** A result has no shape. An added property is passed over, but not if another one is missing, as after a rename. */
+    @Override
+    public T decodeResult(ByteBuffer bytes) {
+        Object stored = treeOf(bytes);
+        Object known = trees.known(stored);
+        if (!Objects.equals(known, stored)) {
+            T result = decode(bytesOf(known));
+            if (Objects.equals(treeOf(encode(result)), known)) {
+                return result;
+            }
+        }
+        return decode(bytes);
+    }
+
+    @Override
+    public ByteBuffer encodeCanonical(T value) {
+        return bytesOf(trees.canonical(treeOf(encode(value))));
+    }
+
+    private @Nullable Object treeOf(ByteBuffer json) {
+        return reader.binding().readTree(JsonMark.NONE.removeFrom(json));
+    }
+
+    private ByteBuffer bytesOf(@Nullable Object tree) {
+        return ByteBuffer.wrap(reader.binding().writeTree(tree));
+    }
+
+    @Override
+    public String shape() {
+        return own.description();
+    }
+
+    /** What a plain codec wrote has no shape. Such rows are judged when they are read. */
+    @Override
+    public List<String> lossesFrom(String earlier) {
+        JsonSchema before = JsonSchema.parse(earlier, mapping, false);
+        return before == null
+                ? List.of()
+                : ShapeChanges.between(before, own, typeName).stream()
+                        .filter(change -> !change.isDeclared())
+                        .map(change -> change.what() + ": " + change.cure())
+                        .toList();
+    }
+
+    @Override
+    public LaterRows<T> later(String shape) {
+        JsonSchema later = Objects.requireNonNullElse(JsonSchema.parse(shape, mapping, false), own);
+        return new Later(
+                later,
+                ShapeChanges.between(own, later, typeName).stream()
+                        .filter(ShapeChanges.Change::misleadsEarlier)
+                        .map(ShapeChanges.Change::what)
+                        .toList());
+    }
+
+    private final class Later implements LaterRows<T> {
+
+        private final JsonSchema later;
+        private final List<String> obstacles;
+
+        Later(JsonSchema later, List<String> obstacles) {
+            this.later = later;
+            this.obstacles = obstacles;
+        }
+
+        @Override
+        public T decode(ByteBuffer row) {
+            return decodeKnown(treeOf(row));
+        }
+
+        @Override
+        public boolean hasUnknown(ByteBuffer row) {
+            return trees.hasUnknown(treeOf(row));
+        }
+
+        /** The read is strict, so it fails on whatever a rewrite would not keep. */
+        private T decodeKnown(@Nullable Object row) {
+            if (!obstacles.isEmpty()) {
+                throw new IllegalStateException(
+                        "a later release has written it, in which " + String.join(", and ", obstacles));
+            }
+            Object known = trees.known(row);
+            List<String> unknown = own.misfits(known, later);
+            if (!unknown.isEmpty()) {
+                throw new IllegalStateException("a later release has written what this one does not know: " + unknown);
+            }
+            return JsonRowCodec.this.decode(bytesOf(known));
+        }
+
+        @Override
+        public ByteBuffer rewrite(ByteBuffer row, T value) {
+            Object before = treeOf(row);
+            decodeKnown(before);
+            return bytesOf(trees.merge(before, treeOf(encode(value)), typeName));
+        }
+    }
+}
