@@ -26,6 +26,7 @@ record PackageOrder(String top, List<String> packages, String wiring, List<Strin
                     "(Local|Remote)?Coordination|BackendAdmin",
                     "internal.placement",
                     "internal.blockhound"),
+            of("json", "API internal", "JacksonRows"),
             of(
                     "client",
                     "API internal.connection internal.servers internal.calls internal.keys internal.coordination",

@@ -3,7 +3,7 @@ package io.reactorraft.json.internal;
 /**
  * What the codecs add to a mapper.
  *
- * @param ofMachine whether it is for a {@code JsonMachine}, whose sealed types have type ids
+ * @param ofMachine whether it is for a state machine or a table, whose sealed types have type ids
  * @param isExact false for the way in which release 0.7 read: times in UTC, and collections and constructors as Jackson chooses them.
  *     {@link JsonMark} says which way applies to stored JSON
  */

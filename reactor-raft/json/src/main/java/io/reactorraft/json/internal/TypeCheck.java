@@ -101,7 +101,7 @@ final class TypeCheck {
                     path,
                     "is declared as " + raw.getName() + ", so its class is not stored. Declare that class, or give "
                             + raw.getSimpleName()
-                            + " @JsonTypeInfo and @JsonSubTypes. In a JsonMachine, it is enough to make it sealed");
+                            + " @JsonTypeInfo and @JsonSubTypes. In a JsonMachine or a table, it is enough to make it sealed");
         }
         boolean isInner = raw.isMemberClass() && !Modifier.isStatic(raw.getModifiers());
         if (reading.kind() == Reading.Kind.WITHOUT_CONSTRUCTOR && !hasTypeId && !isInner) {
