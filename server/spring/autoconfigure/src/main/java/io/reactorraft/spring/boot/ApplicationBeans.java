@@ -3,7 +3,6 @@ package io.reactorraft.spring.boot;
 import io.reactorraft.RaftConfig;
 import io.reactorraft.spring.RaftLeadership;
 import io.reactorraft.spring.boot.internal.form.Runner;
-import io.reactorraft.spring.boot.internal.host.Library;
 import io.reactorraft.spring.boot.internal.host.OrderedEvents;
 import io.reactorraft.spring.boot.internal.host.ReplacedDefaults;
 import io.reactorraft.spring.boot.internal.leader.LeaderOnlyProcessor;
@@ -21,7 +20,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.springframework.beans.factory.ObjectProvider;
-import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
@@ -38,14 +36,6 @@ import org.springframework.core.env.ConfigurableEnvironment;
 @EnableConfigurationProperties({RaftProperties.class, RaftTuning.class, LeaderOnlyProperties.class})
 @Import(WebBeans.class)
 class ApplicationBeans {
-
-    /** The optional libraries are checked where they are used. */
-    @Bean
-    static BeanFactoryPostProcessor raftLibraries() {
-        return beans -> List.of(
-                        Library.REACTOR, Library.REACTOR_NETTY, Library.NETTY, Library.RSOCKET, Library.PROTOBUF)
-                .forEach(Library::require);
-    }
 
     @Bean
     static ReplacedDefaults raftReplacedDefaults() {

@@ -6,7 +6,6 @@ import io.reactorraft.micrometer.MicrometerMetrics;
 import io.reactorraft.micrometer.ObservationTracing;
 import io.reactorraft.spi.RaftMetrics;
 import io.reactorraft.spi.Tracing;
-import io.reactorraft.spring.boot.internal.host.Library;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
@@ -32,7 +31,6 @@ public class RaftMetricsAutoConfiguration {
         @Bean
         @ConditionalOnMissingBean
         RaftMetrics raftMetrics(MeterRegistry registry) {
-            Library.MICROMETER.require();
             return new MicrometerMetrics(registry);
         }
     }

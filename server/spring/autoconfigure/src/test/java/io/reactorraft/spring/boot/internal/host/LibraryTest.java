@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.reactorraft.spring.boot.internal.diagnostics.OldLibraryFailureAnalyzer;
+import java.util.Objects;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -17,23 +18,23 @@ class LibraryTest {
 
     @ParameterizedTest
     @CsvSource({
-        "SPRING_BOOT, spring-boot-3.4.13, spring-boot 3.5.5",
-        "NETTY, netty-transport-4.1.99.Final, netty-transport 4.1.124",
-        "PROTOBUF, protobuf-java-3.9.2, protobuf-java 3.25.0",
-        "PROTOBUF, protobuf-java-4.26.1, protobuf-java 4.27.4"
+        "SPRING_BOOT, spring-boot-3.5.16, spring-boot 4.2.0",
+        "SPRING_BOOT, spring-boot-4.1.12, spring-boot 4.2.0",
+        "NETTY, netty-transport-4.2.9.Final, netty-transport 4.2.20",
+        "PROTOBUF, protobuf-java-4.36.1, protobuf-java 4.36.2"
     })
     void belowTheRangeTheStartNamesTheLibraryAndTheVersion(Library library, String jar, String needed) {
         assertThatThrownBy(() -> library.require(inside(jar)))
-                .satisfies(old -> assertThat(
-                                new OldLibraryFailureAnalyzer().analyze(old).getDescription())
+                .satisfies(old -> assertThat(Objects.requireNonNull(new OldLibraryFailureAnalyzer().analyze(old))
+                                .getDescription())
                         .contains(needed + " or later"));
     }
 
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "protobuf-java-3.25.0",
-                "protobuf-java-4.28.0-RC1",
+                "protobuf-java-4.36.2",
+                "protobuf-java-4.37.0-RC1",
                 "protobuf-java-5.0.0",
                 "all-in-one-1.0.0",
                 "protobuf-java"
@@ -42,10 +43,10 @@ class LibraryTest {
         assertThatCode(() -> Library.PROTOBUF.require(inside(jar))).doesNotThrowAnyException();
     }
 
-    /** So the class by which a library is found exists, and the build tests what the check lets in. */
+    /** So the class by which a library is found exists. */
     @ParameterizedTest
     @EnumSource
-    void theBuildHasTheOldestVersionOnTheOldestSpringBootAndALaterOneOnTheNewest(Library library) {
+    void theBuildHasEachLibraryInASupportedVersion(Library library) {
         assertThat(library.location()).contains(".jar!");
         assertThatCode(library::require).doesNotThrowAnyException();
     }
