@@ -25,7 +25,7 @@
       <groupId>io.reactorraft</groupId>
       <artifactId>reactor-raft-testkit</artifactId>
       <exclusions>
-        <!-- An application has JUnit 5 or 6, and its own version of AssertJ. The node in memory needs neither. -->
+        <!-- An application has its own versions of JUnit and AssertJ. The node in memory needs neither. -->
         <exclusion>
           <groupId>org.junit.jupiter</groupId>
           <artifactId>*</artifactId>
@@ -66,5 +66,49 @@
       <artifactId>raft-test-harness</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>tools.jackson.module</groupId>
+      <artifactId>jackson-module-kotlin</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
+
+  <profiles>
+    <profile>
+      <!-- Compiles the test of Kotlin's classes as JSON. A build with -Dquick does not even download the compiler. -->
+      <id>kotlin</id>
+      <activation>
+        <property>
+          <name>!quick</name>
+        </property>
+      </activation>
+      <properties>
+        <!-- The daemon would outlive the build. -->
+        <kotlin.compiler.daemon>false</kotlin.compiler.daemon>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.jetbrains.kotlin</groupId>
+            <artifactId>kotlin-maven-plugin</artifactId>
+            <version>2.4.21</version>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>test-compile</goal>
+                </goals>
+                <configuration>
+                  <sourceDirs>
+                    <sourceDir>src/test/kotlin</sourceDir>
+                  </sourceDirs>
+                  <jvmTarget>25</jvmTarget>
+                  <javaParameters>true</javaParameters>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

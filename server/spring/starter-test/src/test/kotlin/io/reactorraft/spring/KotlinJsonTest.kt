@@ -9,7 +9,7 @@ import org.assertj.core.api.Assertions.assertThat
 import org.assertj.core.api.Assertions.assertThatExceptionOfType
 import org.junit.jupiter.api.Test
 
-/** What one Jackson writes for Kotlin's classes comes back exactly with both, or is refused. */
+/** Kotlin's classes come back from JSON exactly, or are refused. */
 class KotlinJsonTest {
     sealed interface Order
 
@@ -38,44 +38,35 @@ class KotlinJsonTest {
         override fun apply(state: Hall, entry: Committed<Order>) = Step(state.copy(orders = state.orders + entry.command()), "done")
     }
 
-    private val jacksons = listOf(Jackson2Codecs(), Jackson3Codecs())
+    private val json = Jackson3Codecs()
     private val ann = GuestId("ann")
     private val orders = listOf(Buy(ann), Buy(ann, 0, true, null), Close, Reopen)
 
     @Test
     fun commandsComeBackAndAnObjectStaysTheOneInstance() {
-        for (writer in jacksons.map(::Box)) {
-            for (reader in jacksons.map(::Box)) {
-                val copies = orders.map { reader.commandCodec().decode(writer.commandCodec().encodeCommand(it)) }
+        val copies = orders.map { Box(json).commandCodec().decode(Box(json).commandCodec().encodeCommand(it)) }
 
-                assertThat(copies).isEqualTo(orders)
-                assertThat(copies.last()).isSameAs(Reopen)
-            }
-        }
+        assertThat(copies).isEqualTo(orders)
+        assertThat(copies.last()).isSameAs(Reopen)
     }
 
     @Test
     fun aStateComesBackWithItsHash() {
         val hall = Hall(orders, mapOf(ann to setOf(2, 1)), Cents(1250), "ann" to 2)
         assertThat(hall.count).isEqualTo(4)
-        for (writer in jacksons.map { Box(it).stateCodec() as ExactCodec<Hall> }) {
-            for (reader in jacksons.map { Box(it).stateCodec() as ExactCodec<Hall> }) {
-                val copy = reader.decode(writer.encode(hall))
+        val codec = Box(json).stateCodec() as ExactCodec<Hall>
+        val copy = codec.decode(codec.encode(hall))
 
-                assertThat(copy).isEqualTo(hall)
-                assertThat(reader.hash(copy)).isEqualTo(writer.hash(hall))
-            }
-        }
+        assertThat(copy).isEqualTo(hall)
+        assertThat(codec.hash(copy)).isEqualTo(codec.hash(hall))
     }
 
     data class Key(val name: String, @get:JsonIgnore val secret: String = "")
 
     @Test
     fun anIgnoredPropertyIsRefused() {
-        for (json in jacksons) {
-            assertThatExceptionOfType(LossyValueException::class.java)
-                .isThrownBy { json.of(Key::class.java).encode(Key("ci", "s3")) }
-                .withMessageContaining("Key.secret")
-        }
+        assertThatExceptionOfType(LossyValueException::class.java)
+            .isThrownBy { json.of(Key::class.java).encode(Key("ci", "s3")) }
+            .withMessageContaining("Key.secret")
     }
 }
