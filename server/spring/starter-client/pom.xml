@@ -31,6 +31,17 @@
     <dependency>
       <groupId>io.reactorraft</groupId>
       <artifactId>reactor-raft-client</artifactId>
+      <exclusions>
+        <exclusion>
+          <groupId>tools.jackson.core</groupId>
+          <artifactId>jackson-core</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <!-- In the version of Spring Boot. Gradle would otherwise raise the application's Jackson to the client's. -->
+    <dependency>
+      <groupId>tools.jackson.core</groupId>
+      <artifactId>jackson-core</artifactId>
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>
